@@ -57,8 +57,8 @@ public final class Put implements Op {
    * Txn}:
    *
    * <pre>{@code
-   * Txn.when(Compare.absent("seen/42"))
-   *     .then(Put.of("seen/42", "").withTtl(ttl), Put.of("orders/42", order))
+   * Put seen = Put.of("seen/42", "").withTtl(Duration.ofDays(1));
+   * Txn once = Txn.when(Compare.absent("seen/42")).then(seen, Put.of("orders/42", "paid"));
    * }</pre>
    *
    * <p>The time counts from when the client sends the request, after any wait in its queue. A key

@@ -24,8 +24,11 @@ final class ElasticShare {
   private volatile boolean unchecked;
   private volatile boolean learner;
 
-  /** Stays set, because a store with a retention shrinks and grows again. */
-  private volatile boolean oversized;
+  private volatile boolean resumed;
+
+  // These stay set, because a store with a retention shrinks and grows again.
+  private volatile boolean beyondAtStart;
+  private volatile boolean beyondByUncheckedWrites;
 
   private volatile boolean growing;
   private long retryNanos;
@@ -47,8 +50,16 @@ final class ElasticShare {
     starting = false;
   }
 
+  void resumed() {
+    resumed = true;
+  }
+
   boolean isOversized() {
-    return oversized;
+    return (beyondAtStart && !resumed) || beyondByUncheckedWrites;
+  }
+
+  boolean mayGrow() {
+    return isOversized() || learner;
   }
 
   boolean isGrowing() {
@@ -63,10 +74,14 @@ final class ElasticShare {
    * @param wantedBytes the store, the watchers, and a write that was refused
    */
   void update(long storeBytes, long wantedBytes, long nowNanos) {
-    if ((starting || unchecked) && storeBytes > configured.writeLimitBytes()) {
-      oversized = true;
+    boolean beyond = storeBytes > configured.writeLimitBytes();
+    if (beyond && starting) {
+      beyondAtStart = true;
     }
-    if (!oversized && !learner) {
+    if (beyond && unchecked) {
+      beyondByUncheckedWrites = true;
+    }
+    if (!mayGrow()) {
       current = configured;
       growing = false;
     } else if (wantedBytes > current.bytes() / 100 * GROWTH_PERCENT && nowNanos - retryNanos >= 0) {

@@ -94,6 +94,16 @@ public final class HeapMeter implements Applier.DeletionCheck {
     limits.started();
   }
 
+  /** Notes that the store has grown under this share, which therefore holds however full it is. */
+  public void resumed() {
+    limits.resumed();
+  }
+
+  /** Whether the share may grow beyond its configured size. */
+  public boolean mayGrow() {
+    return limits.mayGrow();
+  }
+
   /** Whether the member has started with more data than its share admits. */
   public boolean isOversized() {
     return limits.isOversized();

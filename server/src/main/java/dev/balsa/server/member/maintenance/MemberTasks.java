@@ -17,6 +17,7 @@ import dev.balsa.server.member.space.HeapAlarm;
 import dev.balsa.server.member.space.NoSpaceAlarmReset;
 import dev.balsa.server.member.space.QuotaMonitor;
 import dev.balsa.server.member.space.Retentions;
+import dev.balsa.server.member.space.ShareMarker;
 import dev.balsa.server.member.space.SpaceMonitor;
 import dev.balsa.server.member.tasks.PeriodicTask;
 import dev.balsa.server.member.tasks.TaskRunner;
@@ -27,6 +28,7 @@ import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.tls.Validity;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.store.StoreDirectory;
+import dev.balsa.wal.disk.MarkerFile;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -92,9 +94,7 @@ public final class MemberTasks {
   }
 
   private void upgrade(boolean finishes) {
-    var mark =
-        DirectoryEntry.CLUSTER_FORMAT.marker(
-            member.environment().disk(), member.config().walDirectory());
+    MarkerFile mark = besideLog(DirectoryEntry.CLUSTER_FORMAT);
     BooleanSupplier isDecided =
         () -> member.isReady().getAsBoolean() && !member.founding().isPending();
     tasks.eachTick(new FormatMonitor(api.cluster(), mark, isDecided));
@@ -106,14 +106,21 @@ public final class MemberTasks {
     leaderCheck(settings.downgradeCheckNanos(), versions, versions::isNeeded);
   }
 
+  private MarkerFile besideLog(DirectoryEntry entry) {
+    return entry.marker(member.environment().disk(), member.config().walDirectory());
+  }
+
   private void space() {
-    var retentions = new Retentions(api, node, clock);
+    var retentions = new Retentions(api, node, clock, besideLog(DirectoryEntry.RETENTION));
     var disk = new QuotaMonitor(api, member.environment(), member.quota()::quotaBytes);
     if (settings.spaceCompaction() == SpaceCompaction.EARLY) {
       api.writes().beforeAlarm(disk::makesRoomFor);
       tasks.every(SECOND / 10, disk);
     }
     tasks.every(SECOND / 5, new SpaceMonitor(member, retentions, disk));
+    tasks
+        .every(SECOND / 5, new ShareMarker(besideLog(DirectoryEntry.HEAP_SHARE), member.heap()))
+        .when(member.isReady());
     tasks.eachTick(retentions);
     tasks.every(
         SECOND / 5, new CompactionTask(api, retentions, () -> member.health().reports(Map.of())));

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides every automatic compaction of a cluster: by retention, for a quota and for the heap. A
- * pure function, which only the leader calls. A compaction cannot be undone, so these invariants
- * hold:
+ * pure function, which {@link CompactionTask} calls. A compaction cannot be undone, so these
+ * invariants hold:
  *
  * <ol>
  *   <li>Members without a vote change nothing. Nor do the heaps of a minority of voters that has

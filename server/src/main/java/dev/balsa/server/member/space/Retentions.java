@@ -14,6 +14,7 @@ import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.command.HealthProto.HealthReport;
 import dev.balsa.server.state.command.HealthProto.HealthReport.Retention;
 import dev.balsa.server.state.history.HistoryAge;
+import dev.balsa.wal.disk.MarkerFile;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,12 +25,12 @@ import java.util.TreeMap;
 /**
  * The settings for compaction of all members, and how far each has released the history. Every
  * member follows them, so that a new leader continues where the old one stopped. Voters pass on
- * what they know, so the retention of one that is away holds until all others are down at once.
- * Node agent only.
+ * what they know, and store what differs from their own settings, so the retention of one that is
+ * away holds. Node agent only.
  */
 public final class Retentions implements PeriodicTask {
 
-  /** A voter that stays away for longer after a start must not let the history fill the store. */
+  /** How long after a start a voter may take to report, before what is stored counts instead. */
   private static final long PATIENCE_NANOS = 300_000_000_000L;
 
   private static final class Progress {
@@ -47,13 +48,18 @@ public final class Retentions implements PeriodicTask {
   private final Clock clock;
   private final HistoryAge past;
   private final long startNanos;
+  private final StoredRetentions stored;
   private final Map<Long, Retention> known = new TreeMap<>();
 
   /** Shared by members with the same retention, which would otherwise compact once each. */
   private final Map<AutoCompaction, Progress> progress = new LinkedHashMap<>();
 
+  /** Whether voters that are not known may still report. */
+  private boolean waits = true;
+
   /** Starts now. */
-  public Retentions(MemberApi api, NodeConfig config, Clock clock) {
+  public Retentions(MemberApi api, NodeConfig config, Clock clock, MarkerFile marker) {
+    stored = new StoredRetentions(marker);
     this.cluster = api.cluster();
     this.reads = api.reads();
     this.config = config;
@@ -75,6 +81,10 @@ public final class Retentions implements PeriodicTask {
             }
           }
         });
+    waits = clock.nanoTime() - startNanos < PATIENCE_NANOS && !cluster.etcdMode().isOn();
+    if (!waits) {
+      stored.all().forEach(each -> known.putIfAbsent(each.getMember(), each));
+    }
     known.put(cluster.memberId(), own());
     known.keySet().retainAll(members.stream().map(MemberInfo::id).toList());
     List<AutoCompaction> settings = known.values().stream().map(Retentions::settingOf).toList();
@@ -85,6 +95,23 @@ public final class Retentions implements PeriodicTask {
         progress.put(setting, new Progress(rule));
       }
     }
+  }
+
+  /** Stores the settings of the voters that would decide otherwise than this member. */
+  void store(List<MemberInfo> members) {
+    Map<Long, Retention> all = new TreeMap<>();
+    stored.all().forEach(each -> all.put(each.getMember(), each));
+    all.putAll(known);
+    all.keySet()
+        .retainAll(members.stream().filter(each -> !each.learner()).map(MemberInfo::id).toList());
+    Retention own = own();
+    stored.set(all.values().stream().filter(each -> addsTo(own, each)).toList());
+  }
+
+  private static boolean addsTo(Retention own, Retention other) {
+    AutoCompaction setting = settingOf(other);
+    return (other.getStrict() && !own.getStrict())
+        || !(setting instanceof AutoCompaction.Off || setting.equals(settingOf(own)));
   }
 
   /** Members of etcd keep their history, so by default a member that moves from etcd does, too. */
@@ -136,7 +163,6 @@ public final class Retentions implements PeriodicTask {
     if (retention != null) {
       return retention.getStrict() ? Consent.REFUSED : Consent.GIVEN;
     }
-    boolean waits = clock.nanoTime() - startNanos < PATIENCE_NANOS && !cluster.etcdMode().isOn();
     return waits ? Consent.AWAITED : Consent.GIVEN;
   }
 

@@ -41,6 +41,9 @@ public final class SpaceMonitor implements PeriodicTask {
     Map<Long, HealthReport> reports =
         members.size() > 1 ? member.health().reports(Map.of()) : Map.of();
     retentions.learn(members, reports);
+    if (member.isReady().getAsBoolean()) { // before, the list of members may be an old one
+      retentions.store(members);
+    }
     List<Long> voters =
         members.stream().filter(each -> !each.learner()).map(MemberInfo::id).toList();
     List<HealthReport> others =

@@ -68,6 +68,13 @@ public enum DirectoryEntry {
       Place.LOG, "cluster-format-N", "[1-9][0-9]{0,8}", "keeps out releases that are too old"),
   FOUNDING_FORMAT(
       Place.LOG, "founding-format-N", "[1-9][0-9]{0,8}", "the format that a founder asks for"),
+  HEAP_SHARE(
+      Place.LOG, "heap-share-BYTES", "[0-9]{1,19}", "the share that the store has grown under"),
+  RETENTION(
+      Place.LOG,
+      "retention-ID",
+      "([0-9a-f]{1,16}-){3}[01]",
+      "a voter's retention that differs from this member's"),
   JOIN(Place.LOG, "join", "what `--balsa-join` remembers"),
   LOG_FROM_ETCD(Place.LOG, "balsa-log", "the new log during a takeover"),
   JVM_LOCK(Place.BOTH, "balsa.jvm.lock", "keeps out other members of the same JVM"),
