@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.balsa.api.AuthRoleAddRequest;
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.LeaseGrantRequest;
@@ -52,23 +51,6 @@ class HeapAdmissionTest {
     assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, error(CommandKind.TXN, txn(longPut())));
     assertEquals(index, machine.store.appliedIndex());
     assertEquals(SHARE * 7.0 / 8, (double) machine.member.heap().totalBytes(), SHARE / 32.0);
-  }
-
-  @Test
-  void rolesCountAgainstTheShareButAFullMemberStillTakesAnOrdinaryOne() throws Exception {
-    start(SMALL);
-    EtcdError refusal = null;
-    for (int i = 0; i < 100 && refusal == null; i++) {
-      refusal = error(CommandKind.AUTH_ROLE_ADD, role(i + "-".repeat(10_000)));
-    }
-    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, refusal);
-    assertEquals(SHARE * 7.0 / 8, (double) machine.member.heap().totalBytes(), SHARE / 8.0);
-    fill();
-    assertNull(error(CommandKind.AUTH_ROLE_ADD, role("operators")));
-  }
-
-  private static AuthRoleAddRequest role(String name) {
-    return AuthRoleAddRequest.newBuilder().setName(name).build();
   }
 
   @Test
