@@ -15,10 +15,10 @@ public final class PinnedRevision implements AutoCloseable {
   private final Supplier<View> newest;
   private final long revision;
 
-  /** Null until a removal has overtaken the reader. Written under the lock of {@link #pins}. */
+  /** Null until a removal has overtaken the reader. Written by {@link RevisionPins}. */
   volatile RevisionPins.Frozen frozen;
 
-  /** Whether the revision can no longer be read. Written under the same lock. */
+  /** Whether the revision can no longer be read. Written likewise. */
   volatile boolean lost;
 
   PinnedRevision(RevisionPins pins, Supplier<View> newest, long revision) {
@@ -36,8 +36,9 @@ public final class PinnedRevision implements AutoCloseable {
    * not compacted.
    *
    * @param step must not keep the view; it is repeated if it fails because the store has changed
-   * @throws MvccException COMPACTED if the revision was removed before it was pinned, or if keeping
-   *     it has come to take too much heap; or what the step throws
+   * @throws MvccException COMPACTED if the revision was removed before it was pinned, if keeping it
+   *     has come to take too much heap, or if an installed snapshot lacks it; or what the step
+   *     throws
    */
   public <T> T read(Function<View, T> step) {
     View source = source();
@@ -55,12 +56,11 @@ public final class PinnedRevision implements AutoCloseable {
   private View source() {
     View view = newest.get(); // first: if the pin is untouched afterwards, nothing was removed
     RevisionPins.Frozen kept = frozen;
-    boolean isReplaced = view.pins() != pins;
-    if (isReplaced ? view.compactRevision() > revision : lost) {
+    if (lost) {
       throw new MvccException(
           Kind.COMPACTED, "revision " + revision + " has been compacted while it was being read");
     }
-    return kept == null || isReplaced ? view : kept.view();
+    return kept == null ? view : kept.view();
   }
 
   private View sourceAfter(View failed, MvccException failure) {

@@ -27,11 +27,18 @@ final class RevisionPins {
    */
   record Frozen(View view, SnapshotBackend backend, long replacedBytes, Set<PinnedRevision> pins) {}
 
-  private final KeyIndex index;
-  private final Compactor compactor;
   private final long maxBytes;
 
   // Guarded by this.
+
+  /** Both are null after {@link #handOver}, so that open pins do not keep a replaced index. */
+  private KeyIndex index;
+
+  private Compactor compactor;
+
+  /** Has the pins after {@link #handOver}; null before. */
+  private RevisionPins successor;
+
   private final Set<PinnedRevision> following = new LinkedHashSet<>();
   private final ArrayDeque<Frozen> frozen = new ArrayDeque<>();
 
@@ -50,17 +57,42 @@ final class RevisionPins {
     this.maxBytes = maxBytes;
   }
 
-  synchronized PinnedRevision add(long revision, Supplier<View> newest) {
+  PinnedRevision add(long revision, Supplier<View> newest) {
     PinnedRevision pin = new PinnedRevision(this, newest, revision);
-    if (revision < removing) {
-      pin.lost = true;
-    } else {
-      following.add(pin);
-    }
+    add(pin);
     return pin;
   }
 
+  private synchronized void add(PinnedRevision pin) {
+    if (pin.revision() < removing) {
+      pin.lost = true;
+    } else if (successor != null) {
+      successor.add(pin);
+    } else {
+      following.add(pin);
+    }
+  }
+
+  /**
+   * Passes the pins on to the contents that replace this store's. Those whose revision is compacted
+   * there are lost. Apply thread.
+   */
+  synchronized void handOver(RevisionPins next) {
+    while (!frozen.isEmpty()) {
+      dropOldest();
+    }
+    following.forEach(next::add);
+    following.clear();
+    successor = next;
+    index = null;
+    compactor = null;
+  }
+
   synchronized void remove(PinnedRevision pin) {
+    if (successor != null) {
+      successor.remove(pin);
+      return;
+    }
     Frozen kept = pin.frozen;
     pin.lost = true;
     pin.frozen = null;
@@ -105,10 +137,14 @@ final class RevisionPins {
     if (hasFrozen) {
       synchronized (this) {
         while (!frozen.isEmpty() && keptBytes() > maxBytes) {
-          new LinkedHashSet<>(frozen.element().pins).forEach(this::remove);
+          dropOldest();
         }
       }
     }
+  }
+
+  private void dropOldest() {
+    new LinkedHashSet<>(frozen.element().pins).forEach(this::remove);
   }
 
   private long keptBytes() {

@@ -91,16 +91,15 @@ public final class Store implements AutoCloseable {
     }
     if (copy.appliedIndex() <= view.appliedIndex()) {
       throw new IllegalArgumentException(
-          "a snapshot at index "
-              + copy.appliedIndex()
-              + " cannot replace the store at index "
-              + view.appliedIndex());
+          "a snapshot at index %s cannot replace the store at index %s"
+              .formatted(copy.appliedIndex(), view.appliedIndex()));
     }
     writeBatch();
     Backend replaced = contents.backend;
     contents = copy.take();
     durability.durable(copy.appliedIndex());
     try {
+      view.pins().handOver(contents.pins); // first: some pins must not read the new view
       publish(copy.appliedIndex(), copy.appliedTerm());
     } catch (OutOfMemoryError e) { // close() knows only the backend of the view
       contents.backend.close();

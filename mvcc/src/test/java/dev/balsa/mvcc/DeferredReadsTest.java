@@ -15,6 +15,7 @@ import dev.balsa.mvcc.backend.ForwardingBackend;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.backend.Space;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -233,6 +234,54 @@ class DeferredReadsTest {
         MvccException lost = assertThrows(MvccException.class, () -> reader.loadList(1 << 20));
         assertEquals(MvccException.Kind.COMPACTED, lost.kind());
       }
+    }
+  }
+
+  /** Installs a store with the same first three revisions and one more, which may be compacted. */
+  private static void installLater(Store store, boolean compacted) {
+    MemoryBackend backend = new MemoryBackend();
+    Store ahead = Store.open(backend, SMALL);
+    put(ahead, "a", new byte[1_000]);
+    put(ahead, "b", new byte[1_000]);
+    put(ahead, "a", new byte[2_000]);
+    if (compacted) {
+      compactAll(ahead);
+    }
+    ahead.flush();
+    store.install(PreparedStore.open(backend.crashed(), SMALL));
+    ahead.close();
+    store.closeRetired();
+  }
+
+  private static ResultReader listOfTwoKeys(Store store) {
+    put(store, "a", new byte[1_000]);
+    put(store, "b", new byte[1_000]);
+    return store.view().read(Op.Range.of(ALL, 0));
+  }
+
+  @Test
+  void aReaderOutlastsASnapshotAndTheCompactionAfterIt() {
+    try (Store store = Store.open(new MemoryBackend(), SMALL);
+        ResultReader reader = listOfTwoKeys(store)) {
+      OpResult expected = reader.load(Long.MAX_VALUE);
+      installLater(store, false);
+      compactAll(store);
+      assertEquals(expected, reader.load(Long.MAX_VALUE));
+    }
+  }
+
+  @Test
+  void aReaderDoesNotKeepTheIndexThatASnapshotHasReplaced() {
+    try (Store store = Store.open(new MemoryBackend(), SMALL);
+        ResultReader reader = listOfTwoKeys(store)) {
+      WeakReference<KeyIndex> replaced = new WeakReference<>(store.contents().index);
+      installLater(store, true);
+      for (int i = 0; i < 10 && replaced.get() != null; i++) {
+        System.gc();
+      }
+      assertNull(replaced.get());
+      MvccException lost = assertThrows(MvccException.class, () -> reader.load(Long.MAX_VALUE));
+      assertEquals(MvccException.Kind.COMPACTED, lost.kind());
     }
   }
 }
