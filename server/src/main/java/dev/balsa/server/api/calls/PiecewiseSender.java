@@ -11,7 +11,6 @@ import dev.balsa.server.platform.logging.Log;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 
 /**
  * Sends one {@link PiecewiseMessage}: measures it, and then reads a piece whenever the client has
@@ -95,8 +94,7 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
     try {
       ending = advance();
     } catch (RuntimeException e) {
-      Status status =
-          e instanceof StatusRuntimeException known ? known.getStatus() : StatusMapper.of(e);
+      Status status = StatusMapper.ofResponse(e);
       ending = () -> target.fail(status);
     } finally {
       if (ending != null) {

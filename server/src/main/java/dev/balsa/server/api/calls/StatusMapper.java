@@ -40,6 +40,11 @@ public final class StatusMapper {
     return Status.INTERNAL.withDescription("internal error: " + failure);
   }
 
+  /** The same for reading a response, which may name its own status. */
+  static Status ofResponse(RuntimeException failure) {
+    return failure instanceof StatusRuntimeException known ? known.getStatus() : of(failure);
+  }
+
   /**
    * The status for a failed step of a lock or election call. etcd's lock and election services call
    * their server through a client, which keeps the text of an error but loses its code.

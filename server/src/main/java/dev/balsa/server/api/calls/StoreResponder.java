@@ -85,7 +85,7 @@ final class StoreResponder {
         admit(response, reservedBytes);
       }
     } catch (RuntimeException e) {
-      call.fail(StatusMapper.of(e));
+      call.fail(StatusMapper.ofResponse(e));
     }
   }
 

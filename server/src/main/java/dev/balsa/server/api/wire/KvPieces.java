@@ -4,9 +4,11 @@ import dev.balsa.mvcc.EncodedRange;
 import dev.balsa.mvcc.OpResult;
 import dev.balsa.mvcc.RangeCursor;
 import dev.balsa.mvcc.ResultReader;
+import dev.balsa.mvcc.View;
 import dev.balsa.server.api.audit.JsonLine;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
+import java.util.function.Function;
 
 /**
  * A response of the KV service whose versions are read while it is sent. Its bytes are those of
@@ -89,16 +91,20 @@ final class KvPieces implements PiecewiseMessage {
       unmeasured.remove();
       return;
     }
-    long bytes = reader.read(view -> cursor.skip(view, PIECE_BYTES));
+    long bytes = read(view -> cursor.skip(view, PIECE_BYTES));
     partBytes += bytes;
     allBytes += bytes;
     if (cursor.isDone()) {
-      measured.put(part, new Measured(partBytes, cursor.more(), reader.read(cursor::count)));
+      measured.put(part, new Measured(partBytes, cursor.more(), read(cursor::count)));
       entries += cursor.keys();
       unmeasured.remove();
       cursor = null;
       partBytes = 0;
     }
+  }
+
+  private <T> T read(Function<View, T> step) {
+    return PinnedReads.repeatable(() -> reader.read(step));
   }
 
   private long sizeOf(ResponseHeaderBytes own, OpResult part) {
@@ -165,7 +171,7 @@ final class KvPieces implements PiecewiseMessage {
       if (cursor != null) {
         long room = PIECE_BYTES - piece.size();
         for (EncodedRange.Part versions :
-            reader.read(view -> cursor.next(view, section.field, Long.MAX_VALUE, room))) {
+            read(view -> cursor.next(view, section.field, Long.MAX_VALUE, room))) {
           piece.add(versions);
         }
       }

@@ -46,10 +46,10 @@ public final class KvResponses {
    */
   public static Response read(ResponseHeaderBytes header, ResultReader reader, long wholeBytes) {
     if (reader.isPlainList()) {
-      EncodedRange list = reader.loadList(wholeBytes);
+      EncodedRange list = PinnedReads.repeatable(() -> reader.loadList(wholeBytes));
       return list != null ? new EncodedList(header, list) : new KvPieces(header, reader.retain());
     }
-    OpResult result = reader.load(wholeBytes);
+    OpResult result = PinnedReads.repeatable(() -> reader.load(wholeBytes));
     return result != null ? of(header, result) : new KvPieces(header, reader.retain());
   }
 

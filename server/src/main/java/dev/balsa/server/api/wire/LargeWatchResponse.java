@@ -1,10 +1,7 @@
 package dev.balsa.server.api.wire;
 
-import dev.balsa.mvcc.MvccException;
 import dev.balsa.watch.EventBatch;
 import dev.balsa.watch.LargeRevision;
-import io.grpc.Status;
-import java.util.function.Supplier;
 
 /** The next {@code WatchResponse} of a {@link LargeRevision}, which its owner closes. */
 public final class LargeWatchResponse implements PiecewiseMessage {
@@ -25,7 +22,7 @@ public final class LargeWatchResponse implements PiecewiseMessage {
   /** Returns 0 if the watcher filters all events out. */
   @Override
   public long measure(long maxBytes) {
-    long bytes = resumable(() -> revision.measure(maxBytes));
+    long bytes = PinnedReads.repeatable(() -> revision.measure(maxBytes));
     if (bytes == LargeRevision.UNMEASURED) {
       return UNMEASURED;
     }
@@ -39,20 +36,8 @@ public final class LargeWatchResponse implements PiecewiseMessage {
     head = null;
     return first != null
         ? first
-        : new WireMessage.Encoded(null, resumable(() -> revision.read(PIECE_BYTES)).wire());
-  }
-
-  /**
-   * Clients resume all watchers of a stream that is unavailable, and end only the compacted one.
-   */
-  private static <T> T resumable(Supplier<T> read) {
-    try {
-      return read.get();
-    } catch (MvccException e) {
-      throw e.kind() == MvccException.Kind.COMPACTED
-          ? Status.UNAVAILABLE.withDescription(e.getMessage()).asRuntimeException()
-          : e;
-    }
+        : new WireMessage.Encoded(
+            null, PinnedReads.repeatable(() -> revision.read(PIECE_BYTES)).wire());
   }
 
   @Override
