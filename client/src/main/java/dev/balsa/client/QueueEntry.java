@@ -127,48 +127,71 @@ final class QueueEntry {
     private final Get queue = Get.prefix(prefix).keysOnly().limit(MAX_KEYS_READ);
     private int conflicts;
 
+    private Compare unleased() {
+      return Compare.lease(KeyRange.prefix(prefix)).equalTo(0);
+    }
+
     private void begin(boolean onlyIfFree) {
-      Compare unleased = Compare.lease(KeyRange.prefix(prefix)).equalTo(0);
       if (!onlyIfFree) {
         put(null);
       } else if (policy.isExclusive()) {
-        put(unleased);
+        put(unleased());
       } else { // no condition can count holders
+        Recovery.whenDone(queues.kv.get(queue), this::readKeys, onThrow);
+      }
+    }
+
+    /**
+     * If no key shows a lease, the server may omit leases, and a comparison tells. That reads all
+     * values with the prefix, so it is for short lists only.
+     */
+    private void readKeys(GetResult found, Throwable failure) {
+      if (failure != null) {
+        joined.completeExceptionally(failure);
+      } else if (found.more()
+          || QueueKeys.showsLeases(found)
+          || QueueKeys.incomplete(found.kvs(), prefix, false, false).isEmpty()) {
+        complete(found, true, this::putIfFree);
+      } else {
         Recovery.whenDone(
-            queues.kv.commit(Txn.when(unleased).then(queue).orElse(queue)), this::read, onThrow);
+            queues.kv.commit(Txn.when(unleased()).then(queue).orElse(queue)), this::read, onThrow);
       }
     }
 
     private void read(TxnResult result, Throwable failure) {
       if (failure == null) {
+        GetResult found = queueIn(result, 0);
         complete(
-            result,
-            0,
-            result.succeeded() || result.get(0).more() || QueueKeys.showsLeases(result.get(0)),
+            found,
+            result.succeeded() || found.more() || QueueKeys.showsLeases(found),
             this::putIfFree);
       } else {
         joined.completeExceptionally(failure);
       }
     }
 
-    /** Continues with the queue that a transaction has read, when it has what the policy needs. */
-    private void complete(
-        TxnResult result, int index, boolean hasLeases, Consumer<GetResult> next) {
+    /** The queue as a transaction has read it, with the transaction's header. */
+    private static GetResult queueIn(TxnResult result, int index) {
       GetResult found = result.get(index);
+      return new GetResult(result.header(), found.kvs(), found.more(), found.count());
+    }
+
+    /** Continues with the keys that were read, when they have what the policy needs. */
+    private void complete(GetResult found, boolean hasLeases, Consumer<GetResult> next) {
       List<KeyRange> missing =
           QueueKeys.incomplete(found.kvs(), prefix, hasLeases, policy.reader());
       if (missing.isEmpty()
           || (found.count() == 1 && createRevision > 0)) { // or alone in the queue
-        next.accept(new GetResult(result.header(), found.kvs(), found.more(), found.count()));
+        next.accept(found);
         return;
       }
       Recovery.whenDone(
-          QueueKeys.completed(queues.kv, found.kvs(), missing, result.revision()),
+          QueueKeys.completed(queues.kv, found.kvs(), missing, found.revision()),
           (kvs, failure) -> {
             if (failure == null) {
-              next.accept(new GetResult(result.header(), kvs, found.more(), found.count()));
+              next.accept(new GetResult(found.header(), kvs, found.more(), found.count()));
             } else if (Reply.reason(failure) instanceof CompactedException) {
-              next.accept(new GetResult(result.header(), List.of(), true, found.count()));
+              next.accept(new GetResult(found.header(), List.of(), true, found.count()));
             } else {
               joined.completeExceptionally(Reply.failureOf(failure));
             }
@@ -221,14 +244,14 @@ final class QueueEntry {
             result.succeeded()
                 ? QueueKeys.showsLeases(result.get(2))
                 : QueueKeys.showsLeases(result.get(1));
-        complete(result, 1, hasLeases, joined::complete);
+        complete(queueIn(result, 1), hasLeases, joined::complete);
       } else if (existing != null) { // another client uses the lease in this queue
         key = randomKey();
         put(free);
       } else {
         // If the queue is long, the ticket decides after the put, with all of it.
-        GetResult found = result.get(1);
-        complete(result, 1, found.more() || QueueKeys.showsLeases(found), this::putIfFree);
+        GetResult found = queueIn(result, 1);
+        complete(found, found.more() || QueueKeys.showsLeases(found), this::putIfFree);
       }
     }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.MessageLite;
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.RangeResponse;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.api.TxnResponse;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -38,6 +41,13 @@ class LockNeighboursTest extends OnEachServer {
   private static final int VALUE_BYTES = 20_000;
 
   private final AtomicLong largestResponse = new AtomicLong();
+  private final AtomicLong leaseComparisons = new AtomicLong();
+
+  @BeforeEach
+  void resetCounts() {
+    largestResponse.set(0);
+    leaseComparisons.set(0);
+  }
 
   private BalsaClient connect(boolean omitsLeases) {
     return BalsaClient.builder()
@@ -93,6 +103,19 @@ class LockNeighboursTest extends OnEachServer {
     assertTrue(largestResponse.get() < VALUE_BYTES, largestResponse + " bytes");
   }
 
+  /** etcd and older releases load all values of a range to compare its leases. */
+  @Test
+  void readersAndSemaphoresCompareNoLeasesOfManyNeighbours() {
+    putOrders(70);
+    try (BalsaClient locking = connect(true)) {
+      for (NamedLock lock :
+          List.of(locking.locks().read("orders"), locking.locks().semaphore("orders", 2))) {
+        lock.tryAcquire(TTL, Duration.ZERO).await().orElseThrow().unlock().await();
+      }
+    }
+    assertEquals(0, leaseComparisons.get());
+  }
+
   @Test
   void locksExcludeEachOtherIfTheServerOmitsLeasesFromReadsOfKeys() {
     try (BalsaClient locking = connect(true)) {
@@ -122,6 +145,10 @@ class LockNeighboursTest extends OnEachServer {
         @Override
         public void sendMessage(Q message) {
           request = message;
+          if (message instanceof TxnRequest txn) {
+            leaseComparisons.addAndGet(
+                txn.getCompareList().stream().filter(each -> each.hasLease()).count());
+          }
           super.sendMessage(message);
         }
 
@@ -130,20 +157,28 @@ class LockNeighboursTest extends OnEachServer {
           super.start(
               new SimpleForwardingClientCallListener<>(listener) {
                 @Override
-                @SuppressWarnings("unchecked") // the response to a transaction
+                @SuppressWarnings("unchecked") // the response keeps its type
                 public void onMessage(A message) {
                   largestResponse.accumulateAndGet(
                       ((MessageLite) message).getSerializedSize(), Math::max);
-                  super.onMessage(
-                      omitsLeases && request instanceof TxnRequest txn
-                          ? (A) withoutLeases(txn, (TxnResponse) message)
-                          : message);
+                  super.onMessage(omitsLeases ? (A) asOfEtcd37(request, message) : message);
                 }
               },
               headers);
         }
       };
     }
+  }
+
+  private static Object asOfEtcd37(Object request, Object response) {
+    if (request instanceof RangeRequest range && range.getKeysOnly()) {
+      RangeResponse.Builder changed = ((RangeResponse) response).toBuilder();
+      changed.getKvsBuilderList().forEach(kv -> kv.clearLease());
+      return changed.build();
+    }
+    return request instanceof TxnRequest txn
+        ? withoutLeases(txn, (TxnResponse) response)
+        : response;
   }
 
   private static TxnResponse withoutLeases(TxnRequest request, TxnResponse response) {
