@@ -140,7 +140,9 @@ class LockRequestsTest extends OnEachServer {
     Reply<HeldLock> second = queued(other.locks().read("job").acquire(TTL), 3);
     Reply<HeldLock> nextWriter = queued(other.locks().write("job").acquire(TTL), 4);
     Reply<HeldLock> late = queued(other.locks().read("job").acquire(TTL), 5);
-    tap.drain();
+    for (int reads = 0; reads < 3; Thread.onSpinWait()) { // each reader asks which keys are readers
+      reads += Collections.frequency(tap.drain(), "Range");
+    }
     writer.unlock().await();
     first.await();
     second.await();
