@@ -27,8 +27,8 @@ class OddDirectoriesTest extends ServerCluster {
     Files.writeString(directory.resolve(name).resolve("member/damaged"), "its store is damaged");
   }
 
-  @Test
-  void aDamagedMemberWhoseJoinListNamesOnlyItselfIsRebuiltByTheMemberItKnew() throws Exception {
+  /** Leaves a, whose join list names only itself, with a copy of its data that names b. */
+  private void rebuildTheFirstOfTwo() throws Exception {
     flags.addAll(List.of(joinList(0), "--balsa-voters=1"));
     start("a", 0);
     put("a", "kept");
@@ -48,6 +48,38 @@ class OddDirectoriesTest extends ServerCluster {
     assertEquals(clusterId, cluster("a").clusterId());
     assertNotEquals(formerId, cluster("a").memberId());
     assertEquals("kept", get("a"));
+  }
+
+  private void stopAndEmptyTheFirst() throws IOException {
+    kill("a");
+    Scratch.delete(directory.resolve("a/member"));
+  }
+
+  @Test
+  void aMemberWhoseJoinListNamesOnlyItselfIsRebuiltByTheMemberItKnewAndFoundsNoSecondCluster()
+      throws Exception {
+    rebuildTheFirstOfTwo();
+    kill("b");
+    stopAndEmptyTheFirst();
+    start("a", 0, "--balsa-voter-timeout=2s");
+    Path copy = directory.resolve("a/removed-damaged");
+    awaitReason("a", "to found a new cluster, move " + copy + " away");
+    kill("a");
+    Scratch.delete(copy);
+    start("a", 0);
+    assertEquals(1, cluster("a").members().size());
+  }
+
+  @Test
+  void aMemberWithAnotherJoinListDoesNotReturnToTheClusterOfItsFormerData() throws Exception {
+    rebuildTheFirstOfTwo();
+    long formerCluster = cluster("b").clusterId();
+    stopAndEmptyTheFirst();
+    flags.add(joinList(2, 3));
+    start("a", 2);
+    start("c", 3);
+    assertNotEquals(formerCluster, cluster("a").clusterId());
+    assertEquals(cluster("c").clusterId(), cluster("a").clusterId());
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.cluster.join.JoinSecret.Proof;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberIds;
+import dev.balsa.server.storage.directory.MemberFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +38,9 @@ final class EmptyPhase implements Phase {
   private final Application application;
   private final long founderId;
 
+  /** The other members that data which were set aside here have known. */
+  private final List<Peer> formerPeers;
+
   /** The reports of the last survey. */
   private List<Report> latest = List.of();
 
@@ -55,13 +59,10 @@ final class EmptyPhase implements Phase {
         stored.getFounderId() != 0
             ? stored.getFounderId()
             : MemberIds.ofOther(context.environment().secrets("join-id").nextLong() | 1);
-    // A rebuilt member must not found a second cluster, even if its join list names only itself.
-    for (Peer peer : JoinFile.formerPeers(context.directories())) {
-      if (!peer.getName().equals(context.config().name())
-          && Collections.disjoint(peer.getUrlsList(), context.config().peerUrls())) {
-        known.require(peer, false, newsNanos);
-      }
-    }
+    this.formerPeers =
+        JoinFile.formerPeers(context.directories()).stream()
+            .filter(peer -> Collections.disjoint(peer.getUrlsList(), context.config().peerUrls()))
+            .toList();
     for (Peer peer : stored.getAccepted().getParticipantsList()) {
       if (peer.getId() != founderId) {
         known.require(peer, false, newsNanos);
@@ -120,6 +121,13 @@ final class EmptyPhase implements Phase {
   @Override
   public void onSurvey(Survey.Result result) throws IOException {
     listed |= result.foundSelf();
+    // A rebuilt member whose join list names only itself must not found a second cluster. Any
+    // other list takes precedence, because the machine may have gone to another cluster.
+    boolean seeksFormerPeers =
+        result.foundSelf() && result.addresses() == 1 && !formerPeers.isEmpty();
+    if (seeksFormerPeers) {
+      formerPeers.forEach(known::hint);
+    }
     List<Answer> answers = result.answers();
     latest = answers.stream().filter(each -> isProven(each.proof())).map(Answer::report).toList();
     List<String> missing = known.missingFrom(latest, context.now());
@@ -137,11 +145,20 @@ final class EmptyPhase implements Phase {
     }
     backups.refresh();
     String obstacle = obstacle(result, missing);
-    if (obstacle.isEmpty()) {
+    if (seeksFormerPeers && !formerPeers.stream().allMatch(this::hasAnswered)) {
+      waitFor(
+          "the members that this one knew do not answer; to found a new cluster, move %s away and restart this member"
+              .formatted(MemberFiles.text(context.directories().setAside())));
+    } else if (obstacle.isEmpty()) {
       take(Founding.next(report(), latest, context.config().founders()), result);
     } else {
       waitFor(obstacle);
     }
+  }
+
+  private boolean hasAnswered(Peer peer) {
+    return latest.stream()
+        .anyMatch(each -> !Collections.disjoint(each.getSelf().getUrlsList(), peer.getUrlsList()));
   }
 
   /** Why this member may not consider a founding; empty if it may. */

@@ -222,11 +222,11 @@ final class RunningPhase implements Phase {
     admission.warnIfClosed();
     compareVoters();
     requireProofsOnceAllGiveThem();
-    rememberPeers();
     alarm.tick();
     if (cluster.status().hasLeader()) {
       ledNanos = context.now();
     }
+    rememberPeers(); // last, because it fails on a full disk
   }
 
   private void rememberPeers() throws IOException {
