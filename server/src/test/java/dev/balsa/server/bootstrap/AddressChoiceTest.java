@@ -171,6 +171,13 @@ class AddressChoiceTest {
   }
 
   @Test
+  void aStoreThatCameAsASnapshotCountsAsData() throws IOException {
+    assertEquals("http://10.0.0.1:2380?", choice(JOIN));
+    Files.createDirectories(given().memberDir().resolve("store-00000000000004d2"));
+    assertEquals("http://10.0.0.1:2380", choice(JOIN));
+  }
+
+  @Test
   void aWrongGuessStartsTheMemberOverOnceDnsAnswers() throws IOException {
     machine.addDefaultRoute();
     AddressConfirmation start = new AddressConfirmation(given(JOIN), machine);

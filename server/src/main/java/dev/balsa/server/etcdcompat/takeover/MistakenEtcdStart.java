@@ -4,8 +4,8 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.history.EntryTime;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.store.EtcdStub;
-import dev.balsa.server.storage.store.ImportedStore;
 import dev.balsa.wal.LogContents;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.Disk;
@@ -31,7 +31,7 @@ public final class MistakenEtcdStart {
    */
   public static void undo(Disk disk, Path memberDir, Path walDir) throws IOException {
     if (EtcdStub.isEtcds(disk, memberDir)
-        && ImportedStore.exists(disk, memberDir)
+        && !new MemberFiles(disk, memberDir.getParent(), walDir).stores().isEmpty()
         && Wal.exists(disk, walDir)
         && appliedIndex(disk, memberDir) == 0
         && isBalsas(disk, memberDir, walDir)) {

@@ -64,7 +64,7 @@ public final class DataMoves {
    * opened anything in them, and the disk does not encrypt.
    */
   public void finish() throws IOException {
-    if (disk.exists(order(EMPTY)) && Wal.exists(disk, own.walDir())) {
+    if (disk.exists(order(EMPTY)) && hasData()) {
       disk.rename(order(EMPTY), order("0")); // a volume with data was mounted since the order
       disk.syncDirectory(dataDir);
     }
@@ -78,6 +78,12 @@ public final class DataMoves {
       disk.syncDirectory(dataDir);
     }
     Directories.deleteTree(disk, RESTORING.in(dataDir));
+  }
+
+  private boolean hasData() throws IOException {
+    return Wal.exists(disk, own.walDir())
+        || !own.stores().isEmpty()
+        || disk.exists(DirectoryEntry.ETCD_SNAP.in(own.memberDir()));
   }
 
   /** Orders that the data of a removed member be set aside, and kept. */

@@ -38,7 +38,8 @@ import java.util.Optional;
  *
  * <p>[INVARIANT] No start serves a store with another cluster's log, or begins a new log beside
  * existing data. None gives up data: only the cluster can allow a rebuild, and the data are set
- * aside then. A directory that may merely be unmounted or misnamed never counts as damaged.
+ * aside then. With {@code --wal-dir}, a directory that may merely be unmounted or misnamed never
+ * counts as damaged.
  */
 public final class StartPolicy {
 
@@ -50,7 +51,11 @@ public final class StartPolicy {
     FOUND,
     /** Runs as the member that the log names, and applies what the store lacks. */
     RESUME,
-    /** Sets the data aside or moves restored ones in, as ordered, and decides again. */
+    /**
+     * Does what {@link DataMoves} has ordered, and decides again. For {@code .removing-ID}, it sets
+     * the remaining data aside, on their own file system. It moves {@code .restored} in. It deletes
+     * {@code .restoring}, which is incomplete, and touches nothing else for that.
+     */
     FINISH_MOVE,
     /**
      * Converts etcd's files, and resumes. If etcd was started on Balsa's data by mistake, its empty
@@ -159,7 +164,8 @@ public final class StartPolicy {
 
   /** Log and store have been read. Of several stores, the first that reaches the log counts. */
   private static Decision compare(StartFacts found, Contents read, Flags flags) {
-    // The members that the log begins with have never been members in the store.
+    // The members that the log begins with have never been members in the store. A restore gives
+    // its members new IDs, and forgets the old ones.
     if (read.strangers()) {
       return refuse(FOREIGN_LOG);
     }

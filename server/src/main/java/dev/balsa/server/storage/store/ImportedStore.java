@@ -19,11 +19,6 @@ public final class ImportedStore {
 
   private ImportedStore() {}
 
-  /** Whether Balsa has a store there. */
-  public static boolean exists(Disk disk, Path memberDir) throws IOException {
-    return new StoreGenerations(disk, memberDir).hasStore();
-  }
-
   /** Removes all of Balsa's stores, because the directory belongs to etcd. */
   public static void removeAll(Disk disk, Path memberDir) throws IOException {
     new StoreGenerations(disk, memberDir).removeAll();

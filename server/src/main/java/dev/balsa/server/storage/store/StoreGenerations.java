@@ -144,10 +144,6 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
     }
   }
 
-  boolean hasStore() throws IOException {
-    return !stores().isEmpty();
-  }
-
   /** Whether a snapshot of the store is being sent. */
   boolean hasCopies() throws IOException {
     return disk.list(parent).stream().anyMatch(DirectoryEntry.OUTGOING_STORE::matches);

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves in every layout that a start accepts, with a power failure at each step. */
 class DataMovesTest {
@@ -157,13 +158,25 @@ class DataMovesTest {
     return moves;
   }
 
-  @Test
-  void aRestoreKeepsDataThatWereMountedAfterItsOrder() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"wal/" + SEGMENT, "store/CURRENT", "snap/db"})
+  void aRestoreKeepsDataThatWereMountedAfterItsOrder(String file) throws IOException {
     MemberFiles files = MemberFiles.of(new SimulatedDisk(new SplittableRandom(1)), DATA);
     DataMoves moves = orderRestore(files);
-    create(files.disk(), files.walDir().resolve(SEGMENT));
+    create(files.disk(), files.memberDir().resolve(file));
     moves.finish();
-    assertIntact(files.disk(), DATA.resolve("removed-0/member/wal/" + SEGMENT));
+    assertIntact(files.disk(), DATA.resolve("removed-0/member/" + file));
+  }
+
+  @Test
+  void anUnfinishedRestoreIsDroppedAndEtcdsFilesStay() throws IOException {
+    MemberFiles files = MemberFiles.of(new SimulatedDisk(new SplittableRandom(1)), DATA);
+    DataMoves moves = new DataMoves(files);
+    create(files.disk(), moves.prepareRestore().resolve("member/store/CURRENT"));
+    create(files.disk(), DATA.resolve("member/snap/db"));
+    moves.finish();
+    assertEquals(List.of("member"), files.disk().list(DATA));
+    assertEquals(List.of(DATA.resolve("member/snap")), files.memberFiles());
   }
 
   @Test
