@@ -26,6 +26,8 @@ final class ErrorBoundaries implements Rule {
           "ServerMain BalsaServer EmbeddedBalsa EmbeddedMember MemberGroup MemberLauncher MemberSupervisor",
           // A shutdown goes on, and repeats a step by the rule of HeapProbe.
           "HeapProbe RetryingSteps CloseSteps LogDirectory",
+          // A response that cannot be written ends its call, whichever thread writes it.
+          "UnaryCall StreamCall",
           // The logs, which have to record the failure.
           "LineQueue LineWriter",
           // The client repeats its steps by the rule of Recovery, and ends or replaces what it

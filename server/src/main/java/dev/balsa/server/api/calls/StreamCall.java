@@ -299,7 +299,7 @@ public final class StreamCall {
         sendHeadersLocked();
         sending.run();
         return true;
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | OutOfMemoryError e) {
         thrown = e;
       }
     }

@@ -359,7 +359,7 @@ public final class UnaryCall {
     try {
       sending.run();
       return true;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       CallAbort.abort(call, e);
       return false;
     }
