@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 /**
  * Base class of tests that run on several kinds of servers; each test starts with an empty store.
  */
-@ParameterizedClass
+@ParameterizedClass(allowZeroInvocations = true)
 @ArgumentsSource(Servers.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Needs(value = Program.ETCD, variant = "ETCD")

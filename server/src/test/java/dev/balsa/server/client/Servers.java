@@ -1,5 +1,6 @@
 package dev.balsa.server.client;
 
+import dev.balsa.programs.NeedsExtension;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -22,6 +23,7 @@ final class Servers implements ArgumentsProvider {
                 server != Server.THREE
                     || WHOLE
                     || tests.isAnnotationPresent(AlsoOnThreeMembers.class))
+        .filter(server -> NeedsExtension.runsVariant(context, server.name()))
         .map(Arguments::of);
   }
 }

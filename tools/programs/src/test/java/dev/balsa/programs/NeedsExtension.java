@@ -20,20 +20,39 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Disables a test whose programs are missing, and tells {@link Program} what it has declared. */
-final class NeedsExtension
+public final class NeedsExtension
     implements ExecutionCondition,
         BeforeAllCallback,
         BeforeEachCallback,
         AfterEachCallback,
         AfterAllCallback {
 
-  private static final Pattern VARIANT = Pattern.compile("-invocation:#\\d+]$");
+  private static final Pattern VARIANT = Pattern.compile("test-template-invocation:#\\d+]$");
+
+  NeedsExtension() {}
 
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    boolean isVariant = VARIANT.matcher(context.getUniqueId()).find();
+    return evaluate(context, isVariant ? context.getDisplayName() : "");
+  }
+
+  /**
+   * Whether this variant of a parameterized class runs. JUnit evaluates no condition for those, so
+   * the provider of the arguments has to ask.
+   */
+  public static boolean runsVariant(ExtensionContext context, String argument) {
+    return !evaluate(context, argument).isDisabled();
+  }
+
+  /**
+   * @param variant the text that shows its arguments; empty if the test has none
+   */
+  private static ConditionEvaluationResult evaluate(ExtensionContext context, String variant) {
+    List<String> arguments = List.of(variant.split("\\W+", -1));
     List<Program> missing =
         declarations(context)
-            .filter(needs -> needs.variant().isEmpty() || isVariant(context, needs.variant()))
+            .filter(needs -> needs.variant().isEmpty() || arguments.contains(needs.variant()))
             .flatMap(needs -> Arrays.stream(needs.value()))
             .filter(program -> program.find().isEmpty())
             .distinct()
@@ -45,18 +64,9 @@ final class NeedsExtension
       }
       return disabled(missing.stream().map(Program::command).toList() + " is not on the PATH");
     }
-    return "false".equals(System.getProperty("test.programs.other.variants")) && isVariant(context)
+    return !variant.isEmpty() && "false".equals(System.getProperty("test.programs.other.variants"))
         ? disabled("this variant needs no program")
         : enabled("the programs are installed");
-  }
-
-  private static boolean isVariant(ExtensionContext context) {
-    return VARIANT.matcher(context.getUniqueId()).find();
-  }
-
-  private static boolean isVariant(ExtensionContext context, String argument) {
-    return isVariant(context)
-        && List.of(context.getDisplayName().split("\\W+", -1)).contains(argument);
   }
 
   /** The annotations of a test and of everything that contains it. */
