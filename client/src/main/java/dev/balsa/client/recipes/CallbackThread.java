@@ -2,21 +2,21 @@ package dev.balsa.client.recipes;
 
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * One call of the application's code, on a thread of its own. A recipe's thread never runs such
- * code, so no callback can keep it from reporting a loss to the others. Thread-safe.
+ * One call of the application's code, and the thread that makes it. An interrupt reaches that
+ * thread only until the call has ended. Thread-safe.
  */
 final class CallbackThread {
 
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final AtomicBoolean asked = new AtomicBoolean();
   private final AtomicBoolean aborted = new AtomicBoolean();
+  private final Runnable body;
   private final Thread thread;
+  private volatile boolean ended;
   private volatile Throwable failure;
 
   /** Code of the application. */
@@ -25,10 +25,23 @@ final class CallbackThread {
   }
 
   /**
-   * @param afterwards runs on the new thread, once the outcome is known
+   * Prepares a call on a thread of its own.
+   *
+   * @param afterwards runs on that thread, once the outcome is known
    */
   CallbackThread(
       ClientEnvironment environment, String name, Callback callback, Runnable afterwards) {
+    body = bodyOf(callback, afterwards);
+    thread = environment.newThread(name, body);
+  }
+
+  /** Prepares a call that the current thread makes with {@link #runHere}. */
+  CallbackThread(Callback callback, Runnable afterwards) {
+    body = bodyOf(callback, afterwards);
+    thread = Thread.currentThread();
+  }
+
+  private Runnable bodyOf(Callback callback, Runnable afterwards) {
     FutureTask<Void> task =
         new FutureTask<>(
             () -> {
@@ -42,16 +55,22 @@ final class CallbackThread {
         };
     Consumer<Runnable> end =
         then -> {
-          ended.complete(null);
+          markEnded();
           then.run();
         };
-    thread =
-        environment.newThread(
-            name,
-            () -> {
-              task.run();
-              Recovery.run(end, afterwards);
-            });
+    return () -> {
+      task.run();
+      Recovery.run(end, afterwards);
+    };
+  }
+
+  private synchronized void markEnded() {
+    ended = true;
+  }
+
+  void runHere() {
+    body.run();
+    boolean unused = Thread.interrupted(); // it was meant for the call
   }
 
   void start(ClassLoader contextLoader) {
@@ -68,12 +87,7 @@ final class CallbackThread {
   }
 
   boolean hasEnded() {
-    return ended.isDone();
-  }
-
-  /** Returns whether the call ends within this time. */
-  boolean await(long nanos) {
-    return Wakeup.await(ended, nanos);
+    return ended;
   }
 
   /** What the call has thrown; null if nothing. */
@@ -84,13 +98,19 @@ final class CallbackThread {
   /** Interrupts the call once, so that it can still clean up. */
   void askToEnd() {
     if (!aborted.get() && !asked.getAndSet(true)) {
-      thread.interrupt();
+      interrupt();
     }
   }
 
   /** Interrupts the call once, even if it is cleaning up. */
   void abort() {
     if (!aborted.getAndSet(true)) {
+      interrupt();
+    }
+  }
+
+  private synchronized void interrupt() {
+    if (!ended) {
       thread.interrupt();
     }
   }

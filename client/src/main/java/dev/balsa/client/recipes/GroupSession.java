@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /**
  * An instance's part in a partition group under one lease. It learns what it owns from the cache
  * alone, never from a response, so a request with an unknown outcome needs no special care. Once it
- * has joined, it waits for no request and for no callback, so that a lost partition is stopped at
+ * has joined, it waits for no request, only for a listener, so that a lost partition is stopped at
  * once. Used only by the group's thread, unless noted.
  *
  * <p>An instance on which a partition keeps failing stands by, if another one has not failed on it:
@@ -115,7 +115,7 @@ final class GroupSession {
     try {
       thread.joined(this);
       cache.listen(table);
-      cache.listen((key, before, after) -> thread.wakeup.wake());
+      cache.listen((key, before, after) -> wake());
       Recovery.whenDone(cache.ended(), (closed, failure) -> distrust(failure), this::distrust);
       Consumer<Throwable> abort = any -> calls.abortAll();
       Recovery.whenDone(lease.lost(), (reason, ended) -> abort.accept(reason), abort);
@@ -157,7 +157,21 @@ final class GroupSession {
 
   private void distrust(Throwable reason) {
     tableFailure = reason;
-    thread.wakeup.wake();
+    wake();
+  }
+
+  /** For any thread. */
+  private void wake() {
+    if (isOver()) {
+      abort();
+    } else {
+      thread.wakeup.wake();
+    }
+  }
+
+  /** For any thread; interrupts the work, even if it is cleaning up. */
+  void abort() {
+    calls.abortAll();
   }
 
   private boolean isOver() {

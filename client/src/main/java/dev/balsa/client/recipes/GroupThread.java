@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * The thread of a partition group. It runs one session after another until it is closed, whatever
- * they throw. It is never interrupted, so that no request is abandoned halfway.
+ * they throw. It is interrupted only within a listener's call, so that no request is abandoned
+ * halfway.
  */
 final class GroupThread {
 
@@ -25,7 +26,6 @@ final class GroupThread {
   private volatile Thread thread;
   private volatile GroupSession session;
   private volatile boolean closing;
-  private volatile boolean aborted;
   private volatile boolean ended;
 
   GroupThread(BalsaClient client, String name) {
@@ -68,11 +68,6 @@ final class GroupThread {
     return closing || client.isClosed();
   }
 
-  /** Whether a caller of {@link #close} has given up waiting. */
-  boolean isAborted() {
-    return aborted;
-  }
-
   /** Waits for a tick before a retry, unless this is closed. */
   private void pause() {
     long end = environment.nanoTime() + Wakeup.TICK_NANOS;
@@ -109,7 +104,7 @@ final class GroupThread {
   /** Whether the caller is the application's work on a partition, which a close waits for. */
   boolean isCalledByWork() {
     GroupSession last = session;
-    return last != null && last.isCalledByWork();
+    return Thread.currentThread().equals(thread) || (last != null && last.isCalledByWork());
   }
 
   void shutdown() {
@@ -128,8 +123,10 @@ final class GroupThread {
       Thread.currentThread().interrupt();
     }
     boolean inTime = ended;
-    aborted = true;
-    wakeup.wake();
+    GroupSession last = session;
+    if (last != null) {
+      last.abort();
+    }
     return inTime;
   }
 }

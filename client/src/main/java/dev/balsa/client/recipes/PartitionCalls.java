@@ -1,13 +1,14 @@
 package dev.balsa.client.recipes;
 
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when the application is called for a group's partitions. A listener gets one call at a
- * time, except that no call may hold up the news of a loss. Used only by the group's thread, unless
- * noted.
+ * Calls the application for a group's partitions. Each {@link PartitionGroup.Work} gets a thread of
+ * its own. A listener is called by the group's thread, because it may rely on that for state
+ * without locks. Used only by that thread, unless noted.
  */
 final class PartitionCalls {
 
@@ -17,52 +18,42 @@ final class PartitionCalls {
   /** Added to a slice for each partition, because all are examined between two slices. */
   private static final long PARTITION_NANOS = TimeUnit.MICROSECONDS.toNanos(30);
 
-  /**
-   * For how long a lost partition waits for the call before its own. It halves with each call that
-   * takes longer, so quick calls stay in sequence, and many slow ones add up to little.
-   */
-  private static final long MAX_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  private static final long MIN_PATIENCE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
-
   /** The application's side of a group: one of the two is null. */
   record Target(PartitionGroup.Work work, PartitionGroup.Listener listener) {}
 
   final GroupThread thread;
   final Target target;
   private final String group;
-  private final Set<CallbackThread> active;
-  private final Set<CallbackThread> interruptible;
+  private final Set<CallbackThread> working;
 
-  private CallbackThread last;
-  private long lastNanos;
-  private long patienceNanos = MAX_PATIENCE_NANOS;
+  /** The listener's call that is under way, if it may be interrupted. */
+  private volatile CallbackThread starting;
+
+  private volatile boolean aborted;
 
   PartitionCalls(GroupThread thread, String group, Target target) {
     this.thread = thread;
     this.group = group;
     this.target = target;
-    active = thread.environment.newConcurrentSet();
-    interruptible = thread.environment.newConcurrentSet();
+    working = thread.environment.newConcurrentSet();
   }
 
   private long now() {
     return thread.environment.nanoTime();
   }
 
-  /** Stops and starts what is due, as far as that is possible without a long wait. */
+  /** Stops what is lost, and then stops and starts what is due until the slice is over. */
   void advance(Collection<PartitionClaim> claims) {
     claims.forEach(PartitionClaim::update);
     for (PartitionClaim claim : claims) {
       if (claim.needsStop() && claim.isLost()) {
-        awaitLastBriefly();
         claim.stop();
       }
     }
     long end = now() + SLICE_NANOS + claims.size() * PARTITION_NANOS;
     for (PartitionClaim claim : claims) {
       if (claim.needsStop()) {
-        if (!isFreeBy(end)) {
+        if (isPast(end)) {
           return;
         }
         claim.stop();
@@ -70,48 +61,31 @@ final class PartitionCalls {
     }
     for (PartitionClaim claim : claims) {
       if (claim.needsStart()) {
-        if (!isFreeBy(end) || thread.isClosing()) {
+        if (isPast(end) || thread.isClosing()) {
           return;
         }
         claim.start();
-        if (target.listener() != null && (!isFreeBy(end) || last.failure() != null)) {
-          return; // a start that has failed is stopped before the next one
-        }
       }
     }
   }
 
-  private void awaitLastBriefly() {
-    if (active.stream().allMatch(CallbackThread::hasEnded)) {
-      patienceNanos = MAX_PATIENCE_NANOS;
-    } else if (!last.await(lastNanos + patienceNanos - now())) {
-      patienceNanos = Math.max(MIN_PATIENCE_NANOS, patienceNanos / 2);
-    }
-  }
-
-  /** If not, the group's thread is woken when it can go on. */
-  private boolean isFreeBy(long endNanos) {
-    if (now() - endNanos > 0) {
+  /** If so, the group's thread goes on after a look at the keys. */
+  private boolean isPast(long endNanos) {
+    boolean past = now() - endNanos > 0;
+    if (past) {
       thread.wakeup.wake();
-      return false;
     }
-    return target.listener() == null
-        || active.stream().allMatch(call -> call.await(endNanos - now()));
+    return past;
   }
 
-  CallbackThread begin(int partition, CallbackThread.Callback callback, boolean mayInterrupt) {
-    String name = "balsa-group-" + group + "-" + partition;
+  CallbackThread beginWork(Partition partition) {
+    String name = "balsa-group-" + group + "-" + partition.number();
     CallbackThread call =
-        new CallbackThread(thread.environment, name, callback, thread.wakeup::wake);
-    if (target.listener() != null) {
-      active.removeIf(CallbackThread::hasEnded);
-    }
+        new CallbackThread(
+            thread.environment, name, () -> target.work().run(partition), thread.wakeup::wake);
     boolean started = false;
     try {
-      active.add(call);
-      if (mayInterrupt) {
-        interruptible.add(call);
-      }
+      working.add(call);
       call.start(Thread.currentThread().getContextClassLoader());
       started = true;
     } finally {
@@ -119,24 +93,64 @@ final class PartitionCalls {
         forget(call);
       }
     }
-    last = call;
-    lastNanos = now();
+    if (aborted) {
+      call.abort();
+    }
     return call;
   }
 
-  void forget(CallbackThread call) {
-    active.remove(call);
-    interruptible.remove(call);
+  void forget(CallbackThread work) {
+    working.remove(work);
   }
 
-  /** For any thread, so that a loss need not wait for the group's own. */
+  /** Returns what the listener has thrown, or null. */
+  Throwable startListener(Partition partition) {
+    CallbackThread call = prepare("start", partition, () -> target.listener().start(partition));
+    starting = call;
+    if (aborted) {
+      call.abort();
+    }
+    call.runHere();
+    starting = null;
+    return call.failure();
+  }
+
+  /** Returns what the listener has thrown, or null. */
+  Throwable stopListener(Partition partition) {
+    CallbackThread call = prepare("stop", partition, () -> target.listener().stop(partition));
+    call.runHere();
+    return call.failure();
+  }
+
+  private CallbackThread prepare(
+      String method, Partition partition, CallbackThread.Callback callback) {
+    CallbackThread call = new CallbackThread(callback, thread.wakeup::wake);
+    warnIfSlow(call, "its listener to " + method, partition);
+    return call;
+  }
+
+  void warnIfSlow(CallbackThread call, String what, Partition partition) {
+    thread.reporter.warnIfSlow(
+        call::hasEnded,
+        () ->
+            Optional.of(
+                "has waited %s s for %s %s"
+                    .formatted(RecipeReporter.SLOW_CALL_SECONDS, what, partition)));
+  }
+
+  /** Interrupts this session's work for good. For any thread, so that a loss need not wait. */
   void abortAll() {
-    interruptible.forEach(CallbackThread::abort);
+    aborted = true;
+    working.forEach(CallbackThread::abort);
+    CallbackThread call = starting;
+    if (call != null) {
+      call.abort();
+    }
     thread.wakeup.wake();
   }
 
   /** For any thread. */
   boolean includeCurrentThread() {
-    return active.stream().anyMatch(CallbackThread::isCurrent);
+    return working.stream().anyMatch(CallbackThread::isCurrent);
   }
 }

@@ -2,30 +2,17 @@ package dev.balsa.client.recipes;
 
 import dev.balsa.client.Compare;
 import java.lang.System.Logger.Level;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
  * A partition whose key this instance has, and the application's work on it. Used only by the
- * group's thread, which it never blocks.
+ * group's thread.
  */
 final class PartitionClaim {
 
   /** After this long without an exception, a {@link PartitionGroup.Work} counts as running. */
   private static final long RECOVERED_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-  private enum Phase {
-    IDLE,
-    /** The listener's {@code start} is under way. */
-    STARTING,
-    /** The listener is due a call of {@code stop}. */
-    STARTED,
-    /** The listener's {@code stop} is under way. */
-    STOPPING,
-    /** The {@link PartitionGroup.Work} is under way. */
-    RUNNING
-  }
 
   final int number;
   final long fence;
@@ -35,13 +22,13 @@ final class PartitionClaim {
   private final PartitionFailures failures;
   private final GroupThread thread;
 
-  private Phase phase = Phase.IDLE;
+  /** Null unless the work is under way, or the listener is due a call of {@code stop}. */
   private Ownership ownership;
-  private CallbackThread call;
 
-  /** The last call for which a warning is scheduled. */
-  private CallbackThread timed;
+  /** Null unless a {@link PartitionGroup.Work} is under way. */
+  private CallbackThread work;
 
+  private boolean warnsIfSlow;
   private long startedNanos;
   private boolean failed;
   private boolean surrendered;
@@ -67,7 +54,7 @@ final class PartitionClaim {
 
   /** Whether the application may be at work, so that the key must stay. */
   boolean isStarted() {
-    return phase != Phase.IDLE;
+    return ownership != null;
   }
 
   /** Whether the work has started and not failed. */
@@ -94,77 +81,88 @@ final class PartitionClaim {
   }
 
   boolean needsStop() {
-    return phase == Phase.STARTED && (surrendered || failed || isLost());
+    return isStarted() && work == null && (surrendered || failed || isLost());
   }
 
   void start() {
     Ownership next = new Ownership();
-    PartitionCalls.Target target = calls.target;
-    if (target.work() != null) {
-      call = calls.begin(number, () -> target.work().run(next), true);
-      phase = Phase.RUNNING;
+    Throwable failure = null;
+    if (calls.target.work() != null) {
+      work = calls.beginWork(next);
     } else {
-      call = calls.begin(number, () -> target.listener().start(next), true);
-      phase = Phase.STARTING;
+      failure = calls.startListener(next);
     }
     ownership = next;
-    failed = false;
+    failed = failure != null;
+    warnsIfSlow = false;
     startedNanos = thread.environment.nanoTime();
-    if (phase == Phase.STARTING) {
-      warnIfSlow("its listener to start");
+    if (failed) {
+      fail("failed to start " + next, failure);
+      stop();
+    } else if (work == null) {
+      failures.clear(number);
     }
   }
 
   void stop() {
+    Throwable failure = calls.stopListener(ownership);
+    Ownership last = end();
+    if (failure != null) {
+      failedToStop(last, failure);
+    }
+  }
+
+  private Ownership end() {
     Ownership last = ownership;
-    call = calls.begin(number, () -> calls.target.listener().stop(last), false);
-    phase = Phase.STOPPING;
-    warnIfSlow("its listener to stop");
+    last.over = true;
+    ownership = null;
+    work = null;
+    return last;
   }
 
-  /** Takes note of a call that has ended, and interrupts one that must. */
+  /** Takes note of work that has ended, and interrupts work that must. */
   void update() {
-    if (call == null) {
+    if (work == null) {
       return;
-    } else if (call.hasEnded()) {
-      ended(call.failure());
-    } else if (phase != Phase.STOPPING && (isLost() || thread.isAborted())) {
-      call.abort();
-    } else if (phase == Phase.RUNNING && surrendered) {
-      call.askToEnd();
     }
-    if (phase == Phase.RUNNING) {
-      long nanos = thread.environment.nanoTime() - startedNanos;
-      if ((surrendered || isLost()) && !call.equals(timed)) {
-        warnIfSlow("the interrupted work on");
-      } else if (nanos > RecipeRules.MAX_BACKOFF.toNanos()) {
-        failures.clear(number);
-      } else if (nanos > RECOVERED_NANOS) {
-        failures.recovered(number);
-      }
+    long nanos = thread.environment.nanoTime() - startedNanos;
+    if (work.hasEnded()) {
+      workEnded(work.failure());
+    } else if (surrendered || isLost()) {
+      interruptWork();
+    } else if (nanos > RecipeRules.MAX_BACKOFF.toNanos()) {
+      failures.clear(number);
+    } else if (nanos > RECOVERED_NANOS) {
+      failures.recovered(number);
     }
   }
 
-  private void ended(Throwable failure) {
-    Phase was = phase;
+  private void interruptWork() {
+    if (isLost()) {
+      work.abort();
+    } else {
+      work.askToEnd();
+    }
+    if (!warnsIfSlow) {
+      warnsIfSlow = true;
+      calls.warnIfSlow(work, "the interrupted work on", ownership);
+    }
+  }
+
+  private void workEnded(Throwable failure) {
     boolean wanted = !surrendered && !isLost() && !thread.isClosing();
-    calls.forget(call);
-    call = null;
-    phase = was == Phase.STARTING ? Phase.STARTED : Phase.IDLE;
-    if (phase == Phase.IDLE) {
-      ownership.over = true;
+    calls.forget(work);
+    Ownership last = end();
+    if (wanted) {
+      fail((failure == null ? "has returned unasked from " : "failed on ") + last, failure);
+    } else if (failure != null && !isInterrupt(failure)) {
+      failedToStop(last, failure);
     }
-    if (was == Phase.STARTING && failure == null) {
-      failures.clear(number);
-    } else if (was == Phase.STARTING) {
-      fail("failed to start " + ownership, failure);
-    } else if (was == Phase.RUNNING && wanted) {
-      String what = failure == null ? "has returned unasked from " : "failed on ";
-      fail(what + ownership, failure);
-    } else if (failure != null && !(was == Phase.RUNNING && isInterrupt(failure))) {
-      String message = "failed to stop " + ownership + ", which counts as stopped";
-      thread.reporter.log(Level.ERROR, message, failure);
-    }
+  }
+
+  private void failedToStop(Ownership last, Throwable failure) {
+    String message = "failed to stop " + last + ", which counts as stopped";
+    thread.reporter.log(Level.ERROR, message, failure);
   }
 
   private static boolean isInterrupt(Throwable failure) {
@@ -175,16 +173,6 @@ final class PartitionClaim {
   private void fail(String what, Throwable failure) {
     failed = true;
     thread.reporter.log(Level.ERROR, what + " in attempt " + failures.add(number), failure);
-  }
-
-  private void warnIfSlow(String what) {
-    timed = call;
-    thread.reporter.warnIfSlow(
-        call::hasEnded,
-        () ->
-            Optional.of(
-                "has waited %s s for %s partition %s"
-                    .formatted(RecipeReporter.SLOW_CALL_SECONDS, what, number)));
   }
 
   private final class Ownership implements Partition {

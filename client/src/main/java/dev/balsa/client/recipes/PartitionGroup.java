@@ -53,10 +53,10 @@ public final class PartitionGroup implements AutoCloseable {
   }
 
   /**
-   * Starts and stops work that has threads of its own; {@link Work} is simpler. The group makes one
-   * call at a time, so a call that blocks delays all others on this instance. Only {@link #stop}
-   * for a partition that was lost does not wait for such a call, because its next owner may be at
-   * work.
+   * Starts and stops work that has threads of its own; prefer {@link Work}. The group's own thread
+   * makes one call at a time, so a call that blocks delays all others on this instance, even after
+   * a loss, when the next owners may be at work. So the work should end by itself once {@link
+   * Partition#isHeld} is false, and {@link #stop} should not wait for anything then.
    */
   public interface Listener {
 

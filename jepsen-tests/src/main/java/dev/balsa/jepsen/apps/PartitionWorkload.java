@@ -27,7 +27,7 @@ final class PartitionWorkload implements Workload {
   private static final String NAME = "partitions";
   private static final String KEYS = NAME + "/#group/";
 
-  /** The time in which the work on a lost partition must be told, whatever other calls do. */
+  /** The time in which the function for a lost partition must be told, whatever other calls do. */
   private static final long TOLD_NANOS = 1_500 * MILLI;
 
   /** The time in which healthy instances take over from one that cannot start anything. */
@@ -111,6 +111,7 @@ final class PartitionWorkload implements Workload {
 
     private final Set<Integer> stopping = new TreeSet<>();
     private PartitionGroup group;
+    private boolean function;
 
     Instance(Actor actor) {
       this.actor = actor;
@@ -119,10 +120,11 @@ final class PartitionWorkload implements Workload {
 
     boolean join(int partitions) {
       var builder = PartitionGroup.builder(actor.client, NAME, partitions).ttl(run.ttl);
-      boolean function = functions && actor.random.nextBoolean();
+      function = functions && actor.random.nextBoolean();
+      boolean listens = !function || run.plant.listensInsteadOfWorking();
       group =
           actor
-              .blocking("join", () -> function ? builder.run(this::work) : builder.start(this))
+              .blocking("join", () -> listens ? builder.start(this) : builder.run(this::work))
               .value();
       return group != null && open.add(this);
     }
@@ -162,7 +164,7 @@ final class PartitionWorkload implements Workload {
 
     private void checkTold(Partition partition) {
       AppProcess process = actor.application.process;
-      if (blocks && !stopping.contains(partition.number()) && !partition.isHeld()) {
+      if (function && blocks && !stopping.contains(partition.number()) && !partition.isHeld()) {
         long nanos = run.now() - untold.computeIfAbsent(partition.number(), any -> run.now());
         if (Math.min(nanos, process.undisturbedNanos()) > TOLD_NANOS) {
           run.violated(
@@ -196,6 +198,7 @@ final class PartitionWorkload implements Workload {
     @Override
     public void stop(Partition partition) throws InterruptedException {
       require(partition.equals(running.get(partition.number())), "stops " + partition + " twice");
+      require(function || stopping.isEmpty(), "stops " + partition + " during another call");
       stopping.add(partition.number());
       try {
         behave(partition);

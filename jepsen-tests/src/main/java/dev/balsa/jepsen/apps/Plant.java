@@ -21,6 +21,11 @@ class Plant {
     return real;
   }
 
+  /** Whether a partition's function is started and stopped by a listener's calls. */
+  boolean listensInsteadOfWorking() {
+    return false;
+  }
+
   /** A fencing token on its way from the application to the protected resource. */
   long token(long real) {
     return real;

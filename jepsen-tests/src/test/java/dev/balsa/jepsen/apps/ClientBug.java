@@ -60,6 +60,7 @@ enum ClientBug {
   OWNER_OUTSTAYS_LEASE("two-holders", WorkloadKind.PARTITIONS, ClientBug::longRenewals),
   GROUP_HEARS_NOTHING("partition-balance", WorkloadKind.PARTITIONS, ClientBug::lostEvents),
   PHANTOM_INSTANCE("partition-moves", WorkloadKind.PARTITIONS, RecipeBugs::phantomInstance),
+  LOSS_TOLD_IN_TURN("partition-loss", WorkloadKind.PARTITIONS, RecipeBugs::lossToldInTurn),
   NUMBER_UNCHECKED("partition-count", WorkloadKind.PARTITIONS, RecipeBugs::numberUnchecked),
   RESTLESS_GROUP("idle-writes", WorkloadKind.PARTITIONS, RecipeBugs::leasesDroppedWhenQuiet);
 

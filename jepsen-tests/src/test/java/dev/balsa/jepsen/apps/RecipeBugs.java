@@ -103,6 +103,16 @@ final class RecipeBugs {
     };
   }
 
+  /** The work on lost partitions is stopped one after another. */
+  static Plant lossToldInTurn() {
+    return new Plant() {
+      @Override
+      boolean listensInsteadOfWorking() {
+        return true;
+      }
+    };
+  }
+
   static Plant numberUnchecked() {
     return new Tampering() {
       @Override

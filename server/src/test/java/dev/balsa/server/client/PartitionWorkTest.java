@@ -15,8 +15,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -115,34 +119,6 @@ class PartitionWorkTest extends OnEachServer {
                     end.join();
                   }
                 }));
-    assertAllAreTold(started, told, end);
-  }
-
-  @Test
-  void aListenerIsToldOfEveryLossAlthoughItsStopBlocks() throws Exception {
-    CountDownLatch started = new CountDownLatch(16);
-    CountDownLatch told = new CountDownLatch(16);
-    CompletableFuture<Void> end = new CompletableFuture<>();
-    keep(
-        PartitionGroup.builder(client, "g", 16)
-            .start(
-                new PartitionGroup.Listener() {
-                  @Override
-                  public void start(Partition partition) {
-                    started.countDown();
-                  }
-
-                  @Override
-                  public void stop(Partition partition) {
-                    told.countDown();
-                    end.join();
-                  }
-                }));
-    assertAllAreTold(started, told, end);
-  }
-
-  private void assertAllAreTold(
-      CountDownLatch started, CountDownLatch told, CompletableFuture<Void> end) throws Exception {
     try {
       started.await();
       revokeLease();
@@ -150,6 +126,43 @@ class PartitionWorkTest extends OnEachServer {
     } finally {
       end.complete(null);
     }
+  }
+
+  /** Listeners rely on this for state without locks, and for locks that a thread holds. */
+  @Test
+  void aListenerHasOneThreadEvenAfterALossOfWhichItsWorkCanLearnAtOnce() throws Exception {
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    BlockingQueue<Partition> started = new LinkedBlockingQueue<>();
+    CountDownLatch stopping = new CountDownLatch(1);
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    PartitionGroup group =
+        keep(
+            PartitionGroup.builder(client, "g", 3)
+                .start(
+                    new PartitionGroup.Listener() {
+                      @Override
+                      public void start(Partition partition) {
+                        threads.add(Thread.currentThread());
+                        started.add(partition);
+                      }
+
+                      @Override
+                      public void stop(Partition partition) {
+                        threads.add(Thread.currentThread());
+                        stopping.countDown();
+                        end.join();
+                      }
+                    }));
+    try {
+      List<Partition> all = List.of(started.take(), started.take(), started.take());
+      revokeLease();
+      stopping.await();
+      assertEquals(List.of(), all.stream().filter(Partition::isHeld).toList());
+    } finally {
+      end.complete(null);
+    }
+    assertTrue(group.close(TIMEOUT));
+    assertEquals(1, threads.size());
   }
 
   @Test
