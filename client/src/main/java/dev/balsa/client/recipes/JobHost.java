@@ -56,10 +56,20 @@ final class JobHost implements ScheduleOffset.Follower {
     grantNanos = environment.nanoTime();
   }
 
-  static JobHost of(BalsaClient client, Duration ttl) {
+  private static Map<Duration, JobHost> all(BalsaClient client) {
     return ClientEnvironment.shared(client, Hosts.class, () -> new Hosts(new ConcurrentHashMap<>()))
-        .byTtl()
-        .computeIfAbsent(ttl, any -> new JobHost(client, ttl));
+        .byTtl();
+  }
+
+  static JobHost of(BalsaClient client, Duration ttl) {
+    return all(client).computeIfAbsent(ttl, any -> new JobHost(client, ttl));
+  }
+
+  /** Whether a client has a job of this name that is neither disabled nor closing. */
+  static boolean runs(BalsaClient client, String name) {
+    return all(client).values().stream()
+        .flatMap(host -> host.jobs.stream())
+        .anyMatch(job -> job.runs(name));
   }
 
   /** The time by which jobs are due. */

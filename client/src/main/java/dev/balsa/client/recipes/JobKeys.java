@@ -11,6 +11,7 @@ import dev.balsa.client.Txn;
 record JobKeys(String name) {
 
   static final String INFIX = "/#job/";
+  static final String SWITCHED_OFF = "switched off";
 
   String prefix() {
     return name + INFIX;
@@ -34,6 +35,12 @@ record JobKeys(String name) {
     return prefix() + "leader/";
   }
 
+  /** The key of an instance: in the queue, or among the bystanders. */
+  String ofInstance(boolean enabled, long lease, long number) {
+    String prefix = enabled ? queue() : bystanders();
+    return prefix + Long.toHexString(lease) + "-" + Long.toHexString(number);
+  }
+
   /** Exists while the job is paused. */
   String paused() {
     return prefix() + "paused";
@@ -49,7 +56,15 @@ record JobKeys(String name) {
     return prefix() + "skip";
   }
 
-  /** Exists from when only instances with a disabled job were left until another one leads. */
+  /** The prefix of the keys of the instances on which the job is disabled. */
+  String bystanders() {
+    return prefix() + "bystanders/";
+  }
+
+  /**
+   * Exists from when the job seemed disabled everywhere until an instance leads it again. It holds
+   * {@link #SWITCHED_OFF} if that is certain, and is empty otherwise.
+   */
   String disabled() {
     return prefix() + "disabled";
   }
@@ -64,9 +79,9 @@ record JobKeys(String name) {
         .then(Delete.key(candidate.key()));
   }
 
-  Txn markDisabled(long recordRevision) {
+  Txn markDisabled(long recordRevision, boolean switchedOff) {
     Compare noCandidate = Compare.lease(KeyRange.prefix(queue())).equalTo(0);
     return Txn.when(noCandidate, Compare.modRevision(record()).equalTo(recordRevision))
-        .then(Put.of(disabled(), ""));
+        .then(Put.of(disabled(), switchedOff ? SWITCHED_OFF : ""));
   }
 }

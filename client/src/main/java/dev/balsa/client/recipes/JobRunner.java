@@ -5,6 +5,7 @@ import dev.balsa.client.Compare;
 import dev.balsa.client.Delete;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Lease;
+import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.env.ClientEnvironment;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,8 +27,6 @@ final class JobRunner {
 
   /** How soon a view is repaired that a restore has left wrong without the client noticing. */
   private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
   final RecipeReporter reporter;
   final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -60,6 +60,9 @@ final class JobRunner {
   private long leaveByNanos;
   private boolean leaving;
 
+  /** Whether this instance, on which the job is disabled, has seen one that runs it. */
+  private boolean sawCandidate;
+
   /** Since when this instance could have run the job; null while it could not. */
   private Instant freeSince;
 
@@ -91,7 +94,7 @@ final class JobRunner {
     Term(Lease lease) {
       this.lease = lease;
       view = new JobView(client, keys, lease, JobRunner.this::wake);
-      key = keys.queue() + Long.toHexString(lease.id()) + "-" + Long.toHexString(number);
+      key = keys.ofInstance(job.task() != null, lease.id(), number);
     }
   }
 
@@ -126,6 +129,10 @@ final class JobRunner {
 
   JobStatus status() {
     return new JobStatus(published, JobHost.now(environment));
+  }
+
+  boolean runs(String name) {
+    return keys.name().equals(name) && job.task() != null && !isClosing();
   }
 
   boolean isLeader() {
@@ -261,12 +268,27 @@ final class JobRunner {
     boolean deciding = term.deciding;
     term.deciding = false; // stays so if the request has failed
     term.snapshot = null;
-    JobSnapshot snapshot = term.view.update();
-    if (snapshot == null) {
-      term.deciding = deciding;
-    } else {
+    JobSnapshot snapshot = update();
+    if (snapshot != null) {
       term.snapshot = snapshot;
       act(snapshot);
+    } else if (term != null) {
+      term.deciding = deciding;
+    }
+  }
+
+  /** An instance on which the job is disabled needs no permission for it. */
+  private JobSnapshot update() {
+    try {
+      return term.view.update();
+    } catch (CompletionException e) {
+      if (job.task() != null || !(e.getCause() instanceof NotAllowedException)) {
+        throw e;
+      }
+      reporter.log(Level.DEBUG, "is disabled here, and may not record that", e.getCause());
+      shutdown();
+      useLease(null);
+      return null;
     }
   }
 
@@ -309,10 +331,11 @@ final class JobRunner {
     } else {
       JobRecord record = snapshot.record(); // so that every instance reports a damaged one
       publish(snapshot);
-      if (job.task() == null) {
-        markDisabled(snapshot);
-      } else if (own.isEmpty()) {
+      sawCandidate |= !snapshot.queue.isEmpty();
+      if (own.isEmpty()) {
         enqueue();
+      } else if (job.task() == null) {
+        markDisabled(snapshot, record);
       } else {
         reporter.succeeded();
         if (!record.isDue(host.now())) {
@@ -366,10 +389,12 @@ final class JobRunner {
         });
   }
 
-  private void markDisabled(JobSnapshot snapshot) {
+  /** Beside instances that run the job, an empty queue means only that they are down. */
+  private void markDisabled(JobSnapshot snapshot, JobRecord record) {
     reporter.succeeded();
-    if (snapshot.queue.isEmpty() && !snapshot.has(keys.disabled())) {
-      write(keys.markDisabled(snapshot.modRevision(keys.record())), () -> {});
+    boolean certain = job.switchedOff() && !record.after().isAfter(job.times().startedAt());
+    if ((certain || !sawCandidate) && snapshot.queue.isEmpty() && !snapshot.has(keys.disabled())) {
+      write(keys.markDisabled(snapshot.modRevision(keys.record()), certain), () -> {});
     }
   }
 
@@ -410,7 +435,7 @@ final class JobRunner {
       carryOut(write);
     } else if (action instanceof JobTurn.Wait wait) {
       wakeAt = wait.until();
-      checkClock(snapshot.record());
+      wait.warning().ifPresent(text -> reporter.log(Level.WARNING, text, null));
     }
     if (snapshot.has(keys.paused())) {
       freeSince = null;
@@ -427,17 +452,6 @@ final class JobRunner {
           }
         });
     term.deciding = true;
-  }
-
-  private void checkClock(JobRecord record) {
-    Instant now = host.now();
-    if (record.after().isAfter(now.plus(MAX_CLOCK_SKEW))) {
-      reporter.log(
-          Level.WARNING,
-          "is done up to %s, but the time here is %s. Correct the clocks; if one was ahead, delete the key %s"
-              .formatted(record.after(), now, keys.record()),
-          null);
-    }
   }
 
   /** Whether this leader has recorded the beginning of an attempt that it has not started yet. */

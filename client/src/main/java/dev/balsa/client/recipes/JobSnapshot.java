@@ -66,6 +66,11 @@ final class JobSnapshot {
     return (int) queue.stream().filter(each -> each.value().isEmpty()).count();
   }
 
+  /** Whether the job is disabled on a live instance. */
+  boolean hasBystanders() {
+    return byKey.keySet().stream().anyMatch(key -> key.startsWith(keys.bystanders()));
+  }
+
   /** Throws if the record is missing or damaged. */
   JobRecord record() {
     return JobRecord.parse(get(keys.record()).orElseThrow());

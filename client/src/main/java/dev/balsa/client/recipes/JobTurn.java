@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Decides what a job's leader does next, as a function of the job's keys and the time. Every write
@@ -22,6 +23,7 @@ final class JobTurn {
   /** Keeps {@link MissedRuns#SKIP} from dropping a time that falls into a graceful hand-over. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
   private static final int MAX_ERROR_LENGTH = 500;
 
   /** The leader's next action. */
@@ -35,7 +37,7 @@ final class JobTurn {
   /**
    * @param until null if only a change of the keys ends the wait
    */
-  record Wait(Instant until) implements Action {}
+  record Wait(Instant until, Optional<String> warning) implements Action {}
 
   /**
    * What the instance knows apart from the keys.
@@ -107,7 +109,17 @@ final class JobTurn {
     } else if (snapshot.olderInstances() == 0 && !preferred().equals(own)) {
       return resign();
     }
-    return new Wait(isPaused() ? null : record.due());
+    return waitUntil(isPaused() ? null : record.due());
+  }
+
+  private Wait waitUntil(Instant time) {
+    return new Wait(
+        time,
+        record.after().isAfter(now.plus(MAX_CLOCK_SKEW))
+            ? Optional.of(
+                "is done up to %s, but the time here is %s. Correct the clocks; if one was ahead, delete the key %s"
+                    .formatted(record.after(), now, keys.record()))
+            : Optional.empty());
   }
 
   private boolean isPaused() {
@@ -190,7 +202,7 @@ final class JobTurn {
     } else if (isRequested()) {
       return begin(record, foreign, null);
     } else if (isPaused()) {
-      return new Wait(null);
+      return waitUntil(null);
     }
     // The recorded time may come from a clock that is ahead.
     Instant retryAt =
@@ -198,7 +210,7 @@ final class JobTurn {
             now.plus(RecipeRules.backoff(record.attempts())).minus(known.unchangedFor()),
             state.time(Field.RETRY_AT).orElseThrow());
     if (now.isBefore(retryAt)) {
-      return new Wait(mayGiveUp ? earlier(retryAt, next.due()) : retryAt);
+      return waitUntil(mayGiveUp ? earlier(retryAt, next.due()) : retryAt);
     }
     boolean failedHere =
         state.is(Field.CANDIDATE, own.keyText())
@@ -252,8 +264,12 @@ final class JobTurn {
                 .formatted(changed.dueText(), record.dueText()));
   }
 
+  /** A bystander that remains may never have had the job, whose instances were merely down. */
   private Write enable() {
-    boolean drops = record.isDue(times.startedAt());
+    String mark = snapshot.get(keys.disabled()).orElseThrow().valueText();
+    boolean drops =
+        record.isDue(times.startedAt())
+            && (mark.equals(JobKeys.SWITCHED_OFF) || !snapshot.hasBystanders());
     Txn change =
         drops
             ? advance(times.following(times.startedAt()), state.without(Field.FAILING_SINCE))

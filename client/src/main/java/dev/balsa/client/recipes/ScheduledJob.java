@@ -117,8 +117,10 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     /**
-     * Declares the job disabled on this instance, until the result is closed. Once no instance is
-     * left that runs the job, it does not count as late, and its due times do not count as missed.
+     * Declares the job disabled on this instance, until the result is closed. Its due times count
+     * as missed, unless it is evidently disabled everywhere: the instances call this before they
+     * close their running job, or no instance with the job is alive at the same time as those
+     * without it. Then these times never run.
      */
     public ScheduledJob disable() {
       return startWith(null);
@@ -133,6 +135,7 @@ public final class ScheduledJob implements AutoCloseable {
               missed,
               instance == null ? environment.processName() : instance,
               task,
+              task == null && JobHost.runs(client, name),
               Thread.currentThread().getContextClassLoader());
       return new ScheduledJob(JobHost.of(client, ttl).start(settings));
     }

@@ -2,6 +2,7 @@ package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
@@ -208,6 +209,56 @@ class JobOperationsTest extends OnEachServer {
     disabled.close();
     start(at("04:30"), run -> {});
     awaitDue(own, "05:00");
+    assertEquals(List.of(), ran());
+  }
+
+  private ScheduledJob disable(BalsaClient own) {
+    ScheduledJob disabled = job(own, "job").disable();
+    opened.push(disabled);
+    disabled.ready().toCompletableFuture().join();
+    return disabled;
+  }
+
+  @Test
+  void anInstanceWithoutTheJobThatStartsDuringAnOutageCostsNoTime() {
+    BalsaClient web = at("00:40");
+    disable(web);
+    await(web, job -> job.state() == State.DISABLED);
+    BalsaClient worker = at("02:30");
+    start(worker, run -> {});
+    awaitDue(worker, "03:00");
+    assertEquals(List.of("01:00", "02:00"), ran());
+  }
+
+  @Test
+  void anInstanceWithoutTheJobThatIsTheLastToStopCostsNoTime() {
+    ScheduledJob running = start(at("00:40"), run -> {});
+    ScheduledJob web = disable(at("00:40"));
+    running.close();
+    assertTimeoutPreemptively(
+        TIMEOUT,
+        () -> {
+          while (web.status().leader().isPresent() && !Thread.interrupted()) {
+            Thread.onSpinWait();
+          }
+        });
+    web.close();
+    BalsaClient worker = at("02:30");
+    start(worker, run -> {});
+    awaitDue(worker, "03:00");
+    assertEquals(List.of("01:00", "02:00"), ran());
+  }
+
+  @Test
+  void aJobThatWasSwitchedOffOmitsItsTimesAlthoughAnInstanceIsLateToEnableIt() {
+    BalsaClient own = at("00:40");
+    ScheduledJob running = start(own, run -> {});
+    disable(own);
+    running.close();
+    await(own, job -> job.state() == State.DISABLED);
+    BalsaClient later = at("02:30");
+    start(later, run -> {});
+    awaitDue(later, "03:00");
     assertEquals(List.of(), ran());
   }
 

@@ -100,6 +100,9 @@ class RestrictedRecipesTest {
       Instant firstDue = OFTEN.next(Instant.now());
       assertInstanceOf(NotAllowedException.class, failureOf(job.ready()));
       assertInstanceOf(NotAllowedException.class, failureOf(group.ready()));
+      try (ScheduledJob disabled = ScheduledJob.builder(ada, "other", OFTEN).disable()) {
+        assertEquals("job other is closed", failureOf(disabled.ready()).getMessage());
+      }
       for (String prefix : List.of("shop/j/#job/", "shop/g/#group/")) {
         root.auth()
             .allow("ada", new Auth.Grant(Auth.Access.READ_WRITE, KeyRange.prefix(prefix)))

@@ -35,7 +35,7 @@ public @interface BalsaScheduled {
 
   /**
    * The due times, in the syntax of {@code @Scheduled}; {@code "-"} disables the job on this
-   * instance, and the times at which it is disabled on all live ones never run. A time of day that
+   * instance; see {@link dev.balsa.client.recipes.ScheduledJob.Builder#disable}. A time of day that
    * daylight saving time skips is due when the clocks change (several: one second apart), and one
    * that it repeats is due only the first time. A job that runs in every hour keeps its intervals.
    */

@@ -127,7 +127,11 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, 
     prepared = all;
     if (running) {
       retireOutdated();
-      startMissing();
+      try {
+        startMissing(); // first, so that a job that is disabled now counts as switched off
+      } finally {
+        replaced.forEach(each -> each.shutdown().run());
+      }
     }
   }
 
@@ -139,7 +143,6 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, 
         LOG.log(Level.INFO, "the " + each.subject() + " gets new settings from the store");
         RunningRecipe outdated = started.remove(each);
         Objects.requireNonNullElse(meterRemovals.remove(outdated.measured()), () -> {}).run();
-        outdated.shutdown().run();
         replaced.add(outdated);
       }
     }
