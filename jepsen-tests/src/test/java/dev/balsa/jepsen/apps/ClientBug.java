@@ -77,7 +77,7 @@ enum ClientBug {
   AppSettings settings(long seed) {
     Set<AppFault> faults =
         switch (this) {
-          case LONG_RENEWALS, OWNER_OUTSTAYS_LEASE -> EnumSet.of(AppFault.STALL);
+          case LONG_RENEWALS, OWNER_OUTSTAYS_LEASE, LOSS_TOLD_IN_TURN -> EnumSet.of(AppFault.STALL);
           case RENEWAL_COUNTED_FROM_ANSWER, GRANT_COUNTED_FROM_ANSWER -> EnumSet.of(AppFault.STALL);
           case WALL_CLOCK_IGNORED -> EnumSet.of(AppFault.SLEEP);
           case ATTEMPTS_FORGOTTEN -> EnumSet.of(AppFault.KILL, AppFault.THROW);
