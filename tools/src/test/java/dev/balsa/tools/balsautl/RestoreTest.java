@@ -330,6 +330,10 @@ class RestoreTest extends OwnDirectory {
     assertEquals(expected, UtlRun.ok("hashkv", data));
     Files.move(data.resolve("member/store"), directory.resolve("gone"));
     assertTrue(UtlRun.ok("hashkv", data).contains(", 51, "));
+    assertTrue(UtlRun.of("check", data).out().contains("belongs to another cluster"));
+    Path pending = data.resolve("member/store-0000000000000001");
+    Files.move(pending, directory.resolve("foreign"));
+    Files.move(directory.resolve("gone"), pending);
     UtlRun.ok("check", data);
   }
 

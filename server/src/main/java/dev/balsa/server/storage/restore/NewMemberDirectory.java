@@ -108,7 +108,6 @@ final class NewMemberDirectory implements AutoCloseable {
   }
 
   private void requireAbsent() throws IOException {
-    StartFacts found = DataDirectories.read(target, Optional.empty());
     boolean unmounted = disk.exists(target.memberDir()) && !Files.isDirectory(target.memberDir());
     boolean hasFiles =
         unmounted
@@ -119,7 +118,9 @@ final class NewMemberDirectory implements AutoCloseable {
           "a member already exists in "
               + dataDir
               + "; specify another --data-dir, or move it away");
-    } else if (!StartPolicy.isVacant(found)) {
+    }
+    StartFacts found = DataDirectories.read(target, Optional.empty());
+    if (!StartPolicy.isVacant(found)) {
       throw new IOException(
           "a log already exists in " + walDir + "; specify another --wal-dir, or move it away");
     } else if (found.isFile()) {
