@@ -157,6 +157,9 @@ class MixedRecipesTest extends OnEachServer {
 
     old.close();
     Instant due = awaitStatus(job -> job.olderInstances() == 0).due().orElseThrow();
+    while (!Instant.now().isAfter(due)) { // before that, it would be an extra run
+      Thread.onSpinWait();
+    }
     Jobs.of(client).runNow("job");
     JobStatus paused = awaitStatus(job -> job.lastSuccess().isPresent());
     assertEquals(JobStatus.State.PAUSED, paused.state());
