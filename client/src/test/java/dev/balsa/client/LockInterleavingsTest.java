@@ -102,6 +102,8 @@ public class LockInterleavingsTest {
   /** A lock is handed over while its waiter gives up. */
   public static class HandOver extends Scenario {
     private final HeldLock held = client.locks().acquire("job", TTL).await();
+
+    @SuppressWarnings("this-escape") // its overrides use no fields of their own
     private final Reply<HeldLock> waiting = acquire();
 
     Reply<HeldLock> acquire() {

@@ -40,9 +40,6 @@ final class ScriptedServer {
   private final AtomicLong leases = new AtomicLong();
   private final Server server;
 
-  /**
-   * @param ttlSeconds the time to live of all leases
-   */
   /** Has a permit for each connection that has ended. */
   final Semaphore disconnects = new Semaphore(0);
 
@@ -53,6 +50,9 @@ final class ScriptedServer {
     }
   }
 
+  /**
+   * @param ttlSeconds the time to live of all leases
+   */
   ScriptedServer(long ttlSeconds) throws IOException {
     this.ttlSeconds = ttlSeconds;
     server =

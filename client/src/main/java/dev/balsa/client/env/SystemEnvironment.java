@@ -19,6 +19,7 @@ public class SystemEnvironment implements ClientEnvironment {
 
   static final SystemEnvironment INSTANCE = new SystemEnvironment();
 
+  @SuppressWarnings("this-escape") // no thread starts before the first task
   private final Scheduler later =
       new ThreadScheduler(task -> newThread("balsa-client-retry", task)).endingWhenIdle();
 

@@ -224,7 +224,6 @@ class JoinedEtcdTest {
     }
   }
 
-  /** An etcd that does not understand a refusal repeats its request until its client gives up. */
   /** etcd would not remove Balsa's checkpoints, so each new leader starts the time again. */
   @Test
   @Tag("extended")
