@@ -27,9 +27,11 @@ public final class NettyEventLoops {
   public static EventLoopGroup group(int threads, String name) {
     MachineName.settle();
     ThreadFactory factory = threads(name);
-    return Epoll.isAvailable()
-        ? new EpollEventLoopGroup(threads, factory)
-        : new NioEventLoopGroup(threads, factory);
+    // Of a conditional expression, javac 25 records the common superclass, which Netty 4.1 lacks.
+    if (Epoll.isAvailable()) {
+      return new EpollEventLoopGroup(threads, factory);
+    }
+    return new NioEventLoopGroup(threads, factory);
   }
 
   /**
