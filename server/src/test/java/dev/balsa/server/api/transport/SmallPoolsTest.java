@@ -97,6 +97,7 @@ class SmallPoolsTest {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .protocolNegotiator(new PortNegotiator(rules))
             .directExecutor()
+            .maxInboundMetadataSize(32 << 10) // as in a real port
             .addServices(api.services())
             .build()
             .start();

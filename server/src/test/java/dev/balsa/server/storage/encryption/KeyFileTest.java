@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -101,6 +103,7 @@ class KeyFileTest {
   }
 
   @Test
+  @Needs(Program.OPENSSL)
   void aCommandWrapsAndUnwrapsDataKeys() throws IOException {
     Path script =
         Files.writeString(
