@@ -99,6 +99,8 @@ final class SmallShares {
                     .allMatch(each -> each.hasMember() && each.member().ready().isDone())
                 && (world.managed == null || world.managed.hasConverged()),
         "the members restart");
+    // A restart may reveal a file that was lost earlier, and the operator replaces that member.
+    voters = voters.stream().filter(world.members()::contains).toList();
     pass(2 * world.settings.electionNanos());
   }
 
