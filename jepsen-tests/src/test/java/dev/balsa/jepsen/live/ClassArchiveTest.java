@@ -69,7 +69,9 @@ class ClassArchiveTest {
       server.terminate();
     }
     List<String> classes = Files.readAllLines(loaded);
-    assertTrue(classes.stream().anyMatch(line -> line.contains("shared objects file (top)")));
+    assertTrue(
+        classes.stream()
+            .anyMatch(line -> line.contains(".ServerMain source: shared objects file")));
     List<String> fromJars =
         classes.stream().filter(line -> line.contains("source: file:")).toList();
     assertTrue(fromJars.size() <= CLASSES_FROM_JARS, () -> String.join("\n", fromJars));
