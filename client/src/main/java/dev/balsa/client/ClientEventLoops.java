@@ -41,9 +41,11 @@ final class ClientEventLoops implements AutoCloseable {
   @SuppressWarnings("deprecation")
   private static EventLoopGroup group(ThreadFactory threads) {
     int loops = Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors());
-    return Epoll.isAvailable()
-        ? new EpollEventLoopGroup(loops, threads)
-        : new NioEventLoopGroup(loops, threads);
+    // Of a conditional expression, javac 25 records the common superclass, which Netty 4.1 lacks.
+    if (Epoll.isAvailable()) {
+      return new EpollEventLoopGroup(loops, threads);
+    }
+    return new NioEventLoopGroup(loops, threads);
   }
 
   /** Makes a TCP channel use these event loops. */
