@@ -34,8 +34,12 @@ final class ClientLibraries {
     return choice == null ? null : choice.library();
   }
 
-  /** Records a failed handshake. */
-  synchronized void failed(SocketAddress from, Throwable failure) {
+  /**
+   * Records a failed handshake.
+   *
+   * @param used what {@link #neededBy} returned for this connection
+   */
+  synchronized void failed(SocketAddress from, TlsLibrary used, Throwable failure) {
     Object address = addressOf(from);
     Choice last = choices.get(address);
     if (mentions(failure, "KEY_USAGE_BIT_INCORRECT")) {
@@ -43,7 +47,9 @@ final class ClientLibraries {
     } else if (mentions(failure, "Failed to parse", "exceeds the maximum allowed")) {
       remember(address, new Choice(TlsLibrary.fastest(), true)); // these are errors of the JDK
     } else if (last != null && !last.certain()) {
-      choices.remove(address);
+      if (used == last.library()) { // one that began before the guess says nothing about it
+        choices.remove(address);
+      }
     } else if (mayBeForTheKeyType(failure)) {
       remember(address, new Choice(TlsLibrary.JDK, false));
     }

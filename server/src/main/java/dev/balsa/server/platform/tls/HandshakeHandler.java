@@ -1,5 +1,6 @@
 package dev.balsa.server.platform.tls;
 
+import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -8,7 +9,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
@@ -41,6 +41,9 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
   private Object event;
   private boolean done;
 
+  /** Null for the usual one. */
+  private TlsLibrary library;
+
   /**
    * @param background runs certificate checks and DNS lookups, which may block for long
    * @param event the event that gRPC has already fired; null if there is none
@@ -57,10 +60,10 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
-    SocketAddress from = ctx.channel().remoteAddress();
+    library = tls.libraryFor(ctx.channel().remoteAddress());
     ctx.pipeline()
         .addBefore(ctx.name(), null, alerts)
-        .addBefore(ctx.name(), null, tls.newHandler(ctx.alloc(), background, from, http2));
+        .addBefore(ctx.name(), null, tls.newHandler(ctx.alloc(), background, library, http2));
   }
 
   @Override
@@ -76,7 +79,7 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
   private void handshakeEnded(ChannelHandlerContext ctx, SslHandshakeCompletionEvent end) {
     if (!end.isSuccess()) {
-      tls.failed(ctx.channel().remoteAddress(), end.cause());
+      tls.failed(ctx.channel().remoteAddress(), library, end.cause());
       refuse(ctx, end.cause());
       return;
     }

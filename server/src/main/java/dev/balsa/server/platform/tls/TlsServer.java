@@ -1,5 +1,6 @@
 package dev.balsa.server.platform.tls;
 
+import dev.balsa.client.tls.TlsLibrary;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
@@ -66,6 +67,11 @@ public final class TlsServer {
     return rejected;
   }
 
+  /** The TLS library for the next connection from an address; null for the usual one. */
+  TlsLibrary libraryFor(SocketAddress from) {
+    return libraries.neededBy(from);
+  }
+
   /**
    * Creates the TLS handler of a connection, with the current files.
    *
@@ -73,10 +79,9 @@ public final class TlsServer {
    * @param http2 whether HTTP/2 is offered, in addition to HTTP/1.1
    */
   SslHandler newHandler(
-      ByteBufAllocator allocator, Executor tasks, SocketAddress from, boolean http2) {
+      ByteBufAllocator allocator, Executor tasks, TlsLibrary library, boolean http2) {
     try {
-      SslHandler handler =
-          contexts.current().get(libraries.neededBy(from), http2).newHandler(allocator, tasks);
+      SslHandler handler = contexts.current().get(library, http2).newHandler(allocator, tasks);
       handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
       return handler;
     } catch (IOException e) {
@@ -96,9 +101,9 @@ public final class TlsServer {
   }
 
   /** Records a failed handshake, for the same purpose. */
-  void failed(SocketAddress from, Throwable failure) {
+  void failed(SocketAddress from, TlsLibrary used, Throwable failure) {
     if (config.requiresClientCertificates()) {
-      libraries.failed(from, failure);
+      libraries.failed(from, used, failure);
     }
   }
 }

@@ -20,8 +20,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -38,6 +40,9 @@ final class TlsGreeter implements AutoCloseable {
   private final EventLoopGroup loops;
   private final Channel listening;
 
+  /** The ports of the clients whose connections the server has closed. */
+  private final BlockingQueue<Integer> closedPorts = new LinkedBlockingQueue<>();
+
   TlsGreeter(TlsServer tls) {
     loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     listening =
@@ -48,6 +53,8 @@ final class TlsGreeter implements AutoCloseable {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    int port = ((InetSocketAddress) channel.remoteAddress()).getPort();
+                    channel.closeFuture().addListener(closed -> closedPorts.add(port));
                     channel
                         .pipeline()
                         .addLast(
@@ -156,14 +163,35 @@ final class TlsGreeter implements AutoCloseable {
     }
   }
 
-  /** Connects with the JDK's TLS. Returns what it receives; empty if it was rejected. */
+  /**
+   * Connects with the JDK's TLS. Returns what it receives; empty if it was rejected. By then the
+   * server has drawn its conclusions from this connection, also if the client has aborted it.
+   */
   String greets(SSLContext caller) throws IOException {
-    try (SSLSocket socket =
-        (SSLSocket) caller.getSocketFactory().createSocket("127.0.0.1", port())) {
+    SSLSocket socket = (SSLSocket) caller.getSocketFactory().createSocket("127.0.0.1", port());
+    int port = socket.getLocalPort();
+    String heard;
+    try (socket) {
       socket.setTcpNoDelay(true);
-      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      heard = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } catch (javax.net.ssl.SSLException | java.net.SocketException e) {
-      return "";
+      heard = "";
+    }
+    awaitClosed(port);
+    return heard;
+  }
+
+  private void awaitClosed(int port) throws IOException {
+    try {
+      for (Integer closed = 0; closed != port; ) {
+        closed = closedPorts.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        if (closed == null) {
+          throw new IOException("the server keeps the connection open");
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
     }
   }
 
