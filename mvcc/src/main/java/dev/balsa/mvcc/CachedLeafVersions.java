@@ -1,6 +1,5 @@
 package dev.balsa.mvcc;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -61,20 +60,16 @@ final class CachedLeafVersions {
    *     has another leaf
    */
   static CachedLeafVersions of(IndexLeaf leaf, long revision, ValueSource values, int maxBytes) {
-    List<KeyValue> kvs = new ArrayList<>();
+    List<IndexEntry> existing = leaf.entries(null, null);
+    existing.removeIf(entry -> entry.history().visible(revision) < 0);
+    List<KeyValue> kvs = values.at(revision, existing, maxBytes);
     long size = 0;
-    for (IndexEntry entry : leaf.entries(null, null)) {
-      int position = entry.history().visible(revision);
-      if (position >= 0) {
-        KeyValue kv = values.value(entry, position);
-        kvs.add(kv);
-        size += ListParts.framedSize(kv.wire().length);
-        if (size > maxBytes) {
-          return TOO_LARGE;
-        }
-      }
+    for (KeyValue kv : kvs) {
+      size += ListParts.framedSize(kv.wire().length);
     }
-    return new CachedLeafVersions(leaf, revision, kvs, (int) size);
+    return kvs.size() < existing.size() || size > maxBytes
+        ? TOO_LARGE
+        : new CachedLeafVersions(leaf, revision, kvs, (int) size);
   }
 
   /** The revision of the versions. */

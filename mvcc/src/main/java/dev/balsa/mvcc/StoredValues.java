@@ -3,6 +3,8 @@ package dev.balsa.mvcc;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Space;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -69,10 +71,47 @@ final class StoredValues implements ValueSource {
       return kept;
     }
     KeyValue kv = ValueSource.super.value(entry, position);
+    offer(entry, position, kv);
+    return kv;
+  }
+
+  private void offer(IndexEntry entry, int position, KeyValue kv) {
     if (ring.shouldCache(entry, position, kv.wire().length)) {
       ring.cache(entry, position, kv.wire());
     }
-    return kv;
+  }
+
+  /** One read of the backend for all versions that are not cached. */
+  @Override
+  public List<KeyValue> at(long revision, List<IndexEntry> entries, long maxBytes) {
+    KeyValue[] kvs = new KeyValue[entries.size()];
+    List<Version> missing = new ArrayList<>();
+    long room = maxBytes;
+    for (int i = 0; i < kvs.length && room >= 0; i++) {
+      IndexEntry entry = entries.get(i);
+      KeyHistory history = entry.history();
+      int position = history.visible(revision);
+      Version version = new Version(entry.key(), history.main(position), history.sub(position));
+      kvs[i] = ring.read(entry, position);
+      kvs[i] = kvs[i] != null ? kvs[i] : recent(version);
+      if (kvs[i] == null) {
+        missing.add(version);
+      } else {
+        room -= kvs[i].wire().length;
+      }
+    }
+    List<KeyValue> read = room < 0 || missing.isEmpty() ? List.of() : stored(missing, room);
+    if (room < 0 || read.size() < missing.size()) {
+      return List.of();
+    }
+    Iterator<KeyValue> next = read.iterator();
+    for (int i = 0; i < kvs.length; i++) {
+      if (kvs[i] == null) {
+        kvs[i] = next.next();
+        offer(entries.get(i), entries.get(i).history().visible(revision), kvs[i]);
+      }
+    }
+    return Arrays.asList(kvs);
   }
 
   /** A version if it is cached on the heap; otherwise null. */
