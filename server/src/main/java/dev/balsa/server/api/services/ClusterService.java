@@ -34,6 +34,9 @@ import java.util.function.Function;
  */
 final class ClusterService {
 
+  /** For all peer URLs of a member. Every member keeps them in memory, and lists them. */
+  private static final int MAX_URL_CHARS = 16 << 10;
+
   private final ApiContext context;
   private final ReadPath reads;
 
@@ -170,8 +173,11 @@ final class ClusterService {
             .build());
   }
 
-  /** The URLs of a request, without surrounding blanks; null if one is not a valid peer URL. */
+  /** The URLs of a request, without surrounding blanks; null if they are not valid peer URLs. */
   private static List<String> urls(List<String> requested) {
+    if (requested.stream().mapToLong(String::length).sum() > MAX_URL_CHARS) {
+      return null;
+    }
     List<String> urls = new ArrayList<>();
     try {
       for (String url : requested) {
