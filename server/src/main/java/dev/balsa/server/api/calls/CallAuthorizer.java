@@ -7,7 +7,6 @@ import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.Credentials;
-import java.util.function.Consumer;
 
 /**
  * Checks whether callers have permission for their calls. While authentication is disabled, a check
@@ -56,12 +55,12 @@ public record CallAuthorizer(ClusterView cluster, ReadApi reads, Authority autho
       go.run();
     } else {
       afterCatchUp(
+          call,
           () -> {
             if (isPermitted(call, rule)) {
               go.run();
             }
-          },
-          call::fail);
+          });
     }
   }
 
@@ -78,7 +77,7 @@ public record CallAuthorizer(ClusterView cluster, ReadApi reads, Authority autho
             step.run();
           }
         };
-    afterCatchUp(() -> call.continueOnLoop(check), call::fail);
+    afterCatchUp(call, () -> call.continueOnLoop(check));
   }
 
   /** Whether the token was issued by a log entry that this member has not applied yet. */
@@ -88,8 +87,8 @@ public record CallAuthorizer(ClusterView cluster, ReadApi reads, Authority autho
   }
 
   /** Continues once this member has applied everything that any member acknowledged before. */
-  public void afterCatchUp(Runnable go, Consumer<EtcdError> failed) {
-    reads.linearize(ReadReply.of(view -> go.run(), failed));
+  public void afterCatchUp(OpenCall call, Runnable go) {
+    reads.linearize(WaitingRead.of(call, ReadReply.of(view -> go.run(), call::fail)));
   }
 
   /** Permitted to every authenticated caller. */

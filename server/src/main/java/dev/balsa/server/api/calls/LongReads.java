@@ -1,6 +1,7 @@
 package dev.balsa.server.api.calls;
 
 import dev.balsa.raft.node.RequestSource;
+import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,9 +9,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Runs long reads in the background. Connections take turns by the time that their reads take, so
@@ -33,7 +36,17 @@ final class LongReads {
    * @param run answers the call
    * @param refuse answers it with an error if the server has no thread for it
    */
-  record Read(Runnable run, Runnable refuse) {}
+  record Read(Runnable run, Runnable refuse) {
+
+    /** The read of a call, which is dropped if the call ends first. */
+    static Read of(OpenCall call, Runnable run) {
+      Supplier<Read> open =
+          call.whileOpen(new Read(run, () -> call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS)));
+      return new Read(
+          () -> Optional.ofNullable(open.get()).map(Read::run).ifPresent(Runnable::run),
+          () -> Optional.ofNullable(open.get()).map(Read::refuse).ifPresent(Runnable::run));
+    }
+  }
 
   /** The reads of one connection; ready or blocked as long as some wait. */
   private static final class Queue {

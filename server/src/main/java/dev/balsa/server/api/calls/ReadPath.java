@@ -89,7 +89,7 @@ public record ReadPath(ApiContext context, LongReads longReads) {
     if (serializable) {
       ready.accept(context.reads().view());
     } else {
-      context.reads().linearize(new Linearizable(call, ready));
+      context.reads().linearize(WaitingRead.of(call, new Linearizable(call, ready)));
     }
   }
 
@@ -140,7 +140,7 @@ public record ReadPath(ApiContext context, LongReads longReads) {
     if (isShort) {
       responder.answer();
     } else {
-      call.readInBackground(longReads, () -> responder.work(0));
+      longReads.add(call.source(), call.unread(), LongReads.Read.of(call, () -> responder.work(0)));
     }
   }
 
@@ -167,12 +167,12 @@ public record ReadPath(ApiContext context, LongReads longReads) {
     }
   }
 
-  /** Gets the view to read from. Exactly one of the two callbacks is called, once. */
-  public void view(boolean serializable, Consumer<View> ready, Consumer<EtcdError> failed) {
+  /** Gets the view to read from, or fails the call. */
+  public void view(boolean serializable, OpenCall call, Consumer<View> ready) {
     if (serializable) {
       ready.accept(context.reads().view());
       return;
     }
-    context.reads().linearize(ReadReply.of(ready, failed));
+    context.reads().linearize(WaitingRead.of(call, ReadReply.of(ready, call::fail)));
   }
 }

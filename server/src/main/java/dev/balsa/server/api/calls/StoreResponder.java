@@ -7,7 +7,6 @@ import dev.balsa.server.api.wire.PiecewiseMessage;
 import dev.balsa.server.api.wire.Response;
 import dev.balsa.server.api.wire.ResponseHeaderBytes;
 import dev.balsa.server.api.wire.WireMessage;
-import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Status;
 import java.util.function.LongFunction;
 
@@ -107,10 +106,7 @@ final class StoreResponder {
   }
 
   private void inBackground(long reservedBytes) {
-    shared.run(
-        call.source(),
-        new LongReads.Read(
-            () -> work(reservedBytes), () -> call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS)));
+    shared.run(call.source(), LongReads.Read.of(call, () -> work(reservedBytes)));
   }
 
   /** Answers on a background thread, whose time counts for the call. */

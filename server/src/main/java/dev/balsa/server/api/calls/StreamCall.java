@@ -21,12 +21,14 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * The server side of one streaming call, callable from any thread, unlike gRPC's own object, which
  * only one thread may use at a time.
  */
-public final class StreamCall {
+public final class StreamCall implements OpenCall {
 
   private static final byte[] NOTHING = {};
 
@@ -320,7 +322,14 @@ public final class StreamCall {
     }
   }
 
-  /** Ends the call with an error. */
+  @Override
+  public <T> Supplier<T> whileOpen(T step) {
+    AtomicReference<T> kept = new AtomicReference<>(step);
+    onEnd(() -> kept.set(null));
+    return kept::get;
+  }
+
+  @Override
   public void fail(EtcdError error) {
     end(error.status());
   }

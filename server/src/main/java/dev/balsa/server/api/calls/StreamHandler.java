@@ -44,13 +44,8 @@ public record StreamHandler(
     if (gate.isAuthDisabled() || !gate.isBehind(stream.credentials())) {
       return open(stream);
     }
-    LateListener late = new LateListener();
-    gate.afterCatchUp(
-        () -> late.setDelegate(open(stream)),
-        error -> {
-          stream.fail(error);
-          late.setDelegate(new ServerCall.Listener<>() {});
-        });
+    LateListener late = new LateListener(stream);
+    gate.afterCatchUp(stream, () -> late.setDelegate(open(stream)));
     return late;
   }
 
@@ -69,9 +64,14 @@ public record StreamHandler(
    */
   static final class LateListener extends ServerCall.Listener<byte[]> {
 
+    private final StreamCall stream;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private ServerCall.Listener<byte[]> listener;
     private boolean readySignalled;
+
+    LateListener(StreamCall stream) {
+      this.stream = stream;
+    }
 
     /** Forwards the queued events and all later ones to the listener. */
     synchronized void setDelegate(ServerCall.Listener<byte[]> created) {
@@ -101,6 +101,7 @@ public record StreamHandler(
     @Override
     public void onCancel() {
       pass(() -> listener.onCancel());
+      stream.cancelled(); // also if no listener has been created
     }
 
     @Override

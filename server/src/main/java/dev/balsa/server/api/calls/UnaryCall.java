@@ -21,12 +21,13 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * The server side of one unary call. The first event that ends it counts (a response, a failure, a
  * cancellation); later ones are dropped.
  */
-public final class UnaryCall {
+public final class UnaryCall implements OpenCall {
 
   private final ServerCall<byte[], WireMessage> call;
   private final Metadata headers;
@@ -64,6 +65,9 @@ public final class UnaryCall {
 
   /** Null unless the call is a write that has been applied, and whose response is not read yet. */
   private volatile Executed executed;
+
+  /** The step that waits in a queue; null until one does. */
+  private volatile AtomicReference<?> queued;
 
   /** What a write holds until its response is read. */
   private record Executed(WireMessage outline, ResultReader reader, AtomicBoolean over) {}
@@ -202,12 +206,14 @@ public final class UnaryCall {
     return loop;
   }
 
-  /** Runs a long read when it is the connection's turn. */
-  void readInBackground(LongReads reads, Runnable read) {
-    reads.add(
-        source(),
-        unread(),
-        new LongReads.Read(read, () -> fail(EtcdError.REQUEST_TOO_MANY_REQUESTS)));
+  @Override
+  public <T> Supplier<T> whileOpen(T step) {
+    AtomicReference<T> kept = new AtomicReference<>(step);
+    queued = kept;
+    if (isEnded()) {
+      kept.set(null);
+    }
+    return kept::get;
   }
 
   /** The node has proposed the call's command to the cluster. */
@@ -373,7 +379,7 @@ public final class UnaryCall {
     return fault == null;
   }
 
-  /** Ends the call with an error. */
+  @Override
   public void fail(EtcdError error) {
     fail(error.status(), error.text());
   }
@@ -425,6 +431,10 @@ public final class UnaryCall {
   private boolean end(Status.Code code, String error, Response response, long responseBytes) {
     if (!ended.compareAndSet(false, true)) {
       return false;
+    }
+    AtomicReference<?> waiting = queued;
+    if (waiting != null) {
+      waiting.set(null);
     }
     try {
       report(code, error, response, responseBytes);

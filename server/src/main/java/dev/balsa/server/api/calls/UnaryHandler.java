@@ -80,11 +80,11 @@ record UnaryHandler(
   private void serveWithCurrentToken(byte[] request, UnaryCall call) {
     if (!gate.isAuthDisabled() && gate.isBehind(call.credentials())) {
       gate.afterCatchUp(
+          call,
           () -> {
             call.noteUser();
             serve(request, call);
-          },
-          call::fail);
+          });
     } else {
       serve(request, call);
     }

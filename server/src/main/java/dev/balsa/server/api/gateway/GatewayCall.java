@@ -12,6 +12,9 @@ public interface GatewayCall {
    */
   void message(String json);
 
+  /** Whether the call may still keep one of these messages in memory. */
+  boolean keepsMessages();
+
   /** The client has disconnected. */
   void cancelled();
 }

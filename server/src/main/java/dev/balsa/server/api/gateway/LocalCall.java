@@ -119,6 +119,11 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
     deliver();
   }
 
+  @Override
+  public boolean keepsMessages() {
+    return !route.takesMany() || !messages.isEmpty();
+  }
+
   /** Ends the call after a time, unless it has ended by then. To be called on the executor. */
   void limitTime(long nanos) {
     alarm = reply.executor().schedule(this::onDeadline, nanos, TimeUnit.NANOSECONDS);

@@ -46,6 +46,11 @@ public record HttpRequestIn(
     return new HttpRequestIn(query, headers, body, keepAlive, http10, secure, null, connection);
   }
 
+  /** Returns a copy to keep while the request is served, when its body has been parsed. */
+  public HttpRequestIn withoutBody() {
+    return new HttpRequestIn(query, headers, "", keepAlive, http10, secure, origin, connection);
+  }
+
   /** Returns the GET request that corresponds to this HEAD request. */
   HttpRequestIn asGet() {
     return new HttpRequestIn(

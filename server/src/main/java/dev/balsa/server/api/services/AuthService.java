@@ -210,7 +210,7 @@ final class AuthService {
   private void authenticate(byte[] bytes, UnaryCall call) throws IOException {
     AuthenticateRequest request = AuthenticateRequest.parseFrom(bytes);
     LogInFlow flow = new LogInFlow(context, work, call, request.getName(), request.getPassword());
-    reads.view(false, flow::start, call::fail);
+    reads.view(false, call, flow::start);
   }
 
   /** Every caller may ask whether authentication is enabled. */
@@ -289,6 +289,7 @@ final class AuthService {
       Function<AuthSnapshot, MessageLite> answer) {
     reads.view(
         false,
+        call,
         view -> {
           Authority authority = context.authority();
           AuthSnapshot now = authority.snapshot();
@@ -300,7 +301,6 @@ final class AuthService {
                 new WireMessage.Encoded(
                     context.headers().at(view.revision()), answer.apply(now).toByteArray()));
           }
-        },
-        call::fail);
+        });
   }
 }

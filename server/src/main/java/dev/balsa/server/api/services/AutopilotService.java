@@ -97,9 +97,7 @@ record AutopilotService(ApiContext context) {
     context
         .authorizer()
         .authorize(
-            call,
-            CallAuthorizer.ROOT,
-            () -> context.authorizer().afterCatchUp(permitted, call::fail));
+            call, CallAuthorizer.ROOT, () -> context.authorizer().afterCatchUp(call, permitted));
   }
 
   private void change(UnaryCall call, Consumer<CommandReply> propose) {

@@ -72,7 +72,7 @@ final class HistoryService {
         .authorize(
             call,
             CallAuthorizer.KNOWN,
-            () -> context.authorizer().afterCatchUp(() -> inBackground(call, query), call::fail));
+            () -> context.authorizer().afterCatchUp(call, () -> inBackground(call, query)));
   }
 
   /**

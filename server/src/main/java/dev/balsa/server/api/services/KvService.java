@@ -136,6 +136,7 @@ final class KvService {
     Op.Range range = new OpDecoder(bytes).range();
     reads.view(
         request.getSerializable(),
+        call,
         view -> {
           if (context.authorizer().isPermitted(call, mayRead(request))) {
             try {
@@ -146,8 +147,7 @@ final class KvService {
               call.end(StatusMapper.of(e));
             }
           }
-        },
-        call::fail);
+        });
   }
 
   private Response answerRange(View view, Op.Range range, long wholeBytes) {

@@ -126,7 +126,7 @@ final class LogInFlow {
           applied(
               compared, new CommandOutcome.LoggedIn(user, authRevision, token, view.revision()));
         };
-    new ReadPath(context).view(false, confirm, call::fail);
+    new ReadPath(context).view(false, call, confirm);
   }
 
   /**

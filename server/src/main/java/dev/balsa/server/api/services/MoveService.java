@@ -43,7 +43,7 @@ record MoveService(ApiContext context) {
         .authorize(
             call,
             CallAuthorizer.ROOT,
-            () -> context.authorizer().afterCatchUp(() -> queryMembers(call, next), call::fail));
+            () -> context.authorizer().afterCatchUp(call, () -> queryMembers(call, next)));
   }
 
   private void queryMembers(UnaryCall call, Runnable next) {

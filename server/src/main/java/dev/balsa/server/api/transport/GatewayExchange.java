@@ -52,14 +52,12 @@ final class GatewayExchange implements GatewayReply {
     this.streamed = streamed;
   }
 
-  void start(Gateway gateway) {
+  void start(Gateway gateway, String body) {
     Map<String, String> headers = new HashMap<>();
     request
         .headers()
         .forEach(entry -> headers.put(entry.getKey().toLowerCase(Locale.ROOT), entry.getValue()));
-    call =
-        gateway.open(
-            request.query().method(), request.query().path(), headers, request.body(), this);
+    call = gateway.open(request.query().method(), request.query().path(), headers, body, this);
   }
 
   @Override

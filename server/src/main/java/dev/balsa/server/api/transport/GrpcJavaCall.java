@@ -6,8 +6,10 @@ import dev.balsa.server.api.wire.WireMessage;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -34,6 +36,9 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
 
     /** Null between two streams. */
     PieceWriter current;
+
+    /** Null until the connection's handlers are in place. */
+    StreamAdmission admission;
   }
 
   private final PieceWriter writer;
@@ -47,29 +52,37 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
     this.writer = writer;
   }
 
-  /** A service as grpc-java serves it. Only the KV service has unary responses of any size. */
+  /** A service as grpc-java serves it. */
   static ServerServiceDefinition adapt(ServerServiceDefinition service) {
-    if (!service.getServiceDescriptor().getName().equals(KVGrpc.SERVICE_NAME)) {
-      return service;
-    }
-    ServerServiceDefinition.Builder adapted = ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME);
+    ServerServiceDefinition.Builder adapted =
+        ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
     service.getMethods().forEach(method -> adapted.addMethod(adapt(method)));
     return adapted.build();
   }
 
-  /** grpc-java would not let a unary method end well without a message that it has seen. */
   private static <Q, A> ServerMethodDefinition<Q, A> adapt(ServerMethodDefinition<Q, A> method) {
-    if (method.getMethodDescriptor().getType() != MethodType.UNARY) {
+    MethodDescriptor<Q, A> descriptor = method.getMethodDescriptor();
+    if (!descriptor.getType().clientSendsOneMessage()) {
       return method;
     }
+    // Only the KV service has unary responses of any size. grpc-java would not let a unary method
+    // end well without a message that it has seen.
+    boolean inPieces =
+        descriptor.getType() == MethodType.UNARY
+            && KVGrpc.SERVICE_NAME.equals(descriptor.getServiceName());
+    ServerCallHandler<Q, A> handler = method.getServerCallHandler();
     return ServerMethodDefinition.create(
-        method.getMethodDescriptor().toBuilder().setType(MethodType.SERVER_STREAMING).build(),
+        inPieces ? descriptor.toBuilder().setType(MethodType.SERVER_STREAMING).build() : descriptor,
         (call, headers) -> {
           Handover handover = call.getAttributes().get(Handover.ATTRIBUTE);
           PieceWriter writer = handover == null ? null : handover.current;
-          return method
-              .getServerCallHandler()
-              .startCall(writer == null ? call : new GrpcJavaCall<>(call, writer), headers);
+          if (writer == null) {
+            return handler.startCall(call, headers);
+          }
+          return new InflatedRequest<>(
+              call,
+              bytes -> handover.admission.holdRequest(writer.stream(), bytes),
+              handler.startCall(inPieces ? new GrpcJavaCall<>(call, writer) : call, headers));
         });
   }
 

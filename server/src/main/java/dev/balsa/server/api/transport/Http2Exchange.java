@@ -38,7 +38,8 @@ final class Http2Exchange implements GatewayReply {
   private final HttpQuery query;
   private final HttpHeaders headers = new DefaultHttpHeaders();
   private final Consumer<Http2Exchange> onEnd;
-  private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
+  private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
+  private int bodyBytes;
   private HttpRequestIn request;
   private GatewayCall call;
 
@@ -85,13 +86,14 @@ final class Http2Exchange implements GatewayReply {
 
   /** The bytes of the body that have arrived. */
   int heldBytes() {
-    return body.size();
+    return bodyBytes;
   }
 
   void take(ByteBuf data) {
     byte[] bytes = new byte[data.readableBytes()];
     data.getBytes(data.readerIndex(), bytes);
     body.writeBytes(bytes);
+    bodyBytes += bytes.length;
   }
 
   /** Serves the complete request. */
@@ -106,6 +108,7 @@ final class Http2Exchange implements GatewayReply {
             security.isSecure(),
             http.policy().allowedOrigin(headers.get(HttpHeaderNames.ORIGIN)),
             security.httpAttributes(http, ctx.channel()));
+    body = new ByteArrayOutputStream(0); // the request counts once, so it is kept once
     PageResponse atOnce = http.answerAtOnce(request, security);
     if (atOnce != null) {
       request = atOnce.isError() ? request.ungranted() : request;
@@ -114,7 +117,9 @@ final class Http2Exchange implements GatewayReply {
       Map<String, String> lowered = new HashMap<>();
       headers.forEach(
           entry -> lowered.put(entry.getKey().toLowerCase(Locale.ROOT), entry.getValue()));
-      call = http.gateway().open(query.method(), query.path(), lowered, request.body(), this);
+      String json = request.body();
+      request = request.withoutBody();
+      call = http.gateway().open(query.method(), query.path(), lowered, json, this);
     } else {
       http.servePage(request, (answer, sent) -> ctx.executor().execute(() -> write(answer, sent)));
     }

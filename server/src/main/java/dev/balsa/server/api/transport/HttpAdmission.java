@@ -10,9 +10,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
 
 /**
- * Counts what has arrived of an HTTP/1.1 request or a WebSocket message in the {@link
- * ConnectionMemory}. It stands before the decoders, which report the end of each request. For the
- * connection's event loop.
+ * Counts an HTTP/1.1 request or a WebSocket message in the {@link ConnectionMemory}, from its first
+ * byte until it is served. It stands before the decoders, which report the end of each request. For
+ * the connection's event loop.
  */
 final class HttpAdmission extends ChannelInboundHandlerAdapter {
   /** The event for the handlers behind this one when a request has no room. */
@@ -24,6 +24,9 @@ final class HttpAdmission extends ChannelInboundHandlerAdapter {
   private final ConnectionMemory memory;
   private long arrivedBytes;
   private long heldBytes;
+
+  /** The complete requests that have not been served. */
+  private long waitingBytes;
 
   /** What follows is dropped. Closing at once would keep the client from reading the reason. */
   private boolean refused;
@@ -46,6 +49,29 @@ final class HttpAdmission extends ChannelInboundHandlerAdapter {
     arrivedBytes = 0;
   }
 
+  /** Counts a complete request until {@link #served}; refuses it if it has no room. */
+  boolean admit(ChannelHandlerContext ctx, int bytes) {
+    if (refused) {
+      return false;
+    } else if (!memory.tryHold(bytes)) {
+      refuse(ctx);
+      return false;
+    }
+    waitingBytes += bytes;
+    return true;
+  }
+
+  /** No complete request is in memory any more. */
+  void served() {
+    memory.release(waitingBytes);
+    waitingBytes = 0;
+  }
+
+  private void refuse(ChannelHandlerContext ctx) {
+    refused = true;
+    ctx.pipeline().context(this).fireUserEventTriggered(new Refused(memory.refusal()));
+  }
+
   /** A WebSocket ping or pong is complete; it may stand between the fragments of a message. */
   void controlFrameArrived(int payloadBytes) {
     arrivedBytes = Math.max(0, arrivedBytes - CONTROL_HEADER_BYTES - payloadBytes);
@@ -63,19 +89,19 @@ final class HttpAdmission extends ChannelInboundHandlerAdapter {
     } finally {
       read.release();
     }
-    if (arrivedBytes <= heldBytes || ctx.isRemoved()) {
+    if (refused || arrivedBytes <= heldBytes || ctx.isRemoved()) {
       return;
     }
     if (memory.tryHold(arrivedBytes - heldBytes)) {
       heldBytes = arrivedBytes;
     } else {
-      refused = true;
-      ctx.fireUserEventTriggered(new Refused(memory.refusal()));
+      refuse(ctx);
     }
   }
 
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
     requestArrived();
+    served();
   }
 }

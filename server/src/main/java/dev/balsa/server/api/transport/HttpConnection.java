@@ -40,6 +40,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   private final Http1Settings http;
   private final HttpTimeouts timeouts;
+  private final HttpAdmission admission;
   private final ConnectionSecurity security;
   private final Queue<HttpRequestIn> waiting = new ArrayDeque<>();
   private boolean answering;
@@ -47,7 +48,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   /** The gateway request in progress; null if there is none. */
   private GatewayExchange exchange;
 
-  HttpConnection(Http1Settings http, HttpTimeouts timeouts, ConnectionSecurity security) {
+  HttpConnection(
+      Http1Settings http,
+      HttpTimeouts timeouts,
+      HttpAdmission admission,
+      ConnectionSecurity security) {
+    this.admission = admission;
     this.http = http;
     this.timeouts = timeouts;
     this.security = security;
@@ -65,6 +71,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       forceClose(ctx);
     } else if (mayUpgrade(query, message)) {
       new WebSocketUpgrade(http, timeouts, security).accept(ctx, message, query.path());
+    } else if (!admission.admit(ctx, message.content().readableBytes())) {
+      timeouts.answered(ctx);
     } else {
       waiting.add(requestOf(query, message, security.httpAttributes(http, ctx.channel())));
       answerNext(ctx);
@@ -123,6 +131,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
     HttpRequestIn next = waiting.poll();
     if (next == null) {
+      admission.served();
       ctx.channel().config().setAutoRead(true);
       timeouts.answered(ctx);
       return;
@@ -137,10 +146,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       exchange =
           new GatewayExchange(
               ctx,
-              next,
+              next.withoutBody(),
               (answer, request) -> finish(ctx, answer, request),
               done -> ended(ctx, done));
-      exchange.start(http.gateway());
+      exchange.start(http.gateway(), next.body());
     } else {
       ctx.channel().config().setAutoRead(false);
       http.servePage(

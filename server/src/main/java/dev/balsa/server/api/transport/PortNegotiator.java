@@ -32,7 +32,8 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
           Http2Pages.attach(grpcHandler, rules, security);
           MalformedRequestFilter.attach(grpcHandler);
           GrpcFastPath.open(grpcHandler, rules.fastMethods(), known);
-          StreamAdmission.attach(grpcHandler, memory);
+          known.get(GrpcJavaCall.Handover.ATTRIBUTE).admission =
+              StreamAdmission.attach(grpcHandler, memory);
           return grpc.newHandler(grpcHandler);
         });
   }

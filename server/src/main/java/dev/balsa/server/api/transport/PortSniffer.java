@@ -229,7 +229,7 @@ final class PortSniffer extends ByteToMessageDecoder {
         admission,
         HttpCodecFactory.create(),
         new RequestAggregator(rules.http().maxBodyBytes(), admission),
-        new HttpConnection(rules.http(), timeouts, security));
+        new HttpConnection(rules.http(), timeouts, admission, security));
     pipeline.remove(this);
   }
 }

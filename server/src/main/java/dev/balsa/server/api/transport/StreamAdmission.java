@@ -61,10 +61,29 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
   }
 
   /** Adds the admission in front of the present frame listeners. */
-  static void attach(GrpcHttp2ConnectionHandler handler, ConnectionMemory memory) {
+  static StreamAdmission attach(GrpcHttp2ConnectionHandler handler, ConnectionMemory memory) {
     StreamAdmission admission = new StreamAdmission(handler, memory);
     handler.decoder().frameListener(admission);
     handler.connection().addListener(admission.new Ends());
+    return admission;
+  }
+
+  /** Counts a request at its size after decompression; returns the refusal if it has no room. */
+  EtcdError holdRequest(Http2Stream stream, int bytes) {
+    Held held = stream.getProperty(key);
+    if (held == null || bytes <= held.requestBytes) {
+      return null;
+    } else if (!held.memory.tryHold(bytes - held.requestBytes)) {
+      return refusalOf(held.headers);
+    }
+    held.requestBytes = bytes;
+    return null;
+  }
+
+  private EtcdError refusalOf(Http2Headers request) {
+    return LOG_IN.contentEquals(request.path())
+        ? EtcdError.REQUEST_TOO_MANY_REQUESTS
+        : memory.refusal();
   }
 
   @Override
@@ -144,10 +163,7 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
   private void refuse(ChannelHandlerContext ctx, Http2Stream stream, Http2Headers request) {
     Http2Error code = Http2Error.ENHANCE_YOUR_CALM;
     if (!stream.isHeadersSent() && Http2Pages.isGrpc(request)) {
-      EtcdError error =
-          LOG_IN.contentEquals(request.path())
-              ? EtcdError.REQUEST_TOO_MANY_REQUESTS
-              : memory.refusal();
+      EtcdError error = refusalOf(request);
       Http2Headers response =
           new DefaultHttp2Headers()
               .status("200")

@@ -59,15 +59,13 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
       admission.requestArrived();
     }
     if (frame instanceof TextWebSocketFrame text) {
-      if (call != null) {
-        call.message(text.text());
-      }
+      pass(ctx, text.text());
     } else if (frame instanceof BinaryWebSocketFrame binary) {
       String text = Http1Settings.textOf(binary.content());
       if (text == null) {
         closeWith(WebSocketCloseStatus.INVALID_PAYLOAD_DATA);
-      } else if (call != null) {
-        call.message(text);
+      } else {
+        pass(ctx, text);
       }
     } else if (frame instanceof PingWebSocketFrame ping) {
       if (isReady()) {
@@ -78,6 +76,21 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
           frame instanceof CloseWebSocketFrame
               ? WebSocketCloseStatus.NORMAL_CLOSURE
               : WebSocketCloseStatus.INVALID_MESSAGE_TYPE);
+    }
+  }
+
+  private void pass(ChannelHandlerContext ctx, String message) {
+    if (call == null) {
+      return;
+    }
+    if (!call.keepsMessages()) {
+      admission.served();
+    }
+    if (admission.admit(ctx, message.length())) {
+      call.message(message);
+    }
+    if (call != null && !call.keepsMessages()) {
+      admission.served();
     }
   }
 

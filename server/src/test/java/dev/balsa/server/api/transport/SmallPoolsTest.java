@@ -15,7 +15,6 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.api.wire.WireMessage;
@@ -32,9 +31,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,24 +80,7 @@ class SmallPoolsTest {
         };
     List<ServerServiceDefinition> services =
         api.services().stream().map(each -> ServerInterceptors.intercept(each, keeping)).toList();
-    PortRules rules =
-        new PortRules(
-            true,
-            true,
-            null,
-            null,
-            connections,
-            UnreadResponseLimit.Total.forThisJvm(),
-            new FastMethodRegistry(services, api.metadataRead(), 2 << 20),
-            new SpareBuffers(0));
-    server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .protocolNegotiator(new PortNegotiator(rules))
-            .directExecutor()
-            .maxInboundMetadataSize(32 << 10) // as in a real port
-            .addServices(api.services())
-            .build()
-            .start();
+    server = SmallPort.start(connections, api, services, null);
   }
 
   @AfterEach

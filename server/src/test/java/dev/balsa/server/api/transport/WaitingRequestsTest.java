@@ -1,0 +1,185 @@
+package dev.balsa.server.api.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.api.KVGrpc;
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.RangeResponse;
+import dev.balsa.server.api.calls.ApiSettings;
+import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.pages.HttpPages;
+import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.api.services.DirectReplica;
+import dev.balsa.server.member.ReadReply;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.metrics.Metrics;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Requests that wait for a leader, on a port whose limits are those of a heap of 8 MiB. */
+@Timeout(120)
+class WaitingRequestsTest {
+  private static final int HEAP_BYTES = 8 << 20;
+  private static final int KEY_BYTES = 900_000;
+  private static final RangeRequest RANGE =
+      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[KEY_BYTES])).build();
+  private static final String JSON = "{\"key\":\"" + "QUFB".repeat(KEY_BYTES / 4) + "\"}";
+  private static final String REFUSAL = EtcdError.REQUEST_TOO_MANY_REQUESTS.text();
+  private static final String SERVED = "served";
+
+  private final BlockingQueue<ReadReply> waiting = new LinkedBlockingQueue<>();
+  private final DirectReplica replica =
+      new DirectReplica() {
+        @Override
+        public void linearize(ReadReply reply) {
+          waiting.add(reply);
+        }
+      };
+  private final Connections connections = new Connections(null, HEAP_BYTES);
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private Server server;
+  private ManagedChannel channel;
+
+  @BeforeEach
+  void start() throws IOException {
+    ApiServices api = ServerFixture.services(replica);
+    HttpPages pages = new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics());
+    Http1Settings gateway =
+        Http1Settings.of(HttpPolicy.DEFAULT, api, pages, UnreadResponseLimit.Total.forThisJvm());
+    server = SmallPort.start(connections, api, api.services(), gateway);
+    channel =
+        NettyChannelBuilder.forAddress(server.getListenSockets().get(0)).usePlaintext().build();
+  }
+
+  @AfterEach
+  void stop() {
+    channel.shutdownNow();
+    server.shutdownNow();
+    replica.close();
+  }
+
+  @Test
+  void aCompressedRequestCountsAtItsRealSize() throws Exception {
+    KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel).withCompression("gzip");
+    assertTwoWaitAndTheThirdIsRefused(
+        () ->
+            CompletableFuture.supplyAsync(() -> kv.range(RANGE), task -> new Thread(task).start())
+                .handle(
+                    (found, failure) ->
+                        failure == null ? SERVED : Status.fromThrowable(failure).getDescription()));
+  }
+
+  @Test
+  void theBodyOfAnHttpRequestCountsUntilItIsAnswered() throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(rangeUrl("http"))
+            .POST(HttpRequest.BodyPublishers.ofString(JSON))
+            .build();
+    assertTwoWaitAndTheThirdIsRefused(
+        () ->
+            http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .thenApply(answer -> answer.statusCode() == 200 ? SERVED : answer.body()));
+  }
+
+  @Test
+  void aMessageOverWebSocketCountsUntilItIsAnswered() throws Exception {
+    assertTwoWaitAndTheThirdIsRefused(
+        () -> {
+          CompletableFuture<String> closed = new CompletableFuture<>();
+          WebSocket.Listener listener =
+              new WebSocket.Listener() {
+                @Override
+                public CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+                  closed.complete(status == WebSocket.NORMAL_CLOSURE ? SERVED : reason);
+                  return null;
+                }
+
+                @Override
+                public void onError(WebSocket socket, Throwable error) {
+                  closed.complete(REFUSAL); // the close may reset a connection that still sends
+                }
+              };
+          WebSocket socket = http.newWebSocketBuilder().buildAsync(rangeUrl("ws"), listener).join();
+          var unused = socket.sendText(JSON, true);
+          return closed;
+        });
+  }
+
+  @Test
+  void cancelledReadsLeaveNoRequestsInTheQueue() throws Exception {
+    int reads = 100;
+    List<ReadReply> abandoned = new ArrayList<>();
+    for (int i = 0; i < reads; i++) {
+      Future<RangeResponse> read = KVGrpc.newFutureStub(channel).range(RANGE);
+      abandoned.add(waiting.take());
+      read.cancel(true);
+    }
+    await(() -> connections.userMemory().usedBytes() == 0);
+
+    long withQueue = liveBytes();
+    assertEquals(reads, abandoned.size());
+    abandoned.clear();
+    long held = withQueue - liveBytes();
+    assertTrue(held < (long) reads * KEY_BYTES / 2, "the queue held " + held + " bytes");
+  }
+
+  private void assertTwoWaitAndTheThirdIsRefused(Supplier<Future<String>> send) throws Exception {
+    Future<String> first = send.get();
+    ReadReply firstRead = waiting.take();
+    Future<String> second = send.get();
+    ReadReply secondRead = waiting.take();
+
+    Future<String> third = send.get();
+    await(() -> third.isDone() || !waiting.isEmpty());
+    assertTrue(waiting.isEmpty(), "the third request was admitted");
+    assertTrue(third.get().contains(REFUSAL), third.get());
+
+    firstRead.ready(replica.view());
+    secondRead.ready(replica.view());
+    assertEquals(List.of(SERVED, SERVED), List.of(first.get(), second.get()));
+    await(() -> connections.userMemory().usedBytes() < KEY_BYTES);
+  }
+
+  private URI rangeUrl(String scheme) {
+    return URI.create(scheme + "://127.0.0.1:" + server.getPort() + "/v3/kv/range");
+  }
+
+  private static long liveBytes() {
+    ManagementFactory.getMemoryMXBean().gc();
+    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+  }
+
+  private static void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      Thread.onSpinWait();
+    }
+  }
+}
