@@ -207,10 +207,7 @@ class FullHeapTest {
   void aStoreThatIsUpgradedBeyondItsShareKeepsItsHistoryAndAcceptsWritesAndLocks()
       throws Exception {
     start(SERVER, "-Xmx96m", "--balsa-heap-share-bytes=-1");
-    while (metric("balsa_heap_used_bytes") < 34 << 20) {
-      putLongKeys().await();
-      client.kv().delete(Delete.prefix("k/")).await();
-    }
+    addHistoryUpTo(34 << 20);
     server.terminate();
     stop();
     start(SERVER, "-Xmx96m");
@@ -220,6 +217,30 @@ class FullHeapTest {
     locksAndElectionsWork(true);
     assertTrue(server.awaitSaid("accepts writes while the heap has room", 60), server.log());
     assertEquals(PUTS_PER_TXN, client.kv().get(Get.prefix("k/").atRevision(2)).await().count());
+  }
+
+  /** Between two compactions, the history of a retention grows to twice its size. */
+  @Test
+  void aStoreThatIsUpgradedJustAfterACompactionKeepsAcceptingWritesUnderItsRetention()
+      throws Exception {
+    String retention = "--auto-compaction-retention=1h";
+    start(SERVER, "-Xmx96m", retention, "--balsa-heap-share-bytes=-1");
+    addHistoryUpTo(15 << 20);
+    server.terminate();
+    stop();
+
+    start(SERVER, "-Xmx96m", retention);
+    addHistoryUpTo(30 << 20);
+
+    assertTrue(server.awaitSaid("accepts writes while the heap has room", 60), server.log());
+    assertEquals(PUTS_PER_TXN, client.kv().get(Get.prefix("k/").atRevision(2)).await().count());
+  }
+
+  private void addHistoryUpTo(int bytes) throws IOException {
+    while (metric("balsa_heap_used_bytes") < bytes) {
+      putLongKeys().await();
+      client.kv().delete(Delete.prefix("k/")).await();
+    }
   }
 
   private static void saysItIsTooSmall(String log) {

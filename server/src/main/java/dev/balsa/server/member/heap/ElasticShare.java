@@ -27,7 +27,8 @@ final class ElasticShare {
   private volatile boolean resumed;
 
   // These stay set, because a store with a retention shrinks and grows again.
-  private volatile boolean beyondAtStart;
+  private volatile boolean tooSmallAtStart;
+  private volatile boolean exceeded;
   private volatile boolean beyondByUncheckedWrites;
 
   private volatile boolean growing;
@@ -55,11 +56,15 @@ final class ElasticShare {
   }
 
   boolean isOversized() {
-    return (beyondAtStart && !resumed) || beyondByUncheckedWrites;
+    return exceeded && hadNoSay();
   }
 
   boolean mayGrow() {
-    return isOversized() || learner;
+    return hadNoSay() || learner;
+  }
+
+  private boolean hadNoSay() {
+    return (tooSmallAtStart && !resumed) || beyondByUncheckedWrites;
   }
 
   boolean isGrowing() {
@@ -71,12 +76,16 @@ final class ElasticShare {
   }
 
   /**
+   * @param keptBytes the history that a retention keeps, which can double until it is next due
    * @param wantedBytes the store, the watchers, and a write that was refused
    */
-  void update(long storeBytes, long wantedBytes, long nowNanos) {
+  void update(long storeBytes, long keptBytes, long wantedBytes, long nowNanos) {
     boolean beyond = storeBytes > configured.writeLimitBytes();
-    if (beyond && starting) {
-      beyondAtStart = true;
+    if (beyond) {
+      exceeded = true;
+    }
+    if (starting && storeBytes + keptBytes > configured.writeLimitBytes()) {
+      tooSmallAtStart = true;
     }
     if (beyond && unchecked) {
       beyondByUncheckedWrites = true;

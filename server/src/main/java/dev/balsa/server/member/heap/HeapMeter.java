@@ -42,6 +42,7 @@ public final class HeapMeter implements Applier.DeletionCheck {
   private long earlierBytes;
   private long minute;
 
+  private volatile boolean keepsHistory;
   private volatile long keyBytes;
   private volatile long leaseBytes;
   private volatile long watcherBytes;
@@ -89,6 +90,11 @@ public final class HeapMeter implements Applier.DeletionCheck {
     limits.setRole(getsUncheckedWrites, isLearner);
   }
 
+  /** Notes that this member's settings keep history from going early. */
+  public void keepsHistory() {
+    keepsHistory = true;
+  }
+
   /** Notes that the member has caught up, so that what it has now is what it has started with. */
   public void started() {
     limits.started();
@@ -104,7 +110,7 @@ public final class HeapMeter implements Applier.DeletionCheck {
     return limits.mayGrow();
   }
 
-  /** Whether the member has started with more data than its share admits. */
+  /** Whether the member has more data than its share admits, and had no say in that. */
   public boolean isOversized() {
     return limits.isOversized();
   }
@@ -130,7 +136,8 @@ public final class HeapMeter implements Applier.DeletionCheck {
     watcherBytes = watchers.getAsLong();
     long keys = usage.indexBytes() + accounts.getAsLong();
     long counted = keys + leases - residueBytes;
-    limits.update(counted, counted + watcherBytes + refusedBytes(), clock.nanoTime());
+    long kept = keepsHistory ? Math.max(0, history - residueBytes) : 0;
+    limits.update(counted, kept, counted + watcherBytes + refusedBytes(), clock.nanoTime());
     keyBytes = keys;
     leaseBytes = leases;
     historyBytes = Math.max(0, history - residueBytes);

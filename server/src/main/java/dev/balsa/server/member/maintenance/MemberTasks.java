@@ -112,6 +112,9 @@ public final class MemberTasks {
 
   private void space() {
     var retentions = new Retentions(api, node, clock, besideLog(DirectoryEntry.RETENTION));
+    if (retentions.keepsHistoryHere()) {
+      member.heap().keepsHistory();
+    }
     var disk = new QuotaMonitor(api, member.environment(), member.quota()::quotaBytes);
     if (settings.spaceCompaction() == SpaceCompaction.EARLY) {
       api.writes().beforeAlarm(disk::makesRoomFor);

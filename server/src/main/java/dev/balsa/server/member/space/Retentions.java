@@ -68,6 +68,11 @@ public final class Retentions implements PeriodicTask {
     startNanos = clock.nanoTime();
   }
 
+  /** Whether this member's own settings keep history from going early. */
+  public boolean keepsHistoryHere() {
+    return own().getStrict();
+  }
+
   /** Learns from the members' reports. A member of an earlier release has no say. */
   void learn(List<MemberInfo> members, Map<Long, HealthReport> reports) {
     reports.forEach(

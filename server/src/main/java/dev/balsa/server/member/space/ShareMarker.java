@@ -35,10 +35,14 @@ public final class ShareMarker implements PeriodicTask {
     }
   }
 
-  /** Marks from half of the share on, well before it matters. Blocks for a sync at a change. */
+  /**
+   * Marks from half of the limit on, because kept history counts twice. Blocks for a sync at a
+   * change.
+   */
   @Override
   public void run(TaskRun run) {
-    boolean filling = marked.equals(share) || meter.totalBytes() > meter.share().bytes() / 2;
+    boolean filling =
+        marked.equals(share) || meter.totalBytes() > meter.share().writeLimitBytes() / 2;
     List<String> wanted = filling && !meter.mayGrow() ? share : List.of();
     if (!wanted.equals(marked)) {
       try {
