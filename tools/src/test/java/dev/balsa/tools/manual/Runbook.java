@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -21,6 +22,8 @@ import java.util.regex.Pattern;
  *   COMMAND   # the ID of m3         the member ID in the command stands for that of m3
  *   COMMAND   # ... prints "TEXT"    its output must contain that text
  * </pre>
+ *
+ * <p>A step "Repeat steps 2 to 3 on 10.0.0.2" runs the commands of those steps on that machine.
  */
 record Runbook(List<Step> steps) {
 
@@ -38,6 +41,8 @@ record Runbook(List<Step> steps) {
 
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
   private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.[01]\\.\\d");
+  private static final Pattern REPEAT =
+      Pattern.compile("(?m)^\\d+\\. Repeat steps (\\d) to \\d on (.*)$");
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
 
   /** Reads a section of a page, up to the next heading of the same level. */
@@ -46,7 +51,7 @@ record Runbook(List<Step> steps) {
     int begin = text.indexOf("\n## " + heading + "\n");
     assertTrue(begin >= 0, page + " has no section " + heading);
     List<Step> steps = new ArrayList<>();
-    String section = text.substring(begin, text.indexOf("\n## ", begin + 1));
+    String section = withRepeats(text.substring(begin, text.indexOf("\n## ", begin + 1)));
     for (MatchResult block : BLOCK.matcher(section).results().toList()) {
       for (String stanza :
           block.group(1).stripIndent().replace("\\\n", "").split("(?m)^(?=# on )", -1)) {
@@ -57,6 +62,32 @@ record Runbook(List<Step> steps) {
     return new Runbook(List.copyOf(steps));
   }
 
+  /** Writes the repeated steps out for each machine. They end just before the one that says so. */
+  private static String withRepeats(String section) {
+    Matcher repeat = REPEAT.matcher(section);
+    if (!repeat.find()) {
+      return section;
+    }
+    String steps =
+        section.substring(section.indexOf("\n" + repeat.group(1) + ". "), repeat.start());
+    String first = ADDRESS.matcher(steps).results().findFirst().orElseThrow().group();
+    StringBuilder all = new StringBuilder(section.substring(0, repeat.start()));
+    for (MatchResult address : ADDRESS.matcher(repeat.group(2)).results().toList()) {
+      all.append(moved(steps, first, address.group()));
+    }
+    return all + section.substring(repeat.end());
+  }
+
+  /**
+   * Commands for one machine as they read on another. The entries of --initial-cluster, which
+   * follow an equals sign, and of a join list are the same everywhere.
+   */
+  private static String moved(String commands, String from, String to) {
+    return commands
+        .replace("--name m" + number(from), "--name m" + number(to))
+        .replaceAll("(?<!=http://|join: )" + Pattern.quote(from), to);
+  }
+
   private static void addStanza(String stanza, List<Step> steps) {
     String header = stanza.startsWith("# on ") ? stanza.substring(0, stanza.indexOf('\n')) : "";
     String body = stanza.substring(header.length());
@@ -65,13 +96,7 @@ record Runbook(List<Step> steps) {
       addSteps(WORKSTATION, body, steps);
     }
     for (String address : addresses) {
-      String first = addresses.get(0);
-      // The entries of --initial-cluster, which follow an equals sign, and of a join list are the
-      // same everywhere.
-      String own =
-          body.replace("--name m" + number(first), "--name m" + number(address))
-              .replaceAll("(?<!=http://|join: )" + Pattern.quote(first), address);
-      addSteps(number(address), own, steps);
+      addSteps(number(address), moved(body, addresses.get(0), address), steps);
     }
   }
 

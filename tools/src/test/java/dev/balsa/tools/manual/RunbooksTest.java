@@ -232,6 +232,58 @@ class RunbooksTest {
 
   @Test
   @Tag("extended")
+  void aSelfManagingMemberGetsANewDisk() throws Exception {
+    for (int machine = 1; machine <= 3; machine++) {
+      site.machine(machine).set("balsa-join", "10.0.0.1:2380,10.0.0.2:2380,10.0.0.3:2380");
+    }
+    startWithGreeting("balsa", 1, 2, 3);
+    String members = site.ctl(M1, "member list");
+
+    site.follow("operations.md", "Replace a disk");
+
+    assertEquals("hello", value(M3, "greeting"));
+    assertVoters(M3, "m1", "m2", "m3");
+    assertFalse(members.equals(site.ctl(M3, "member list")), "m3 has kept its ID");
+  }
+
+  @Test
+  @Tag("extended")
+  void aFullHeapAcceptsWritesAgain() throws Exception {
+    site.machine(1).set("balsa-heap-share-bytes", "1000000");
+    site.machine(1).set("auto-compaction-retention", "72h");
+    startWithGreeting("balsa", 1);
+    for (int i = 0; i < 10; i++) {
+      String key = i + "k".repeat(30_000);
+      site.ctl(M1, "put " + key + " x");
+      site.ctl(M1, "del " + key);
+    }
+    writeUpToTheGoodRevision("x");
+    for (int length = 30_000; length >= 300; length /= 10) {
+      putUntilTheHeapIsFull("k".repeat(length));
+    }
+    site.awaitOutput(M1, "cluster status", "(?s).*ALARM.*");
+
+    site.follow("operations.md", "The heap is full");
+
+    assertEquals("hello", value(M1, "greeting"));
+    assertEquals("ok", value(M1, "probe"));
+  }
+
+  private void putUntilTheHeapIsFull(String suffix) {
+    AssertionError full =
+        assertThrows(
+            AssertionError.class,
+            () -> {
+              for (int i = 0; i < 1_000; i++) {
+                String put = "balsactl --endpoints 10.0.0.1:2379 put " + i + suffix + " x";
+                site.run(new Runbook.Command(1, put, ""));
+              }
+            });
+    assertTrue(full.getMessage().contains("heap share exceeded"), full::getMessage);
+  }
+
+  @Test
+  @Tag("extended")
   void aDamagedMemberIsRebuilt() throws Exception {
     startWithGreeting("balsa", 1, 2, 3);
     String members = site.ctl(M1, "member list");

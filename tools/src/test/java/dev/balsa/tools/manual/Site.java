@@ -140,18 +140,19 @@ final class Site implements AutoCloseable {
       line = line.replaceFirst(" \\p{XDigit}{16}\\b", " " + idOf(member.group(1), command));
     }
     long deadline = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
+    Matcher prints = PRINTS.matcher(command.comment());
+    String expected = prints.find() ? prints.group(1) : "";
     Output output = execute(machine, line);
-    while (output.exit() != 0 && command.comment().contains("repeat") && pause(deadline)) {
+    while (!shows(output, expected) && command.comment().contains("repeat") && pause(deadline)) {
       output = execute(machine, line);
     }
     Output last = output;
-    assertEquals(0, last.exit(), () -> command.line() + "\n" + last + "\n" + logs());
-    Matcher expected = PRINTS.matcher(command.comment());
-    if (expected.find()) {
-      assertTrue(
-          (last.out() + last.err()).contains(expected.group(1)), () -> command + "\n" + last);
-    }
+    assertTrue(shows(last, expected), () -> command + "\n" + last + "\n" + logs());
     return last.out();
+  }
+
+  private static boolean shows(Output output, String text) {
+    return output.exit() == 0 && (output.out() + output.err()).contains(text);
   }
 
   /** Looks a member up at the command's endpoint. A new member has no name until it has started. */
