@@ -137,7 +137,9 @@ final class Members implements AutoCloseable {
 
   /** Starts a cluster of one member on a restored directory. */
   ServerProcess startAlone(Path data, int[] ports) throws IOException, InterruptedException {
-    ServerProcess process = new ServerProcess(launcher(), data, ports, Map.of(), commonFlags());
+    List<String> flags = commonFlags();
+    flags.add("--name=default"); // as in its --initial-cluster; an embedded member has another one
+    ServerProcess process = new ServerProcess(launcher(), data, ports, Map.of(), flags);
     process.launch();
     awaitReady("a restored member", process);
     return process;
@@ -170,11 +172,13 @@ final class Members implements AutoCloseable {
     }
   }
 
+  /** Without stack traces. The log of a temporary member is kept nowhere else. */
   private static String lastWords(ServerProcess process) {
-    List<String> lines = process.log().lines().toList();
+    List<String> lines = process.log().lines().filter(line -> !line.startsWith("\t")).toList();
     return "exit code %d, %s"
         .formatted(
-            process.exitCode(), lines.isEmpty() ? "" : Messages.brief(lines.get(lines.size() - 1)));
+            process.exitCode(),
+            String.join("\n  ", lines.subList(Math.max(0, lines.size() - 4), lines.size())));
   }
 
   /** Kills all members, whatever their state. */

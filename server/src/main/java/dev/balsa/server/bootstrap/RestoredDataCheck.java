@@ -73,6 +73,11 @@ final class RestoredDataCheck implements OriginCheck {
                   running.id(),
                   join(running, expected),
                   standaloneHint()));
+    } else if (origin.justRestored()
+        && !config.initialCluster().peerUrls().containsKey(config.name())) {
+      throw new StartException(
+          "--initial-cluster %s does not contain this member's name %s: correct it, or set --name"
+              .formatted(config.initialCluster(), config.name()));
     } else if (origin.justRestored()) {
       throw new StartException(
           "the data directory %s was restored for a cluster of one member, but --initial-cluster names %d. To restore it for all of them: %s, and then balsautl snapshot restore BACKUP --data-dir %s --name %s --initial-advertise-peer-urls %s --initial-cluster %s. %s"

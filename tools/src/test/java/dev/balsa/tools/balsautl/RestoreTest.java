@@ -144,6 +144,9 @@ class RestoreTest extends OwnDirectory {
     String why = assertThrows(IOException.class, () -> BalsaServer.start(three)).getMessage();
     assertTrue(why.contains("restored for a cluster of one member"), why);
     assertTrue(why.contains("--initial-cluster m1=" + peer + others), why);
+    BalsaConfig misnamed = config.set(ClusterSettings.INITIAL_CLUSTER, "m2=" + peer).build();
+    String name = assertThrows(IOException.class, () -> BalsaServer.start(misnamed)).getMessage();
+    assertTrue(name.contains("does not contain this member's name m1"), name);
     String alone = why.substring(why.lastIndexOf("--initial-cluster ") + 18);
     BalsaServer.start(config.set(ClusterSettings.INITIAL_CLUSTER, alone).build()).close();
     // A member that has served may have lost contact with the others since.
