@@ -160,6 +160,7 @@ class DeploymentsTest {
             + " --experimental-watch-progress-notify-interval=5s",
       })
   @EnabledOnOs(value = OS.LINUX, disabledReason = "listens on 127.0.0.2")
+  @Tag("extended")
   void startsAsKubeadmStartsItWithItsCertificates(String ofTheVersion) throws Exception {
     TestAuthority authority = TestAuthority.in(directory.resolve("pki"), "etcd-ca");
     String[] names = {"node", "localhost", "127.0.0.1", "127.0.0.2"};

@@ -26,6 +26,7 @@ class SpringBoot4Test extends SampleTest {
   class EmbeddedMember extends EmbeddedMemberTest {}
 
   @Nested
+  @Tag("extended")
   class OperatedMember extends OperatedMemberTest {}
 
   @Nested
@@ -35,14 +36,18 @@ class SpringBoot4Test extends SampleTest {
   class TestSupport extends TestSupportTest {}
 
   @Nested
+  @Tag("extended")
   class TrainingStart extends TrainingStartTest {}
 
   @Nested
+  @Tag("extended")
   class Refresh extends RefreshTest {}
 
   @Nested
+  @Tag("extended")
   class Locks extends LockRegistryTest {}
 
   @Nested
+  @Tag("extended")
   class Jobs extends BalsaScheduledTest {}
 }

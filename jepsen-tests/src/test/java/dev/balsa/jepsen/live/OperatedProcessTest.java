@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -66,6 +67,7 @@ class OperatedProcessTest {
   }
 
   @Test
+  @Tag("extended")
   void keepsRunningWithoutANotifySocketAndChangesItsLogLevelAtRuntime() throws Exception {
     try (ServerProcess server =
         new ServerProcess(

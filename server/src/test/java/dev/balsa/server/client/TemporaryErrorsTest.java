@@ -41,6 +41,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What follows the store for as long as the application runs outlives an error of one request. */
@@ -169,6 +170,7 @@ class TemporaryErrorsTest {
   }
 
   @Test
+  @Tag("extended")
   void aRegistrationThatFailsLeavesNothingBehind(EmbeddedBalsa balsa) {
     try (BalsaClient client = client(balsa)) {
       busy.refuse(KVGrpc.getPutMethod());

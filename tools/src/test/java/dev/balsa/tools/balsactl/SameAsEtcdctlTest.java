@@ -58,15 +58,15 @@ class SameAsEtcdctlTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"keys", "transactions", "leases", "hashes"})
+  @ValueSource(strings = {"keys"})
   void aScriptHasTheSameOutputInBothProgramsOnBothServers(String name) throws Exception {
     assertSameOutput(name);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"users", "members"})
+  @ValueSource(strings = {"transactions", "leases", "hashes", "users", "members"})
   @Tag("extended")
-  void aLongScriptHasTheSameOutputInBothProgramsOnBothServers(String name) throws Exception {
+  void everyOtherScriptHasTheSameOutputInBothProgramsOnBothServers(String name) throws Exception {
     assertSameOutput(name);
   }
 

@@ -38,6 +38,9 @@ class ReleasedDataTest extends OwnDirectory {
   private static final Path RELEASES = Path.of("src/test/resources/releases");
   private static final Pattern COMMAND = Pattern.compile("^\\$ ", Pattern.MULTILINE);
 
+  /** The first format of snapshots, that of archived logs, and the latest release. */
+  private static final Pattern BACKUPS_IN_THE_GATE = Pattern.compile("238e671|468d72b|153499a5");
+
   /** Addresses, what a restart changes, and a field that etcdctl 3.4 does not print. */
   private static final Pattern CHANGING =
       Pattern.compile(
@@ -51,10 +54,14 @@ class ReleasedDataTest extends OwnDirectory {
     List<Arguments> all = new ArrayList<>();
     try (DirectoryStream<Path> releases = Files.newDirectoryStream(RELEASES, "*.zip")) {
       for (Path release : releases) {
+        boolean everyBackup =
+            Boolean.getBoolean("test.all.variants")
+                || BACKUPS_IN_THE_GATE.matcher(release.getFileName().toString()).lookingAt();
         try (FileSystem archive = FileSystems.newFileSystem(release);
             DirectoryStream<Path> parts = Files.newDirectoryStream(archive.getPath("/"))) {
           for (Path part : parts) {
-            if (!part.toString().endsWith(".txt") && !part.endsWith("cluster")) {
+            boolean wanted = everyBackup || part.endsWith("data");
+            if (wanted && !part.toString().endsWith(".txt") && !part.endsWith("cluster")) {
               all.add(Arguments.of(release, part.getFileName().toString()));
             }
           }

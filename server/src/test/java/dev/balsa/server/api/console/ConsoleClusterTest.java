@@ -212,6 +212,7 @@ class ConsoleClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void explainsAndDisarmsAnAlarm() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       balsa.client().kv().put("a", "1").await();

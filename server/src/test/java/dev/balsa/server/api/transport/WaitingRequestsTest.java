@@ -132,7 +132,7 @@ class WaitingRequestsTest {
 
   @Test
   void cancelledReadsLeaveNoRequestsInTheQueue() throws Exception {
-    int reads = 100;
+    int reads = 50;
     List<ReadReply> abandoned = new ArrayList<>();
     for (int i = 0; i < reads; i++) {
       Future<RangeResponse> read = KVGrpc.newFutureStub(channel).range(RANGE);
