@@ -1,5 +1,6 @@
 package dev.balsa.server.api.gateway;
 
+import dev.balsa.server.api.calls.BackgroundQueue;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.wire.GrpcTimeout;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -22,6 +23,9 @@ public final class Gateway {
   /** Larger messages are converted from and to JSON in the background. */
   static final int LARGE_BYTES = 64 << 10;
 
+  /** A body takes about five times its size while it is parsed, and counts only once. */
+  private static final int HEAP_BYTES_PER_PARSER = 128 << 20;
+
   /** The response to a body that is not UTF-8: decoded, different names could become equal. */
   public static final String NOT_TEXT =
       JsonMessages.error(
@@ -37,12 +41,15 @@ public final class Gateway {
 
   private final Routes routes;
   private final Predicate<Runnable> background;
+  private final BackgroundQueue parsers;
   private final ApiServices api;
 
   public Gateway(ApiServices api) {
     this.api = api;
     this.routes = new Routes(api.services(), api.unknownMethods());
     this.background = api::execute;
+    this.parsers =
+        new BackgroundQueue(api::execute, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PARSER);
   }
 
   /** Whether a path belongs to the gateway, even if no method has it. */
@@ -81,8 +88,8 @@ public final class Gateway {
       beginning(call, route, body, metadata).run();
       return call;
     }
-    Runnable reading = () -> call.execute(beginning(call, route, body, metadata));
-    if (!background.test(reading)) {
+    call.parsing.set(() -> call.execute(beginning(call, route, body, metadata)));
+    if (!parsers.submit(() -> call.parsing.getAndSet(null))) {
       call.refuse(EtcdError.REQUEST_TOO_MANY_REQUESTS.status()); // ends its timeout, too
     }
     return call;

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /**
@@ -50,6 +51,9 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
   private final Attributes connection;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicInteger unsentPieces = new AtomicInteger();
+
+  /** Parses a large body. Dropped at the end of the call, when the body no longer counts. */
+  final AtomicReference<Runnable> parsing = new AtomicReference<>();
 
   /** The fields below are used only on the executor, except for {@link #cancelled}. */
   private ServerCall.Listener<Q> listener;
@@ -143,6 +147,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
 
   private void ended() {
     ended = true;
+    parsing.set(null);
     if (alarm != null) {
       alarm.cancel(false);
     }

@@ -21,6 +21,7 @@ import dev.balsa.api.Permission;
 import dev.balsa.api.Role;
 import dev.balsa.api.User;
 import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.BackgroundQueue;
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.MethodBinder;
 import dev.balsa.server.api.calls.ReadPath;
@@ -60,12 +61,15 @@ final class AuthService {
 
   private final ApiContext context;
   private final ReadPath reads;
-  private final PasswordHashing work;
+
+  /** Hashes passwords on at most half of the background threads. */
+  private final BackgroundQueue work;
 
   AuthService(ApiContext context) {
     this.context = context;
     this.reads = new ReadPath(context);
-    this.work = new PasswordHashing(context.background());
+    this.work =
+        new BackgroundQueue(context.background(), Runtime.getRuntime().availableProcessors() / 2);
   }
 
   ServerServiceDefinition bind(MethodBinder binder) {
@@ -190,19 +194,15 @@ final class AuthService {
   }
 
   private void hashForRoot(String password, UnaryCall call, Consumer<String> then) {
-    boolean taken =
-        work.submit(
-            () -> {
-              if (call.isEnded()) {
-                return;
-              }
-              try {
-                then.accept(context.authority().hash(password));
-              } catch (RuntimeException e) {
-                call.fail(StatusMapper.of(e));
-              }
-            });
-    if (!taken) {
+    Runnable hash =
+        () -> {
+          try {
+            then.accept(context.authority().hash(password));
+          } catch (RuntimeException e) {
+            call.fail(StatusMapper.of(e));
+          }
+        };
+    if (!work.submit(call.whileOpen(hash))) {
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }

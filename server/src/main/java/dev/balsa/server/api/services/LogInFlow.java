@@ -4,6 +4,7 @@ import dev.balsa.api.AuthenticateResponse;
 import dev.balsa.api.User;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.BackgroundQueue;
 import dev.balsa.server.api.calls.ReadPath;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.UnaryCall;
@@ -45,14 +46,14 @@ final class LogInFlow {
   private static final Log LOG = Log.of(LogInFlow.class);
 
   private final ApiContext context;
-  private final PasswordHashing work;
+  private final BackgroundQueue work;
   private final UnaryCall call;
   private final String user;
   private final String password;
   private int attempts;
 
   LogInFlow(
-      ApiContext context, PasswordHashing work, UnaryCall call, String user, String password) {
+      ApiContext context, BackgroundQueue work, UnaryCall call, String user, String password) {
     this.context = context;
     this.work = work;
     this.call = call;
@@ -70,7 +71,7 @@ final class LogInFlow {
       refuse(EtcdError.AUTH_FAILED);
     } else if (known.getOptions().getNoPassword()) {
       refuse(EtcdError.NO_PASSWORD_USER);
-    } else if (!work.submit(() -> compare(now, known))) {
+    } else if (!work.submit(call.whileOpen(() -> compare(now, known)))) {
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
@@ -81,9 +82,6 @@ final class LogInFlow {
   }
 
   private void compare(AuthSnapshot now, User known) {
-    if (call.isEnded()) {
-      return;
-    }
     try {
       if (!Passwords.matches(password, known.getPassword())) {
         refuse(EtcdError.AUTH_FAILED);
@@ -195,7 +193,7 @@ final class LogInFlow {
   private void issue(CommandOutcome.LoggedIn in) {
     if (!in.token().isEmpty()) {
       answer(in);
-    } else if (!work.submit(() -> answer(in))) {
+    } else if (!work.submit(call.whileOpen(() -> answer(in)))) {
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }

@@ -1,9 +1,12 @@
 package dev.balsa.server.api.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.api.AuthGrpc;
+import dev.balsa.api.AuthUserAddRequest;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
@@ -21,11 +24,14 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -52,11 +58,18 @@ class WaitingRequestsTest {
   private static final String SERVED = "served";
 
   private final BlockingQueue<ReadReply> waiting = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+  private volatile boolean busy;
   private final DirectReplica replica =
       new DirectReplica() {
         @Override
         public void linearize(ReadReply reply) {
           waiting.add(reply);
+        }
+
+        @Override
+        public boolean execute(Runnable task) {
+          return busy ? tasks.add(task) : super.execute(task);
         }
       };
   private final Connections connections = new Connections(null, HEAP_BYTES);
@@ -146,6 +159,48 @@ class WaitingRequestsTest {
     abandoned.clear();
     long held = withQueue - liveBytes();
     assertTrue(held < (long) reads * KEY_BYTES / 2, "the queue held " + held + " bytes");
+  }
+
+  @Test
+  void clientsThatGiveUpLeaveNoBodiesWaitingToBeParsed() throws Exception {
+    int requests = 50;
+    byte[] request =
+        "POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(JSON.length(), JSON)
+            .getBytes(StandardCharsets.US_ASCII);
+    busy = true;
+    long before = liveBytes();
+    for (int i = 0; i < requests; i++) {
+      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+        socket.getOutputStream().write(request);
+        socket.shutdownOutput();
+        assertEquals(-1, socket.getInputStream().read());
+      }
+      await(() -> connections.userMemory().usedBytes() == 0);
+    }
+
+    long held = liveBytes() - before;
+    assertFalse(tasks.isEmpty());
+    assertTrue(held < (long) requests * KEY_BYTES / 2, "the queue held " + held + " bytes");
+  }
+
+  @Test
+  void cancelledCallsLeaveNoRequestsWaitingForAPasswordHash() throws Exception {
+    int requests = 50;
+    AuthUserAddRequest add =
+        AuthUserAddRequest.newBuilder().setName("u".repeat(KEY_BYTES)).setPassword("p").build();
+    busy = true;
+    long before = liveBytes();
+    for (int i = 0; i < requests; i++) {
+      Future<?> added = AuthGrpc.newFutureStub(channel).userAdd(add);
+      await(() -> connections.userMemory().usedBytes() > add.getSerializedSize());
+      added.cancel(true);
+      await(() -> connections.userMemory().usedBytes() == 0);
+    }
+
+    long held = liveBytes() - before;
+    assertFalse(tasks.isEmpty());
+    assertTrue(held < (long) requests * KEY_BYTES / 2, "the queue held " + held + " bytes");
   }
 
   private void assertTwoWaitAndTheThirdIsRefused(Supplier<Future<String>> send) throws Exception {
