@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1200) // about ten starts of Spring Boot in each test
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the runbooks are written for Linux")
-@Needs({Program.CURL, Program.MVN})
+@Needs({Program.BASH, Program.CURL, Program.MVN})
 class EmbeddedRunbookTest {
 
   private static final String ORDER = "curl -sf -X POST 127.0.0.1:8080/orders";

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ public final class Tutorial {
   /** Runs a Maven command as if Balsa had been installed. */
   static void maven(String command, Path directory) throws IOException, InterruptedException {
     Process process =
-        new ProcessBuilder("bash", "-ec", WITH_OWN_REPOSITORY, "-", Page.ROOT.toString(), command)
+        new ProcessBuilder(Program.BASH.path().toString(), "-ec", WITH_OWN_REPOSITORY, "-", Page.ROOT.toString(), command)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .start();
