@@ -32,6 +32,14 @@ public final class JsonLine {
   private byte[] bytes = new byte[USUAL_BYTES];
   private int length;
   private boolean keyChange;
+  private boolean omitsTexts;
+
+  /** A line that will not be read, without keys and names: escapes make them six times as long. */
+  public static JsonLine withoutTexts() {
+    JsonLine line = new JsonLine();
+    line.omitsTexts = true;
+    return line;
+  }
 
   static byte[] ascii(String text) {
     return text.getBytes(StandardCharsets.US_ASCII);
@@ -149,6 +157,9 @@ public final class JsonLine {
 
   /** Adds bytes that are usually text, such as a key. */
   void text(Name name, byte[] in, int offset, int count) {
+    if (omitsTexts) {
+      return;
+    }
     int before = length;
     raw(name.text());
     if (!quoted(in, offset, count)) {

@@ -116,7 +116,7 @@ public final class UsageMeter {
     long lastSample;
 
     /** Describes the requests, too; only their keys are used. */
-    private final JsonLine line = new JsonLine();
+    private final JsonLine line = JsonLine.withoutTexts();
 
     private final RequestDescriber describer = new RequestDescriber(line, this);
     private KeyNames keys;

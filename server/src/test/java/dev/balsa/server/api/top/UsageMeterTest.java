@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import com.sun.management.ThreadMXBean;
 import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RequestOp;
@@ -14,6 +15,7 @@ import dev.balsa.server.api.audit.KeyFilter;
 import dev.balsa.server.api.audit.RequestDescriber;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.state.auth.Credentials;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.HashMap;
@@ -167,6 +169,18 @@ class UsageMeterTest {
         line.length() > 3 << 20 && line.length() < 4 << 20,
         "a line of " + line.length() + " bytes");
     assertTrue(describer.writes() && describer.matches(), "what is left out may write to any key");
+  }
+
+  @Test
+  void aLongBinaryKeyIsMeasuredWithoutBeingEscaped() {
+    byte[] request = put("\0".repeat(1_000_000)).toByteArray();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    long before = threads.getCurrentThreadAllocatedBytes();
+    assertTrue(ask("Put", request, "10.0.0.1", 0));
+    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+    assertTrue(allocated < 10L * request.length, allocated + " bytes");
   }
 
   /** A message with one field. */
