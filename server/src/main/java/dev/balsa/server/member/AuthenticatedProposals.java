@@ -30,14 +30,16 @@ public record AuthenticatedProposals(WriteApi writes, Authority authority, CallI
       reply.done(new CommandOutcome.Failed(EtcdError.INVALID_AUTH_TOKEN));
       return;
     }
+    KeptRequest kept = new KeptRequest(kind, body);
     writes.propose(
         kind,
         body,
         caller,
         reply.instead(
+            kept::encoded,
             outcome -> {
               if (attempt < MAX_ATTEMPTS && isOutdated(outcome) && isOther(caller)) {
-                propose(kind, body, reply, attempt + 1);
+                propose(kind, kept.body(), reply, attempt + 1);
               } else {
                 reply.done(outcome);
               }

@@ -31,11 +31,22 @@ public interface CommandReply extends ProposalCallback<CommandOutcome> {
 
   /** A reply that reports the same stages here but passes the outcome to another consumer. */
   default CommandReply instead(Consumer<CommandOutcome> whenDone) {
+    return instead(entry -> {}, whenDone);
+  }
+
+  /** The same for a consumer that needs the {@linkplain #encoded entry}, too. */
+  default CommandReply instead(Consumer<byte[]> whenEncoded, Consumer<CommandOutcome> whenDone) {
     CommandReply stages = this;
     return new CommandReply() {
       @Override
       public void done(CommandOutcome outcome) {
         whenDone.accept(outcome);
+      }
+
+      @Override
+      public void encoded(byte[] entry) {
+        whenEncoded.accept(entry);
+        stages.encoded(entry);
       }
 
       @Override

@@ -216,6 +216,14 @@ public final class UnaryCall implements OpenCall {
     return kept::get;
   }
 
+  /** Lets go of what {@link #whileOpen} keeps. */
+  public void dropStep() {
+    AtomicReference<?> waiting = queued;
+    if (waiting != null) {
+      waiting.set(null);
+    }
+  }
+
   /** The node has proposed the call's command to the cluster. */
   void proposed() {
     stages.proposed(meter.now());
@@ -432,10 +440,7 @@ public final class UnaryCall implements OpenCall {
     if (!ended.compareAndSet(false, true)) {
       return false;
     }
-    AtomicReference<?> waiting = queued;
-    if (waiting != null) {
-      waiting.set(null);
-    }
+    dropStep();
     try {
       report(code, error, response, responseBytes);
     } finally {

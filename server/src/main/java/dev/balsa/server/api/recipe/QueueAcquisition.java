@@ -16,6 +16,7 @@ import dev.balsa.mvcc.SortTarget;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Acquires a lock or an election for one participant, and waits for it in a queue. Thread-safe;
@@ -88,14 +89,15 @@ public final class QueueAcquisition {
    * Takes a place in the queue; returns the existing one if this lease has one already.
    *
    * @param leaseId the lease that keeps the place; 0 to grant a new one, which {@link #tick} renews
-   * @param value the value of the key; an existing key keeps its value
+   * @param value the value of the key, or null once the call has ended; an existing key keeps its
+   *     value
    */
-  public CompletableFuture<Entered> enter(long leaseId, ByteString value) {
+  public CompletableFuture<Entered> enter(long leaseId, Supplier<ByteString> value) {
     CompletableFuture<Long> lease =
         leaseId != 0
             ? CompletableFuture.completedFuture(leaseId)
             : calls.grantLease(OWN_LEASE_SECONDS).thenApply(this::owns);
-    return lease.thenCompose(id -> enterWith(id, value));
+    return lease.thenCompose(id -> enterWith(id, value.get()));
   }
 
   private long owns(long leaseId) {
@@ -134,6 +136,9 @@ public final class QueueAcquisition {
   public record Entered(Place place, byte[] presentValue) {}
 
   private CompletableFuture<Entered> enterWith(long leaseId, ByteString value) {
+    if (value == null) {
+      throw EtcdError.CANCELED.asException();
+    }
     byte[] suffix = Long.toHexString(leaseId).getBytes(StandardCharsets.UTF_8);
     ByteString key = ByteString.copyFrom(prefix).concat(ByteString.copyFrom(suffix));
     RequestOp get =

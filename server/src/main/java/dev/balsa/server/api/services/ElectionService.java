@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * {@code v3electionpb.Election}: the owner of the oldest key below a prefix is the leader, and the
@@ -59,12 +60,14 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
     CampaignRequest request = CampaignRequest.parseFrom(bytes);
     ReplicaCalls calls = calls(call.credentials());
     ByteString name = request.getName(); // a call that waits must not keep the value
+    Supplier<ByteString> value = call.whileOpen(request.getValue());
     QueueAcquisition acquisition = new QueueAcquisition(calls, name);
     if (waiting.add(call, acquisition)) {
       CompletableFuture<QueueAcquisition.Place> unused =
           acquisition
-              .enter(request.getLease(), request.getValue())
-              .thenCompose(entered -> proclaimed(calls, entered, request.getValue()))
+              .enter(request.getLease(), value)
+              .thenCompose(entered -> proclaimed(calls, entered, value.get()))
+              .whenComplete((place, failure) -> call.dropStep())
               .thenCompose(acquisition::whenFirst)
               .thenCompose(
                   place ->
@@ -75,11 +78,15 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
     }
   }
 
-  /** Updates the value of a candidate that campaigned before with another one. */
+  /**
+   * Updates the value of a candidate that campaigned before with another one.
+   *
+   * @param value null if the call has ended
+   */
   private CompletableFuture<QueueAcquisition.Place> proclaimed(
       ReplicaCalls calls, QueueAcquisition.Entered entered, ByteString value) {
     QueueAcquisition.Place place = entered.place();
-    if (Arrays.equals(entered.presentValue(), value.toByteArray())) {
+    if (value == null || Arrays.equals(entered.presentValue(), value.toByteArray())) {
       return CompletableFuture.completedFuture(place);
     }
     return calls

@@ -44,7 +44,7 @@ record LockService(ApiContext context, WaitingCalls waiting) {
     if (waiting.add(call, acquisition)) {
       CompletableFuture<QueueAcquisition.Place> unused =
           acquisition
-              .enter(request.getLease(), ByteString.EMPTY)
+              .enter(request.getLease(), () -> ByteString.EMPTY)
               .thenCompose(entered -> acquisition.whenFirst(entered.place()))
               .thenCompose(place -> acquisition.verifyExists(place, EtcdError.SESSION_EXPIRED))
               .whenComplete((place, failure) -> locked(call, acquisition, place, failure));

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.AuthUserAddRequest;
+import dev.balsa.api.CampaignRequest;
+import dev.balsa.api.ElectionGrpc;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
@@ -15,9 +17,13 @@ import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.DirectReplica;
+import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.state.apply.CommandCodec;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.auth.Caller;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -45,6 +51,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests that wait for a leader, on a port whose limits are those of a heap of 8 MiB. */
 @Timeout(120)
@@ -59,12 +67,20 @@ class WaitingRequestsTest {
 
   private final BlockingQueue<ReadReply> waiting = new LinkedBlockingQueue<>();
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+  private final BlockingQueue<List<Object>> proposals = new LinkedBlockingQueue<>();
   private volatile boolean busy;
   private final DirectReplica replica =
       new DirectReplica() {
         @Override
         public void linearize(ReadReply reply) {
           waiting.add(reply);
+        }
+
+        @Override
+        public void propose(CommandKind kind, byte[] body, Caller caller, CommandReply reply) {
+          byte[] entry = CommandCodec.encode(1, kind, body, caller);
+          reply.encoded(entry);
+          proposals.add(List.of(entry, reply));
         }
 
         @Override
@@ -201,6 +217,27 @@ class WaitingRequestsTest {
     long held = liveBytes() - before;
     assertFalse(tasks.isEmpty());
     assertTrue(held < (long) requests * KEY_BYTES / 2, "the queue held " + held + " bytes");
+  }
+
+  /** Only the log entry counts among the writes in progress. Without a lease, a grant waits. */
+  @ParameterizedTest
+  @CsvSource({"7, 1", "0, 0"})
+  void aCancelledCampaignKeepsItsValueOnlyInItsLogEntry(long lease, int copies) throws Exception {
+    int requests = 30;
+    CampaignRequest campaign =
+        CampaignRequest.newBuilder().setLease(lease).setValue(RANGE.getKey()).build();
+    List<Object> proposed = new ArrayList<>();
+    for (int i = 0; i < requests; i++) {
+      Future<?> elected = ElectionGrpc.newFutureStub(channel).campaign(campaign);
+      proposed.add(proposals.take());
+      elected.cancel(true);
+    }
+    await(() -> connections.userMemory().usedBytes() == 0);
+
+    long withQueue = liveBytes();
+    proposed.clear();
+    long held = withQueue - liveBytes();
+    assertTrue(held < (copies + 0.5) * requests * KEY_BYTES, held + " bytes");
   }
 
   private void assertTwoWaitAndTheThirdIsRefused(Supplier<Future<String>> send) throws Exception {
