@@ -30,7 +30,15 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manifests in deploying.md are valid, and the tutorial's application works with them. */
-@Needs({Program.BASH, Program.CHROOT, Program.CURL, Program.IP, Program.MVN, Program.NSENTER, Program.UNSHARE})
+@Needs({
+  Program.BASH,
+  Program.CHROOT,
+  Program.CURL,
+  Program.IP,
+  Program.MVN,
+  Program.NSENTER,
+  Program.UNSHARE
+})
 class DeployingPageTest {
 
   private static final Pattern OBJECTS = Pattern.compile("(?s)```yaml\n(apiVersion.*?)```");

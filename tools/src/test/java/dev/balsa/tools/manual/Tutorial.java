@@ -65,7 +65,13 @@ public final class Tutorial {
   /** Runs a Maven command as if Balsa had been installed. */
   static void maven(String command, Path directory) throws IOException, InterruptedException {
     Process process =
-        new ProcessBuilder(Program.BASH.path().toString(), "-ec", WITH_OWN_REPOSITORY, "-", Page.ROOT.toString(), command)
+        new ProcessBuilder(
+                Program.BASH.path().toString(),
+                "-ec",
+                WITH_OWN_REPOSITORY,
+                "-",
+                Page.ROOT.toString(),
+                command)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .start();

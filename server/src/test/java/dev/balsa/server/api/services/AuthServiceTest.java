@@ -3,11 +3,13 @@ package dev.balsa.server.api.services;
 import static dev.balsa.server.api.services.Calls.fails;
 import static dev.balsa.server.api.services.Calls.putOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.AuthDisableRequest;
 import dev.balsa.api.AuthGrpc;
+import dev.balsa.api.AuthRoleAddRequest;
 import dev.balsa.api.AuthStatusRequest;
 import dev.balsa.api.AuthStatusResponse;
 import dev.balsa.api.AuthUserAddRequest;
@@ -24,10 +26,15 @@ import dev.balsa.api.UserAddOptions;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.api.transport.ServerFixture;
+import dev.balsa.server.member.AuthenticatedProposals;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.auth.Authority;
+import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.server.state.auth.Caller;
+import dev.balsa.server.state.auth.Credentials;
 import dev.balsa.server.state.auth.PeerCertificate;
 import dev.balsa.server.state.command.InternalAuthenticateRequest;
 import io.grpc.Attributes;
@@ -40,12 +47,37 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Authentication of callers: tokens, certificates, log-ins. */
 class AuthServiceTest extends AuthEnabledFixture {
+
+  @Test
+  void aWriteIsProposedAgainIfRolesChangeWhileItIsUnderWay() throws Exception {
+    DirectReplica replica = server.replica;
+    Authority authority = replica.authority();
+    var identity = new CallIdentity(authority, new Credentials(people.logIn("alice"), null));
+    Caller admin = new Caller("root", authority.snapshot().revision());
+    byte[] role = AuthRoleAddRequest.newBuilder().setName("meanwhile").build().toByteArray();
+    byte[] put = putOf("a/again", "value").build().toByteArray();
+    CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
+
+    replica.paused(
+        () -> {
+          replica.propose(CommandKind.AUTH_ROLE_ADD, role, admin, added -> {});
+          new AuthenticatedProposals(replica, authority, identity)
+              .propose(CommandKind.PUT, put, outcome::complete);
+        });
+
+    assertInstanceOf(CommandOutcome.Executed.class, outcome.get(20, TimeUnit.SECONDS));
+    assertEquals(admin.revision() + 1, authority.snapshot().revision());
+    assertEquals(
+        "value", kv(alice).range(range("a/again", ONE)).getKvs(0).getValue().toStringUtf8());
+  }
 
   @Test
   void rejectsRequestsWithoutAUser() {

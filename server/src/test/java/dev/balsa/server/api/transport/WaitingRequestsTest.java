@@ -49,6 +49,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -201,6 +202,7 @@ class WaitingRequestsTest {
   }
 
   @Test
+  @Tag("extended")
   void cancelledCallsLeaveNoRequestsWaitingForAPasswordHash() throws Exception {
     int requests = 50;
     AuthUserAddRequest add =
@@ -235,6 +237,7 @@ class WaitingRequestsTest {
     await(() -> connections.userMemory().usedBytes() == 0);
 
     long withQueue = liveBytes();
+    assertEquals(requests, proposed.size());
     proposed.clear();
     long held = withQueue - liveBytes();
     assertTrue(held < (copies + 0.5) * requests * KEY_BYTES, held + " bytes");
