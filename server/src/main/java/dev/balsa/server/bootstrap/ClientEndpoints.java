@@ -120,6 +120,11 @@ public final class ClientEndpoints implements AutoCloseable {
     return (port != null && port.hasDeadThread()) || (http != null && http.hasDeadThread());
   }
 
+  /** See {@link ClientPort#timerError}. */
+  Throwable timerError() {
+    return port == null ? null : port.timerError();
+  }
+
   /** Closes all connections without sending a response. Idempotent. */
   public void abort() {
     pages.stop();

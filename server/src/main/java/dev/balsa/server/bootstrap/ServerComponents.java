@@ -412,9 +412,13 @@ public final class ServerComponents implements AutoCloseable {
     boolean loop =
         clientEndpoints.hasDeadThread()
             || (peerPort != null && peerPort.transport().hasDeadThread());
-    return loop && environment.failureNow() == null
-        ? new IllegalStateException("a network thread has died, usually for lack of memory")
-        : environment.failureNow();
+    if (!loop || environment.failureNow() != null) {
+      return environment.failureNow();
+    }
+    Throwable known = clientEndpoints.timerError();
+    return known != null
+        ? known
+        : new IllegalStateException("a network thread has died, usually for lack of memory");
   }
 
   public Member member() {

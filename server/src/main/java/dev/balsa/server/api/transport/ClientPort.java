@@ -74,6 +74,11 @@ public final class ClientPort implements AutoCloseable {
     return NettyEventLoops.hasEnded(loops.group()) || ticks.isDone();
   }
 
+  /** The error that has ended the timer of the services; null if none has. */
+  public Throwable timerError() {
+    return ticks.isCancelled() ? null : ticks.cause();
+  }
+
   /** Lists the addresses in the order of the settings, whichever gRPC server has them. */
   private void findAddresses(List<Listener> requested) {
     Map<Listener, Deque<SocketAddress>> found = new HashMap<>();
