@@ -6,12 +6,21 @@ import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Unary calls that wait without a time limit, for a lock or an election. Thread-safe. */
 public final class WaitingCalls {
 
   /** Further calls are refused, because each needs a watcher. */
   static final int MAX_WAITING = 65_536;
+
+  /** The memory of an open call includes a name of this length. */
+  private static final int USUAL_NAME_BYTES = 1 << 10;
+
+  /** A name is in memory about ten times: in the call's key, its transactions and its watcher. */
+  private final long maxLongNameBytes = Runtime.getRuntime().maxMemory() / 8 / 10;
+
+  private final AtomicLong longNameBytes = new AtomicLong();
 
   /** Each call, and its place in the queue. */
   private final Map<UnaryCall, QueueAcquisition> calls = new ConcurrentHashMap<>();
@@ -25,7 +34,7 @@ public final class WaitingCalls {
    * @return false if the call was refused, and has failed
    */
   public boolean add(UnaryCall call, QueueAcquisition acquisition) {
-    if (calls.size() >= MAX_WAITING) {
+    if (calls.size() >= MAX_WAITING || !reserve(longNameBytes(acquisition))) {
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
       return false;
     }
@@ -38,16 +47,38 @@ public final class WaitingCalls {
     return true;
   }
 
+  private static long longNameBytes(QueueAcquisition acquisition) {
+    return acquisition.nameBytes() > USUAL_NAME_BYTES ? acquisition.nameBytes() : 0;
+  }
+
+  private boolean reserve(long bytes) {
+    long others = longNameBytes.getAndAdd(bytes);
+    if (bytes == 0 || others == 0 || others + bytes <= maxLongNameBytes) {
+      return true;
+    }
+    longNameBytes.addAndGet(-bytes);
+    return false;
+  }
+
+  /** Returns null if the call has been removed before. */
+  private QueueAcquisition remove(UnaryCall call) {
+    QueueAcquisition acquisition = calls.remove(call);
+    if (acquisition != null) {
+      longNameBytes.addAndGet(-longNameBytes(acquisition));
+    }
+    return acquisition;
+  }
+
   /**
    * Removes a call whose result is available. False if the call has ended, and its place has been
    * given up.
    */
   public boolean done(UnaryCall call) {
-    return calls.remove(call) != null;
+    return remove(call) != null;
   }
 
   private void abandon(UnaryCall call) {
-    QueueAcquisition acquisition = calls.remove(call);
+    QueueAcquisition acquisition = remove(call);
     if (acquisition != null) {
       acquisition.leave();
     }
@@ -67,7 +98,7 @@ public final class WaitingCalls {
   }
 
   private void stop(UnaryCall call) {
-    if (calls.remove(call) != null) {
+    if (remove(call) != null) {
       // The place in the queue is kept, because the client may repeat its call on another member.
       call.fail(EtcdError.STOPPED);
     }

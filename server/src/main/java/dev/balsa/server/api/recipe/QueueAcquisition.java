@@ -80,6 +80,11 @@ public final class QueueAcquisition {
     this.prefix = prefix(name);
   }
 
+  /** The length of the name of the lock or election. */
+  public int nameBytes() {
+    return prefix.length - 1;
+  }
+
   /** The prefix of the keys of all participants. */
   static byte[] prefix(ByteString name) {
     return name.concat(ByteString.copyFromUtf8("/")).toByteArray();
