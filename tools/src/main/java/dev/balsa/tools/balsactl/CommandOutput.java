@@ -46,7 +46,12 @@ record CommandOutput(
   }
 
   CommandOutput fields(FieldsOutput lines) {
-    return new CommandOutput(message, simple, lines::lines, json, table);
+    return fields(() -> lines);
+  }
+
+  /** For output with values, which take long to quote. */
+  CommandOutput fields(Supplier<FieldsOutput> lines) {
+    return new CommandOutput(message, simple, () -> lines.get().lines(), json, table);
   }
 
   CommandOutput json(Supplier<JsonElement> other) {

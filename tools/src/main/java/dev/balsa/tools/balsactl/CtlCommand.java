@@ -100,7 +100,7 @@ abstract class CtlCommand implements Callable<Integer> {
                     stored.getKvsList().stream()
                         .flatMap(kv -> Stream.of(shown(kv.getKey()), shown(kv.getValue())))
                         .toList())
-            .fields(GetCommand.fields(new FieldsOutput(), stored)));
+            .fields(() -> GetCommand.fields(new FieldsOutput(), stored)));
   }
 
   /**

@@ -48,7 +48,7 @@ final class DelCommand extends CtlCommand {
     return print(
         CommandOutput.of(response)
             .simple(() -> simple(response))
-            .fields(fields(new FieldsOutput(), response)));
+            .fields(() -> fields(new FieldsOutput(), response)));
   }
 
   private List<String> simple(DeleteRangeResponse response) {

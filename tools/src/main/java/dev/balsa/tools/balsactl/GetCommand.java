@@ -105,7 +105,7 @@ final class GetCommand extends CtlCommand {
     return print(
         CommandOutput.of(response)
             .simple(() -> simple(response))
-            .fields(fields(new FieldsOutput(), response)));
+            .fields(() -> fields(new FieldsOutput(), response)));
   }
 
   private RangeResponse read(RangeRequest request) {

@@ -52,7 +52,7 @@ final class PutCommand extends CtlCommand {
     return print(
         CommandOutput.of(response)
             .simple(() -> simple(response))
-            .fields(fields(new FieldsOutput(), response)));
+            .fields(() -> fields(new FieldsOutput(), response)));
   }
 
   private PutRequest request() {

@@ -2,13 +2,13 @@ package dev.balsa.tools.balsactl;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.tools.output.ControlCharacters;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
+import java.util.HexFormat;
 
 /** Strings with one char per byte ("octets"), so that stored bytes can be printed unchanged. */
 final class RawBytes {
 
+  private static final HexFormat HEX = HexFormat.of().withPrefix("\\x");
   private static final int MAX_UTF8_LENGTH = 4;
   private static final int ASCII_LIMIT = 0x80;
 
@@ -26,11 +26,7 @@ final class RawBytes {
 
   /** Formats bytes as {@code \x61\x62}. */
   static String hex(ByteString bytes) {
-    StringBuilder text = new StringBuilder();
-    for (byte each : bytes) {
-      text.append(String.format(Locale.ROOT, "\\x%02x", each));
-    }
-    return text.toString();
+    return HEX.formatHex(bytes.toByteArray());
   }
 
   /** Quotes bytes as Go does: printable characters stay, all others are escaped. */
@@ -45,7 +41,7 @@ final class RawBytes {
       } else if (length > 0) {
         text.append(of(bytes.substring(at, at + length)));
       } else {
-        text.append(String.format(Locale.ROOT, "\\x%02x", octet));
+        text.append(hex(bytes.substring(at, at + 1)));
       }
       at += Math.max(1, length);
     }
@@ -98,7 +94,7 @@ final class RawBytes {
       case 0x0b -> "\\v";
       default ->
           octet < ' ' || octet == 0x7f
-              ? String.format(Locale.ROOT, "\\x%02x", (int) octet)
+              ? HEX.formatHex(new byte[] {(byte) octet})
               : String.valueOf(octet);
     };
   }
@@ -106,22 +102,14 @@ final class RawBytes {
   /** The number of bytes of the printable character at an offset; 0 if there is none. */
   private static int printableLength(ByteString bytes, int at) {
     for (int length = 2; length <= MAX_UTF8_LENGTH && at + length <= bytes.size(); length++) {
-      String text = decoded(bytes.substring(at, at + length));
-      if (text != null) {
+      ByteString part = bytes.substring(at, at + length);
+      if (part.isValidUtf8()) {
+        String text = part.toStringUtf8();
         int codePoint = text.codePointAt(0);
         boolean one = Character.charCount(codePoint) == text.length();
         return one && !ControlCharacters.isControl(codePoint) ? length : 0;
       }
     }
     return 0;
-  }
-
-  /** Decodes UTF-8; null if the bytes are invalid. */
-  private static String decoded(ByteString bytes) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(bytes.asReadOnlyByteBuffer()).toString();
-    } catch (CharacterCodingException incomplete) {
-      return null;
-    }
   }
 }

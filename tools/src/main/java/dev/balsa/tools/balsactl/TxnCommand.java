@@ -41,7 +41,7 @@ final class TxnCommand extends CtlCommand {
     section("failure requests (get, put, del):", line -> request.addFailure(text.request(line)));
     TxnResponse response = write(KVGrpc.getTxnMethod(), request.build());
     return print(
-        CommandOutput.of(response).simple(() -> simple(response)).fields(fields(response)));
+        CommandOutput.of(response).simple(() -> simple(response)).fields(() -> fields(response)));
   }
 
   /** Reads lines up to an empty one. */
