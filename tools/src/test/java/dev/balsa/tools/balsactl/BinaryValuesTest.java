@@ -19,7 +19,7 @@ class BinaryValuesTest {
     byte[] value = new byte[1 << 20];
     new Random(1).nextBytes(value);
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().start()) {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       balsa.client().kv().put(Bytes.of("a"), Bytes.of(value)).await();
       String[] get = {"--endpoints", balsa.endpoints().get(0), "get", "a", "-w", "protobuf"};
       assertEquals(0, BalsaCtlRun.run(new byte[0], get).exit()); // loads the classes
