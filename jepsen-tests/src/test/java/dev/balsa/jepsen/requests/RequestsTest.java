@@ -41,6 +41,13 @@ class RequestsTest {
 
   @Test
   @Tag("extended")
+  void hundredsOfUnreadSnapshotsAndJsonResponsesStopNoEmbeddedMember() {
+    Set<Feature> features = Set.of(Feature.EMBEDDED, Feature.USERS, Feature.BACKUPS);
+    run(new Setup(CHECKOUT, 1, 96, 1.25, features), 3, List.of("burst"), 6);
+  }
+
+  @Test
+  @Tag("extended")
   void unreadResponsesAndLongNamesStopNoMember() {
     Setup setup = new Setup(CHECKOUT, 1, 96, 0.2, Set.of(Feature.TLS));
     run(setup, 3, List.of("burst", "long-names"), 40);

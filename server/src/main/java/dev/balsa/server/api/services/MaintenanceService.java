@@ -40,6 +40,7 @@ import dev.balsa.server.state.apply.MemberInfo;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -47,6 +48,13 @@ import java.util.function.Function;
 final class MaintenanceService {
 
   private static final double NANOS_PER_SECOND = 1e9;
+
+  /** A snapshot under way takes about an eighth of this, also while its client does not read. */
+  private static final int HEAP_BYTES_PER_SNAPSHOT = 8 << 20;
+
+  private final Semaphore snapshots =
+      new Semaphore(
+          (int) Math.min(1 << 20, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_SNAPSHOT));
 
   private final ApiContext context;
   private final ReadPath reads;
@@ -75,9 +83,14 @@ final class MaintenanceService {
   private void snapshot(byte[] bytes, StreamCall call, Consumer<Runnable> onReady)
       throws IOException {
     RequestChecks.verify(SnapshotRequest.parser(), bytes);
-    if (context.authorizer().isPermitted(call, CallAuthorizer.ROOT)) {
-      onReady.accept(SnapshotStream.start(context, call)::proceed);
+    if (!context.authorizer().isPermitted(call, CallAuthorizer.ROOT)) {
+      return;
+    } else if (!snapshots.tryAcquire()) {
+      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      return;
     }
+    call.onEnd(snapshots::release);
+    onReady.accept(SnapshotStream.start(context, call)::proceed);
   }
 
   private void alarm(byte[] bytes, UnaryCall call) throws IOException {
