@@ -15,6 +15,7 @@ final class ResponseRoom {
   private static final long OVER = -1;
 
   private final UnreadResponseLimit limit;
+  private final boolean asJson;
   private volatile long bytes;
 
   /** Null unless the call has waited for its client to read responses. */
@@ -23,7 +24,8 @@ final class ResponseRoom {
   /**
    * @param limit null if responses are not queued at the connection
    */
-  ResponseRoom(UnreadResponseLimit limit) {
+  ResponseRoom(UnreadResponseLimit limit, boolean asJson) {
+    this.asJson = asJson;
     this.limit = limit;
   }
 
@@ -36,7 +38,8 @@ final class ResponseRoom {
    *
    * @param executed whether it belongs to a write, which may exceed the limit
    */
-  boolean take(long responseBytes, boolean executed) {
+  boolean take(long messageBytes, boolean executed) {
+    long responseBytes = counted(messageBytes);
     if (limit == null || responseBytes < UnreadResponseLimit.COUNTED_BYTES) {
       return true;
     }
@@ -56,7 +59,8 @@ final class ResponseRoom {
    *
    * @return false if too many calls wait already
    */
-  boolean await(long requestBytes, long responseBytes, Runnable step) {
+  boolean await(long requestBytes, long messageBytes, Runnable step) {
+    long responseBytes = counted(messageBytes);
     UnreadResponseLimit.Waiter next =
         new UnreadResponseLimit.Waiter(
             requestBytes,
@@ -67,6 +71,10 @@ final class ResponseRoom {
             });
     waiter = next;
     return limit.await(next);
+  }
+
+  private long counted(long messageBytes) {
+    return asJson ? UnreadResponseLimit.jsonBytes(messageBytes) : messageBytes;
   }
 
   /** Takes over bytes that the limit has counted, until the call is completed. */

@@ -8,6 +8,7 @@ import dev.balsa.server.api.audit.AuditedCaller;
 import dev.balsa.server.api.audit.AuditedRequest;
 import dev.balsa.server.api.audit.MethodAudit;
 import dev.balsa.server.api.top.UsageSample;
+import dev.balsa.server.api.wire.PieceSink;
 import dev.balsa.server.api.wire.Response;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -79,7 +80,10 @@ public final class UnaryCall implements OpenCall {
     this.startedNanos = meter.started();
     this.trace = meter.trace(headers);
     this.loop = ReplyLoop.of(call.getAttributes());
-    this.room = new ResponseRoom(call.getAttributes().get(UnreadResponseLimit.ATTRIBUTE));
+    this.room =
+        new ResponseRoom(
+            call.getAttributes().get(UnreadResponseLimit.ATTRIBUTE),
+            call instanceof PieceSink sink && sink.prefersPieces());
   }
 
   /**

@@ -135,6 +135,11 @@ public final class UnreadResponseLimit {
     this.total = total;
   }
 
+  /** About the memory of a message once it is converted to JSON, whose base64 adds a third. */
+  public static long jsonBytes(long messageBytes) {
+    return messageBytes + messageBytes / 2;
+  }
+
   /** Whether the client has to read responses before its next request is served. */
   boolean isFull() {
     return bytes.get() >= total.maxBytes / 2;

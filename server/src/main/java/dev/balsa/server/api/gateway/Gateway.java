@@ -9,7 +9,6 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Serves JSON requests with the handlers of the gRPC services. Thread-safe. */
@@ -23,8 +22,8 @@ public final class Gateway {
   /** Larger messages are converted from and to JSON in the background. */
   static final int LARGE_BYTES = 64 << 10;
 
-  /** A body takes about five times its size while it is parsed, and counts only once. */
-  private static final int HEAP_BYTES_PER_PARSER = 128 << 20;
+  /** A message takes about five times its size while it is converted, and counts only once. */
+  private static final int HEAP_BYTES_PER_CONVERTER = 128 << 20;
 
   /** The response to a body that is not UTF-8: decoded, different names could become equal. */
   public static final String NOT_TEXT =
@@ -40,16 +39,15 @@ public final class Gateway {
   private static final Pattern METADATA_NAME = Pattern.compile("[0-9a-z_.-]+");
 
   private final Routes routes;
-  private final Predicate<Runnable> background;
-  private final BackgroundQueue parsers;
+  private final BackgroundQueue converters;
   private final ApiServices api;
 
   public Gateway(ApiServices api) {
     this.api = api;
     this.routes = new Routes(api.services(), api.unknownMethods());
-    this.background = api::execute;
-    this.parsers =
-        new BackgroundQueue(api::execute, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PARSER);
+    this.converters =
+        new BackgroundQueue(
+            api::execute, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONVERTER);
   }
 
   /** Whether a path belongs to the gateway, even if no method has it. */
@@ -79,7 +77,7 @@ public final class Gateway {
     if (!httpMethod.equals("POST")) {
       return refuse(Status.UNIMPLEMENTED.withDescription("Method Not Allowed"), reply);
     }
-    LocalCall<?, ?> call = new LocalCall<>(route.method(), route, background, reply);
+    LocalCall<?, ?> call = new LocalCall<>(route.method(), route, converters, reply);
     if (!limitTime(call, headers)) {
       return call;
     }
@@ -88,8 +86,7 @@ public final class Gateway {
       beginning(call, route, body, metadata).run();
       return call;
     }
-    call.parsing.set(() -> call.execute(beginning(call, route, body, metadata)));
-    if (!parsers.submit(() -> call.parsing.getAndSet(null))) {
+    if (!call.convert(() -> call.execute(beginning(call, route, body, metadata)), () -> {})) {
       call.refuse(EtcdError.REQUEST_TOO_MANY_REQUESTS.status()); // ends its timeout, too
     }
     return call;
@@ -125,7 +122,7 @@ public final class Gateway {
       return refuseUnknown(path, headers, reply);
     }
     LocalCall<?, ?> call =
-        new LocalCall<>(route.method(), route, background, reply).withOpenInput();
+        new LocalCall<>(route.method(), route, converters, reply).withOpenInput();
     if (limitTime(call, headers)) {
       call.start(metadata(headers), List.of());
     }

@@ -1,5 +1,6 @@
 package dev.balsa.server.api.gateway;
 
+import dev.balsa.server.api.calls.BackgroundQueue;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.wire.PieceSink;
 import dev.balsa.server.api.wire.WireMessage;
@@ -13,19 +14,15 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 
 /**
  * A gRPC call without a transport: the requests come from a list, the responses are converted to
@@ -46,14 +43,14 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
   private final ServerMethodDefinition<Q, A> method;
   private final Routes.Route route;
   private final ArrayDeque<byte[]> messages = new ArrayDeque<>();
-  private final Predicate<Runnable> background;
+  private final BackgroundQueue converters;
   private final GatewayReply reply;
   private final Attributes connection;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicInteger unsentPieces = new AtomicInteger();
 
-  /** Parses a large body. Dropped at the end of the call, when the body no longer counts. */
-  final AtomicReference<Runnable> parsing = new AtomicReference<>();
+  /** The conversion that waits for a thread. */
+  private final AtomicReference<Runnable> conversion = new AtomicReference<>();
 
   /** The fields below are used only on the executor, except for {@link #cancelled}. */
   private ServerCall.Listener<Q> listener;
@@ -83,17 +80,14 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
   /** The timer of the client's timeout; null if there is none. */
   private Future<?> alarm;
 
-  /**
-   * @param background runs slow tasks; false if it refuses one
-   */
   LocalCall(
       ServerMethodDefinition<Q, A> method,
       Routes.Route route,
-      Predicate<Runnable> background,
+      BackgroundQueue converters,
       GatewayReply reply) {
     this.method = method;
     this.route = route;
-    this.background = background;
+    this.converters = converters;
     this.reply = reply;
     this.connection = reply.connection();
   }
@@ -128,6 +122,16 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
     return !route.takesMany() || !messages.isEmpty();
   }
 
+  /**
+   * Converts a large message from or to JSON in the background; false if that is refused. The task
+   * is dropped if the call ends first, because its message then no longer counts towards a limit.
+   */
+  boolean convert(Runnable task, Runnable ifDropped) {
+    conversion.set(task);
+    return converters.submit(
+        () -> Objects.requireNonNullElse(conversion.getAndSet(null), ifDropped));
+  }
+
   /** Ends the call after a time, unless it has ended by then. To be called on the executor. */
   void limitTime(long nanos) {
     alarm = reply.executor().schedule(this::onDeadline, nanos, TimeUnit.NANOSECONDS);
@@ -147,7 +151,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
 
   private void ended() {
     ended = true;
-    parsing.set(null);
+    conversion.set(null);
     if (alarm != null) {
       alarm.cancel(false);
     }
@@ -244,9 +248,10 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
    *
    * @return to be run when it has left; null if it has no room, and the call ends
    */
-  private Runnable hold(long bytes) {
+  private Runnable hold(long messageBytes) {
+    long bytes = UnreadResponseLimit.jsonBytes(messageBytes);
     UnreadResponseLimit unread = connection.get(UnreadResponseLimit.ATTRIBUTE);
-    if (unread == null || !route.answersMany() || bytes <= Gateway.LARGE_BYTES) {
+    if (unread == null || !route.answersMany() || messageBytes <= Gateway.LARGE_BYTES) {
       return () -> {};
     } else if (unread.add(bytes)) {
       return () -> unread.remove(bytes);
@@ -347,14 +352,13 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
 
   private void send(A message, Runnable sent) {
     InputStream in = method.getMethodDescriptor().getResponseMarshaller().stream(message);
-    if (ended || sizeOf(in) <= Gateway.LARGE_BYTES) {
-      send(ended ? "" : print(in));
+    if (ended || ResponsePrinter.sizeOf(in) <= Gateway.LARGE_BYTES) {
+      send(ended ? "" : new ResponsePrinter(route).print(in));
       sent.run();
       return;
     }
     printing = true;
-    Runnable task = () -> printInBackground(in, sent);
-    if (!background.test(task)) {
+    if (!convert(() -> printInBackground(in, sent), sent)) {
       printing = false;
       sent.run();
       stop(EtcdError.REQUEST_TOO_MANY_REQUESTS.status());
@@ -365,11 +369,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
   private void printInBackground(InputStream in, Runnable sent) {
     Runnable next;
     try {
-      byte[] json = print(in).getBytes(StandardCharsets.UTF_8);
-      ArrayDeque<byte[]> parts = new ArrayDeque<>();
-      for (int at = 0; at < json.length; at += Gateway.LARGE_BYTES) {
-        parts.add(Arrays.copyOfRange(json, at, Math.min(json.length, at + Gateway.LARGE_BYTES)));
-      }
+      ArrayDeque<byte[]> parts = new ResponsePrinter(route).parts(in);
       next =
           () -> {
             unsentPieces.incrementAndGet();
@@ -393,13 +393,6 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
     }
   }
 
-  /** Converts a message to its part of the response. */
-  private String print(InputStream in) {
-    return route.answersMany()
-        ? JsonMessages.printLine(bytes(in), route.response())
-        : JsonMessages.print(bytes(in), route.response());
-  }
-
   private void send(String json) {
     boolean wasFull = inFlight.getAndDecrement() >= MAX_IN_FLIGHT;
     if (ended) {
@@ -415,22 +408,6 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
       ended();
       reply.answer(200, json);
       listener.onComplete();
-    }
-  }
-
-  private static int sizeOf(InputStream in) {
-    try {
-      return in.available(); // all of it: gRPC requires this of streams with a known length
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to read in-memory response", e);
-    }
-  }
-
-  private static byte[] bytes(InputStream in) {
-    try (in) {
-      return in.readAllBytes();
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to read in-memory response", e);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.AuthUserAddRequest;
 import dev.balsa.api.CampaignRequest;
@@ -16,6 +17,7 @@ import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.api.services.Calls;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.ReadReply;
@@ -181,10 +183,7 @@ class WaitingRequestsTest {
   @Test
   void clientsThatGiveUpLeaveNoBodiesWaitingToBeParsed() throws Exception {
     int requests = 50;
-    byte[] request =
-        "POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s"
-            .formatted(JSON.length(), JSON)
-            .getBytes(StandardCharsets.US_ASCII);
+    byte[] request = rangeOverHttp(JSON);
     busy = true;
     long before = liveBytes();
     for (int i = 0; i < requests; i++) {
@@ -199,6 +198,32 @@ class WaitingRequestsTest {
     long held = liveBytes() - before;
     assertFalse(tasks.isEmpty());
     assertTrue(held < (long) requests * KEY_BYTES / 2, "the queue held " + held + " bytes");
+  }
+
+  @Test
+  void theResponseToAClientThatHasGivenUpIsDroppedInsteadOfConverted() throws Exception {
+    var unused =
+        KVGrpc.newBlockingStub(channel).put(Calls.putOf("a", "v".repeat(KEY_BYTES)).build());
+    String json = "{\"key\":\"YQ==\",\"serializable\":true}";
+    busy = true;
+    Runnable conversion;
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+      socket.getOutputStream().write(rangeOverHttp(json));
+      conversion = tasks.take();
+    }
+    await(() -> connections.userMemory().usedBytes() == 0);
+
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    conversion.run();
+    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+    assertTrue(allocated < KEY_BYTES, allocated + " bytes");
+  }
+
+  private static byte[] rangeOverHttp(String json) {
+    return "POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s"
+        .formatted(json.length(), json)
+        .getBytes(StandardCharsets.US_ASCII);
   }
 
   @Test
