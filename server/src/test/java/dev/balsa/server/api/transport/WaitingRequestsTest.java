@@ -72,6 +72,7 @@ class WaitingRequestsTest {
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
   private final BlockingQueue<List<Object>> proposals = new LinkedBlockingQueue<>();
   private volatile boolean busy;
+  private volatile boolean holdsPuts = true;
   private final DirectReplica replica =
       new DirectReplica() {
         @Override
@@ -81,6 +82,10 @@ class WaitingRequestsTest {
 
         @Override
         public void propose(CommandKind kind, byte[] body, Caller caller, CommandReply reply) {
+          if (kind == CommandKind.PUT && !holdsPuts) {
+            super.propose(kind, body, caller, reply);
+            return;
+          }
           byte[] entry = CommandCodec.encode(1, kind, body, caller);
           reply.encoded(entry);
           proposals.add(List.of(entry, reply));
@@ -202,6 +207,7 @@ class WaitingRequestsTest {
 
   @Test
   void theResponseToAClientThatHasGivenUpIsDroppedInsteadOfConverted() throws Exception {
+    holdsPuts = false;
     var unused =
         KVGrpc.newBlockingStub(channel).put(Calls.putOf("a", "v".repeat(KEY_BYTES)).build());
     String json = "{\"key\":\"YQ==\",\"serializable\":true}";
