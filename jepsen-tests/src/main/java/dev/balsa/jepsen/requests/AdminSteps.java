@@ -36,6 +36,7 @@ import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -167,7 +168,9 @@ record AdminSteps(Dice dice, Keys keys, StoreModel model, Setup setup) {
         .check(
             Call.of(HistoryMethods.getRevisionAtMethod(), moment),
             answer -> {
-              if (answer.status().getCode() != Status.Code.OUT_OF_RANGE) {
+              Status.Code code = answer.status().getCode();
+              boolean future = moment.getSeconds() > Instant.now().getEpochSecond();
+              if (code != (future ? Status.Code.INVALID_ARGUMENT : Status.Code.OUT_OF_RANGE)) {
                 long found = answer.as(Int64Value.class).getValue();
                 Violation.require(found <= model.revision(), "future revision %d", found);
               }

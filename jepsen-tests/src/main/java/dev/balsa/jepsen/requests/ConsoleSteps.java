@@ -27,7 +27,7 @@ record ConsoleSteps(Dice dice, Keys keys, StoreModel model) {
       case 3, 4, 5, 6 -> changes();
       case 7 -> moment();
       case 8 -> step(new HttpCall(dice.of(PAGES), null), json -> {});
-      default -> step(dice.of(aboutTheMember()), json -> {});
+      default -> asRoot(dice.of(aboutTheMember()));
     };
   }
 
@@ -42,6 +42,10 @@ record ConsoleSteps(Dice dice, Keys keys, StoreModel model) {
             .with("client", "127.0.0.1")
             .with("key", span.key())
             .with("range_end", span.end()));
+  }
+
+  private static Step asRoot(HttpCall call) {
+    return new Step(List.of(call), session -> send(session.rootRoute(), call));
   }
 
   private static Step step(HttpCall call, Consumer<JsonObject> check) {
