@@ -75,7 +75,8 @@ final class SmallShares {
       }
     }
     restart(world.members());
-    if (random.oneIn(3)) {
+    // An observer that has become a voter has half a share, which the current keys would fill.
+    if (random.oneIn(3) && voters.containsAll(currentVoters())) {
       floodWithWatchers(random.pick(voters));
     }
     churn(2 * share);
