@@ -48,10 +48,11 @@ enum Scenario {
     }
   },
 
-  /** Reads from tables that are not cached, and verifies all files. */
+  /** Reads from tables that are not cached, logs each call as slow, and verifies all files. */
   READS {
     @Override
     boolean run(Trial trial) {
+      trial.member.flags.put("warning-unary-request-duration", "1ns");
       trial.startAndArm();
       return trial.member.client.read() && trial.verify();
     }

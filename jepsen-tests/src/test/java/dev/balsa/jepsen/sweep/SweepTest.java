@@ -83,6 +83,7 @@ class SweepTest {
   }
 
   @Test
+  @Tag("extended")
   void aFailedFlushNamesTheStore() throws Exception {
     check(Scenario.WRITES, Variant.STANDALONE, "ENOSPC-once sync \\S+/store rocksdb");
   }
@@ -186,6 +187,7 @@ class SweepTest {
         Variant.STANDALONE,
         "OOM-once .*PortSockets.add",
         "OOM-once .*RocksFileCheck.step",
+        "OOM-once .* balsa-starter",
         "OOM-once .*ReadPath.*UnaryCall.answerRead",
         "OOM-once new WireMessage.of .*Verifier",
         "OOM-once new FrameAllocator.allocate",

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -206,6 +207,11 @@ public final class SystemEnvironment implements Environment {
       return CompletableFuture.supplyAsync(() -> offer(pool, task), starter).join();
     } catch (RejectedExecutionException closed) {
       return false;
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error; // as an exception, it would pass the boundary that fails the member
+      }
+      throw e;
     }
   }
 

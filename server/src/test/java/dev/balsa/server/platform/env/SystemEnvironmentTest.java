@@ -2,6 +2,7 @@ package dev.balsa.server.platform.env;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.wal.disk.FileDisk;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -93,6 +95,25 @@ class SystemEnvironmentTest {
       assertEquals(usual, task.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
       assertEquals(usual, flush.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
       assertEquals(List.of(usual), creators.stream().distinct().toList());
+    }
+  }
+
+  @Test
+  void aReaderGetsTheErrorOfAThreadThatCouldNotBeStartedForIt() throws Exception {
+    OutOfMemoryError error = new OutOfMemoryError("thrown by the test");
+    ThreadFactory threads =
+        task -> {
+          if (Thread.currentThread().getName().startsWith("balsa-starter")) {
+            throw error;
+          }
+          return new Thread(task);
+        };
+    try (SystemEnvironment environment =
+        new SystemEnvironment("test", SystemEnvironment.SYSTEM_CLOCK, new FileDisk(), threads)) {
+      FutureTask<Error> read =
+          new FutureTask<>(() -> assertThrows(Error.class, () -> environment.execute(() -> {})));
+      assertTrue(environment.executeLongRead(read));
+      assertEquals(error, read.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
   }
 }
