@@ -36,8 +36,11 @@ record BurstSteps(Dice dice, Keys keys, StoreModel model, Setup setup) {
     LeaderRequest.Builder leader = LeaderRequest.newBuilder().setName(name);
     long lease =
         model.read(keys.longKeys().all()).stream().mapToLong(KeyValue::getLease).max().orElse(1);
+    // No key is like it, and its text in a log is six times as long.
+    ByteString unprintable = ByteString.copyFromUtf8("\1".repeat(VALUE_BYTES));
     List<Request> requests =
         List.of(
+            Call.of(KVGrpc.getDeleteRangeMethod(), Span.of(unprintable).delete()),
             Call.of(KVGrpc.getRangeMethod(), span.range()),
             Call.of(KVGrpc.getRangeStreamMethod(), span.range()),
             Call.of(KVGrpc.getRangeMethod(), keys.largeGroup().all().range().setLimit(10)),

@@ -33,6 +33,10 @@ final class Members implements AutoCloseable {
       flags.add("--balsa-backup-dir=" + backups());
       flags.add("--balsa-backup-lag=1s");
     }
+    if (setup.has(Feature.AUDIT)) {
+      flags.add("--log-rotation-config-json={\"maxsize\":10,\"maxbackups\":1}");
+      flags.add("--balsa-audit-methods=all");
+    }
     if (setup.has(Feature.JOIN)) {
       flags.add("--balsa-voters=" + setup.members());
       cluster = LiveCluster.selfManaged(launcher(), directory, setup.members(), flags);
@@ -69,7 +73,10 @@ final class Members implements AutoCloseable {
                     Host.class.getProtectionDomain().getCodeSource().getLocation().getPath(),
                     Host.class.getName())
             : "BALSA_JAVA_OPTS=\"%s\" exec '%s'".formatted(options, server.resolve("bin/balsa"));
-    Path script = Files.writeString(scratch("member"), "#!/bin/sh\n" + command + " \"$@\"\n");
+    String audit =
+        setup.has(Feature.AUDIT) ? " --balsa-audit-log='" + scratch("audit") + "'-$$.log" : "";
+    Path script =
+        Files.writeString(scratch("member"), "#!/bin/sh\n" + command + audit + " \"$@\"\n");
     return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
   }
 

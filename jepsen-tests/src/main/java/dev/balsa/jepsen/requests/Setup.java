@@ -19,7 +19,8 @@ record Setup(Path checkout, int members, int heapMiB, double factor, Set<Feature
     JOIN,
     TLS,
     USERS,
-    BACKUPS
+    BACKUPS,
+    AUDIT
   }
 
   /** The features of a round: each even round has those that the next one lacks. */

@@ -48,6 +48,12 @@ class RequestsTest {
 
   @Test
   @Tag("extended")
+  void hugeUnprintableKeysInTheAuditLogStopNoMember() {
+    run(new Setup(CHECKOUT, 1, 96, 0.2, Set.of(Feature.AUDIT)), 1, List.of("burst"), 6);
+  }
+
+  @Test
+  @Tag("extended")
   void unreadResponsesAndLongNamesStopNoMember() {
     Setup setup = new Setup(CHECKOUT, 1, 96, 0.2, Set.of(Feature.TLS));
     run(setup, 3, List.of("burst", "long-names"), 40);

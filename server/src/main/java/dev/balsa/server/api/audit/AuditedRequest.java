@@ -32,7 +32,7 @@ public final class AuditedRequest {
   private final MethodAudit method;
 
   /** The request's part of the line; null if the request is not logged. */
-  private final byte[] fields;
+  private final RequestFields fields;
 
   private final AuditedCaller caller;
   private final AuditedClient client;
@@ -43,7 +43,8 @@ public final class AuditedRequest {
   /** Whether there is room for a line about the outcome, in case the call ends before. */
   private boolean outcomeReserved;
 
-  AuditedRequest(MethodAudit method, byte[] fields, AuditedCaller caller, AuditedClient client) {
+  AuditedRequest(
+      MethodAudit method, RequestFields fields, AuditedCaller caller, AuditedClient client) {
     this.method = method;
     this.fields = fields;
     this.caller = caller;
@@ -54,7 +55,7 @@ public final class AuditedRequest {
     return method;
   }
 
-  byte[] fields() {
+  RequestFields fields() {
     return fields;
   }
 
@@ -89,7 +90,7 @@ public final class AuditedRequest {
 
   /** The room for a line in a strict log. */
   private int lineBytes() {
-    return fields.length + FRAME_BYTES;
+    return fields.length() + FRAME_BYTES;
   }
 
   /** The outcome is known: a line about it is not needed any more, or is the next one. */

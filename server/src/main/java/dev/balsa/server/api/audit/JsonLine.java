@@ -18,11 +18,17 @@ public final class JsonLine {
   private static final int MAX_KEPT_BYTES = 64 << 10;
   private static final int LEASE_DIGITS = 16;
 
+  /** Longer texts are cut, because escaping one takes thirty times its length in memory. */
+  private static final int MAX_TEXT_BYTES = 16 << 10;
+
   /** The name of a field as it is written: {@code ,"key":}. */
-  public record Name(byte[] text, byte[] escaped) {
+  public record Name(byte[] text, byte[] escaped, byte[] size) {
 
     public static Name of(String name) {
-      return new Name(ascii(",\"" + name + "\":"), ascii(",\"" + name + "_escaped\":"));
+      return new Name(
+          ascii(",\"" + name + "\":"),
+          ascii(",\"" + name + "_escaped\":"),
+          ascii(",\"" + name + "_bytes\":"));
     }
   }
 
@@ -160,18 +166,32 @@ public final class JsonLine {
     if (omitsTexts) {
       return;
     }
+    int shown = shownBytes(in, offset, count);
     int before = length;
     raw(name.text());
-    if (!quoted(in, offset, count)) {
+    if (!quoted(in, offset, shown)) {
       length = before;
-      escaped(name, in, offset, offset + count);
+      escaped(name, in, offset, offset + shown);
     }
+    if (shown < count) {
+      raw(name.size());
+      raw(ascii(Integer.toString(count)));
+    }
+  }
+
+  /** How much of a text is logged. A cut does not split a character. */
+  private static int shownBytes(byte[] in, int offset, int count) {
+    int shown = Math.min(count, MAX_TEXT_BYTES);
+    for (int back = 0; back < 3 && shown < count && (in[offset + shown] & 0xc0) == 0x80; back++) {
+      shown--;
+    }
+    return shown;
   }
 
   /** Adds a string and a comma to a list; nothing if it is not valid UTF-8. */
   void element(byte[] in, int offset, int count) {
     int before = length;
-    if (quoted(in, offset, count)) {
+    if (quoted(in, offset, shownBytes(in, offset, count))) {
       raw(',');
     } else {
       length = before;

@@ -44,7 +44,7 @@ public final class LineWriter {
   private static final Name ERROR = Name.of("error");
   private static final Name DURATION = Name.of("duration_ms");
   private static final Name OK_DURATION =
-      new Name(JsonLine.ascii(",\"result\":\"OK\",\"duration_ms\":"), null);
+      new Name(JsonLine.ascii(",\"result\":\"OK\",\"duration_ms\":"), null, null);
   private static final byte[] END = JsonLine.ascii("}\n");
 
   private final AuditFilter filter;
@@ -139,7 +139,11 @@ public final class LineWriter {
       line.text(USER, user);
     }
     line.raw(request.client().fields());
-    line.raw(request.fields());
+    if (request.fields().isText()) {
+      line.raw(request.fields().kept());
+    } else {
+      method.describe(request.fields().kept(), describer);
+    }
     if (ended.answer() != null) {
       line.keyChange(method.changesKeys());
       ended.answer().describe(line);
@@ -163,10 +167,10 @@ public final class LineWriter {
   }
 
   /** The part of a line that is about the request; null if the request is not logged. */
-  byte[] describe(MethodAudit method, byte[] message) {
+  RequestFields describe(MethodAudit method, byte[] message) {
     int start = line.length();
     try {
-      return method.describe(message, describer) ? line.toArray(start) : null;
+      return method.describe(message, describer) ? RequestFields.of(message, line, start) : null;
     } finally {
       line.truncate(start);
     }

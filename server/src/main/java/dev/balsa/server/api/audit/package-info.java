@@ -16,7 +16,7 @@
  *
  * <p>A key in valid UTF-8 is a normal JSON string. Other keys are written as {@code key_escaped},
  * with {@code \xff} for bytes outside of valid characters and {@code \\} for a backslash, so that
- * two different keys never look the same.
+ * two different keys never look the same, unless they are cut.
  *
  * <p>{@code writes} includes logins and snapshots; {@code reads} includes health checks, the
  * console and {@code top}. Prefixes do not filter requests without keys, such as one that was

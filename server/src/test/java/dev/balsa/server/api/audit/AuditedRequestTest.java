@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.PutRequest;
+import dev.balsa.api.TxnRequest;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.state.auth.Credentials;
@@ -19,6 +20,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a request in the audit log keeps until its line is written. */
 class AuditedRequestTest {
@@ -79,6 +82,37 @@ class AuditedRequestTest {
   void theValueOfALargeWriteIsNotKeptUntilItsLineIsWritten() {
     logOverwritten(false, 4_096);
     assertEquals("app/a", lines().get(0).get("key").getAsString());
+  }
+
+  @Test
+  void aWaitingRequestKeepsLittleMoreThanItsOwnSize() {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int i = 0; i < 100; i++) {
+      txn.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFrom(new byte[1_000]));
+    }
+    byte[] message = txn.build().toByteArray();
+    try (AuditLog log = open(true)) {
+      AuditedRequest request =
+          start(log.of("etcdserverpb.KV", "Txn", replica.authority()), message);
+      assertEquals(message.length, request.fields().kept().length);
+      assertTrue(request.reserve());
+      end(request, ANSWER);
+    }
+    assertEquals(100, lines().get(0).getAsJsonArray("ops").size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\u0001", "k", "€"})
+  void aHugeKeyIsLoggedWithItsStartAndItsLength(String character) {
+    String key = character.repeat(1_000_000);
+    try (AuditLog log = open(false)) {
+      end(start(puts(log), put(key, 1)), ANSWER);
+      endOfTurn.forEach(Runnable::run);
+    }
+    int size = character.getBytes(StandardCharsets.UTF_8).length;
+    JsonObject line = lines().get(0);
+    assertEquals(character.repeat((16 << 10) / size), line.get("key").getAsString());
+    assertEquals(1_000_000 * size, line.get("key_bytes").getAsInt());
   }
 
   @Test
