@@ -46,7 +46,14 @@ class ProxiedPeersTest extends ServerCluster {
     }
     Path file = Files.writeString(directory.resolve("nginx.conf"), config.append("}\n"));
     nginx =
-        new ProcessBuilder("nginx", "-e", "stderr", "-p", directory + "/", "-c", file.toString())
+        new ProcessBuilder(
+                Program.NGINX.path().toString(),
+                "-e",
+                "stderr",
+                "-p",
+                directory + "/",
+                "-c",
+                file.toString())
             .redirectErrorStream(true)
             .start();
     OutputLines output = new OutputLines(100);

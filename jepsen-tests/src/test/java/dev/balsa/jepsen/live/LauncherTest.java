@@ -331,7 +331,8 @@ class LauncherTest {
 
   private String outputAtATerminal(String end) throws Exception {
     ProcessBuilder launcher =
-        new ProcessBuilder("script", "-qec", "'" + PROGRAM + "'" + end, "/dev/null")
+        new ProcessBuilder(
+                Program.SCRIPT.path().toString(), "-qec", "'" + PROGRAM + "'" + end, "/dev/null")
             .redirectErrorStream(true);
     launcher.environment().put("JAVA_HOME", javaHome.toString());
     Process process = launcher.start();

@@ -1,6 +1,7 @@
 package dev.balsa.server.interop;
 
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import dev.balsa.programs.ServerProcess;
 import java.io.BufferedReader;
@@ -83,7 +84,7 @@ final class EtcdProcess implements Subject {
   /** The release, such as {@code 3.4.23}. */
   String version() {
     try {
-      Process asked = new ProcessBuilder("etcd", "--version").start();
+      Process asked = new ProcessBuilder(Program.ETCD.path().toString(), "--version").start();
       try (BufferedReader response = asked.inputReader(StandardCharsets.UTF_8)) {
         return response.readLine().replace("etcd Version: ", "").trim();
       }

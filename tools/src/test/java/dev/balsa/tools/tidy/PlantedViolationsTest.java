@@ -34,6 +34,7 @@ class PlantedViolationsTest {
     "String[] all = System.getenv(\"PATH\").split(\":\");, 1",
     "boolean installed = Program.ETCD.find().isPresent();, 1",
     "Path etcd = Path.of(\"/usr/bin/etcd\");, 1",
+    "Process nginx = new ProcessBuilder(\"nginx\").start();, 1",
     "void a() { assumeTrue(Files.isExecutable(etcd)); }, 1",
     "@Needs(Program.ETCD) void a() { run(Program.ETCD.path()); }, 0",
   })

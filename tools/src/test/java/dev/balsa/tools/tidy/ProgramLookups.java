@@ -13,6 +13,7 @@ final class ProgramLookups implements Rule {
           "getenv\\(\"PATH\"\\)\\s*\\.split|Program\\.\\w+\\s*\\.find\\(|Program::find"
               + "|assume\\w+\\([^;]*Files\\.isExecutable"
               + "|Path\\.of\\(\"/(usr/)?(local/)?s?bin/(?!balsa)\\w"
+              + "|ProcessBuilder\\(\\s*\"(?!(sh|true)\")"
               + "|\"which\"|\"command -v ");
 
   @Override
