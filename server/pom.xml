@@ -353,9 +353,17 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <target>
+              <target xmlns:if="ant:if">
                 <loadfile property="commit.archived" srcFile="${project.basedir}/src/build/commit.txt"/>
-                <exec executable="git" outputproperty="commit.checked.out" errorproperty="commit.error" failifexecutionfails="false">
+                <property environment="env"/>
+                <condition property="git.installed">
+                  <or>
+                    <available file="git" filepath="${env.PATH}"/>
+                    <os family="windows"/>
+                  </or>
+                </condition>
+                <exec if:set="git.installed" executable="git"
+                    outputproperty="commit.checked.out" errorproperty="commit.error" failifexecutionfails="false">
                   <arg value="--git-dir=${project.basedir}/../.git"/>
                   <arg line="-c log.showSignature=false log -1 --date=short"/>
                   <arg value="--format=%H %cd"/>
