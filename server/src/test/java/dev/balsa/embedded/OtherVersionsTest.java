@@ -141,6 +141,7 @@ class OtherVersionsTest {
 
   /** From Java 25 on, Netty does not use {@code Unsafe} unless a JVM option enables it. */
   @Test
+  @Tag("extended")
   void clientAndServerRunWithoutUnsafe() throws Exception {
     assertRuns(
         List.of("-Dio.grpc.netty.shaded.io.netty.noUnsafe=true"),

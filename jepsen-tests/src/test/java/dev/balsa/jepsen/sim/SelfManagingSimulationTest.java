@@ -17,17 +17,29 @@ import org.junit.jupiter.api.Test;
 /** A cluster with {@code --balsa-join} keeps its guarantees, and the checkers notice if not. */
 class SelfManagingSimulationTest {
 
+  private static final int FIRST_SEEDS = 10;
   private static final int SEEDS = 30;
   private static final int MAX_SEEDS_FOR_A_BUG = 300;
 
   @Test
-  void aSelfManagingClusterKeepsItsGuaranteesUnderEverySeedOfThisList() {
+  void aSelfManagingClusterKeepsItsGuaranteesInTheFirstSeeds() {
+    assertTrue(eventsOfCleanSeeds(FIRST_SEEDS).contains("members promoted"));
+  }
+
+  private static Set<String> eventsOfCleanSeeds(int count) {
     Set<String> happened = new TreeSet<>();
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1; seed <= count; seed++) {
       SeedResult result = run(seed, new InjectionPoints());
       assertTrue(result.isClean(), () -> SimMain.failure(result) + " --self-managing");
       happened.addAll(result.counts().keySet());
     }
+    return happened;
+  }
+
+  @Test
+  @Tag("extended")
+  void aSelfManagingClusterKeepsItsGuaranteesUnderEveryFaultOfThisList() {
+    Set<String> happened = eventsOfCleanSeeds(SEEDS);
     for (String event :
         List.of(
             "fault crash-during-founding",

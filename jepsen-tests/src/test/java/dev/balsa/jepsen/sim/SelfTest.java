@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.logging.LogManager;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -24,15 +23,18 @@ class SelfTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "VOTE_NOT_SYNCED")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"VOTE_NOT_SYNCED", "COMMITTED_TOO_EARLY"})
   void aPlantedBugIsFound(PlantedBug plant) {
     assertFound(plant);
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"VOTE_NOT_SYNCED", "COMMITTED_TOO_EARLY"})
   @Tag("extended")
-  void theRarestPlantedBugIsFound() {
-    assertFound(PlantedBug.VOTE_NOT_SYNCED);
+  void aRarePlantedBugIsFound(PlantedBug plant) {
+    assertFound(plant);
   }
 
   private static void assertFound(PlantedBug plant) {
