@@ -358,7 +358,8 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
       return;
     }
     printing = true;
-    if (!convert(() -> printInBackground(in, sent), sent)) {
+    // The steps that wait behind a dropped conversion have to run, to release their messages.
+    if (!convert(() -> printInBackground(in, sent), () -> execute(() -> printed(sent)))) {
       printing = false;
       sent.run();
       stop(EtcdError.REQUEST_TOO_MANY_REQUESTS.status());

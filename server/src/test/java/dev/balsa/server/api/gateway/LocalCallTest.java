@@ -1,0 +1,95 @@
+package dev.balsa.server.api.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.api.WatchRequest;
+import dev.balsa.api.WatchResponse;
+import dev.balsa.server.api.calls.BackgroundQueue;
+import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.wire.MessageMarshallers;
+import dev.balsa.server.api.wire.WireMessage;
+import io.grpc.Attributes;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.Test;
+
+/** What the responses of a stream over the gateway count towards the limit of all connections. */
+class LocalCallTest {
+  private final EmbeddedChannel loop = new EmbeddedChannel();
+  private final Queue<Runnable> background = new ArrayDeque<>();
+  private final UnreadResponseLimit.Total unread = new UnreadResponseLimit.Total(64 << 20);
+
+  @Test
+  void aStreamThatEndsBeforeItsResponsesAreConvertedLeavesNothingCounted() {
+    LocalCall<byte[], WireMessage> call = watch();
+    WireMessage large =
+        WireMessage.of(
+            WatchResponse.newBuilder().setCancelReason("x".repeat(Gateway.LARGE_BYTES)).build());
+    for (int i = 0; i < 3; i++) {
+      call.sendMessage(large);
+    }
+    loop.runPendingTasks();
+    assertTrue(unread.bytes() > 3 * large.size());
+
+    call.cancelled();
+    while (!background.isEmpty()) {
+      background.remove().run();
+      loop.runPendingTasks();
+    }
+
+    assertEquals(0, unread.bytes());
+  }
+
+  private LocalCall<byte[], WireMessage> watch() {
+    ServerMethodDefinition<byte[], WireMessage> method =
+        ServerMethodDefinition.create(
+            MessageMarshallers.raw(MethodType.BIDI_STREAMING, "etcdserverpb.Watch/Watch"),
+            (call, headers) -> new ServerCall.Listener<>() {});
+    Routes.Route route =
+        new Routes.Route(
+            method,
+            WatchRequest.getDefaultInstance(),
+            WatchResponse.getDefaultInstance(),
+            MethodType.BIDI_STREAMING);
+    Attributes connection =
+        Attributes.newBuilder()
+            .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(unread))
+            .build();
+    return new LocalCall<>(
+        method,
+        route,
+        new BackgroundQueue(background::add, 1),
+        new DiscardedReply(loop.eventLoop(), connection));
+  }
+
+  private record DiscardedReply(ScheduledExecutorService executor, Attributes connection)
+      implements GatewayReply {
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
+    public void answer(int httpStatus, String json) {}
+
+    @Override
+    public void line(int httpStatus, String json) {}
+
+    @Override
+    public void part(byte[] json, boolean last, boolean isLine, Runnable sent) {
+      sent.run();
+    }
+
+    @Override
+    public void end() {}
+
+    @Override
+    public void abort() {}
+  }
+}
