@@ -16,6 +16,7 @@ public final class HeapHeadroom {
   private static final long MIN_FREE_BYTES = 4 << 20;
   private static final long MAX_FREE_BYTES = 32 << 20;
   private static final int BLOCK_BYTES = 64 << 10;
+  private static final int BLOCKS_PER_CHECK = 16;
 
   /** What a leader sends ahead whatever the heap, and the leaves that one transaction may copy. */
   private static final long FROM_PEERS_BYTES = 12 << 20;
@@ -108,13 +109,17 @@ public final class HeapHeadroom {
         || canAllocate(bytes);
   }
 
-  /** The collector takes the blocks back before any thread gets an {@link OutOfMemoryError}. */
+  /**
+   * The collector takes the blocks back before any thread gets an {@link OutOfMemoryError}. It
+   * begins with those that have not been used lately, so all of them are checked, which uses them.
+   */
   private static boolean canAllocate(long bytes) {
     List<SoftReference<byte[]>> blocks = new ArrayList<>();
     try {
       for (long left = bytes; left > 0; left -= BLOCK_BYTES) {
         blocks.add(new SoftReference<>(new byte[BLOCK_BYTES]));
-        if (blocks.get(0).get() == null) {
+        boolean isDue = blocks.size() % BLOCKS_PER_CHECK == 0 || left <= BLOCK_BYTES;
+        if (isDue && !areKept(blocks)) {
           return false;
         }
       }
@@ -122,5 +127,14 @@ public final class HeapHeadroom {
     } finally {
       blocks.forEach(SoftReference::clear);
     }
+  }
+
+  private static boolean areKept(List<SoftReference<byte[]>> blocks) {
+    for (SoftReference<byte[]> block : blocks) {
+      if (block.get() == null) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -1,0 +1,54 @@
+package dev.balsa.server.storage.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.lang.ref.Reference;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Asks a JVM of its own for room, with the collector that the launcher picks for small heaps. */
+@Timeout(60)
+class FreeHeapTest {
+
+  @Test
+  void theHeapHasRoomForWhatFitsAndNoMoreHoweverOftenItIsAsked() throws Exception {
+    Process jvm =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx96m",
+                "-XX:+UseSerialGC",
+                "-XX:SoftRefLRUPolicyMSPerMB=0", // references age at once, as in a nearly full heap
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Host.class.getName())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    try {
+      String answers = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertEquals("true true false false ".repeat(Host.ROUNDS), answers);
+    } finally {
+      jvm.destroyForcibly();
+    }
+  }
+
+  /** Keeps 40 MiB, and asks for less and more than the rest. */
+  static final class Host {
+    static final int ROUNDS = 3;
+
+    private Host() {}
+
+    public static void main(String[] args) {
+      byte[][] kept = new byte[640][64 << 10];
+      for (int round = 0; round < ROUNDS; round++) {
+        for (long mebibytes : new long[] {30, 45, 60, 80}) {
+          System.out.print(HeapHeadroom.isFree(mebibytes << 20) + " ");
+        }
+      }
+      System.out.flush();
+      Reference.reachabilityFence(kept);
+    }
+  }
+}
