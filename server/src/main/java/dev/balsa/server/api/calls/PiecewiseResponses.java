@@ -27,6 +27,14 @@ public final class PiecewiseResponses {
     void checkStall(long nowNanos);
   }
 
+  /** The result of {@link #reserve}. */
+  enum Reservation {
+    GRANTED,
+    /** Other responses are being gathered, after which there may be room. */
+    BUSY,
+    TOO_LARGE
+  }
+
   private final LongReads steps;
   private final Clock clock;
   private final Set<Holder> open = ConcurrentHashMap.newKeySet();
@@ -60,13 +68,17 @@ public final class PiecewiseResponses {
     open.remove(response);
   }
 
-  /** Reserves heap for a response that is needed in one piece; false if that much is not free. */
-  boolean reserve(long bytes) {
-    boolean free = HeapHeadroom.isFree(reservedBytes.addAndGet(bytes));
-    if (!free) {
-      release(bytes);
+  /** Reserves heap for a response that is needed in one piece. */
+  Reservation reserve(long bytes) {
+    if (bytes > Runtime.getRuntime().maxMemory()) {
+      return Reservation.TOO_LARGE;
     }
-    return free;
+    long all = reservedBytes.addAndGet(bytes);
+    if (all <= Runtime.getRuntime().maxMemory() && HeapHeadroom.isFree(all)) {
+      return Reservation.GRANTED;
+    }
+    release(bytes);
+    return all > bytes ? Reservation.BUSY : Reservation.TOO_LARGE;
   }
 
   void release(long bytes) {

@@ -1,6 +1,7 @@
 package dev.balsa.server.api.calls;
 
 import dev.balsa.raft.node.RequestSource;
+import dev.balsa.server.api.calls.PiecewiseResponses.Reservation;
 import dev.balsa.server.api.top.UsageMeter;
 import dev.balsa.server.api.wire.PieceSink;
 import dev.balsa.server.api.wire.PiecewiseMessage;
@@ -27,7 +28,7 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
   private static final int MAX_UNSENT_BYTES = 3 * PiecewiseMessage.PIECE_BYTES / 2;
 
   /** The objects of one key in a parsed response. */
-  private static final int ENTRY_BYTES = 200;
+  static final int ENTRY_BYTES = 200;
 
   /** The call that the message belongs to. Exactly one of its last three methods ends the work. */
   interface Target {
@@ -145,7 +146,10 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
     } else if (sink == null) {
       // The bytes, their parsed copy, and some room for everything else.
       long needed = size * 5 / 2 + message.entries() * ENTRY_BYTES;
-      if (needed > heap || !shared.reserve(needed)) {
+      Reservation room = shared.reserve(needed);
+      if (room == Reservation.BUSY) { // clients repeat the read, or resume the watch
+        return () -> target.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS.status());
+      } else if (room == Reservation.TOO_LARGE) {
         return () -> target.fail(StatusMapper.tooLargeForHeap(size));
       }
       reservedBytes = needed;
