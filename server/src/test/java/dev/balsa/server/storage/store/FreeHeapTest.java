@@ -2,7 +2,6 @@ package dev.balsa.server.storage.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -37,18 +36,17 @@ class FreeHeapTest {
   /** Keeps 40 MiB, and asks for less and more than the rest. */
   static final class Host {
     static final int ROUNDS = 3;
+    static final byte[][] KEPT = new byte[640][64 << 10];
 
     private Host() {}
 
     public static void main(String[] args) {
-      byte[][] kept = new byte[640][64 << 10];
       for (int round = 0; round < ROUNDS; round++) {
         for (long mebibytes : new long[] {30, 45, 60, 80}) {
           System.out.print(HeapHeadroom.isFree(mebibytes << 20) + " ");
         }
       }
       System.out.flush();
-      Reference.reachabilityFence(kept);
     }
   }
 }
