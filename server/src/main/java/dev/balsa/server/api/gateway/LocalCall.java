@@ -49,6 +49,9 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicInteger unsentPieces = new AtomicInteger();
 
+  /** Large messages that count as unread. The handler waits for them, or it would be refused. */
+  private final AtomicInteger held = new AtomicInteger();
+
   /** The conversion that waits for a thread. */
   private final AtomicReference<Runnable> conversion = new AtomicReference<>();
 
@@ -231,7 +234,10 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
 
   @Override
   public boolean isReady() {
-    return reply.isReady() && inFlight.get() < MAX_IN_FLIGHT && unsentPieces.get() == 0;
+    return reply.isReady()
+        && inFlight.get() < MAX_IN_FLIGHT
+        && unsentPieces.get() == 0
+        && held.get() == 0;
   }
 
   @Override
@@ -254,7 +260,11 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
     if (unread == null || !route.answersMany() || messageBytes <= Gateway.LARGE_BYTES) {
       return () -> {};
     } else if (unread.add(bytes)) {
-      return () -> unread.remove(bytes);
+      held.incrementAndGet();
+      return () -> {
+        held.decrementAndGet();
+        unread.remove(bytes);
+      };
     }
     inOrder(() -> stop(EtcdError.REQUEST_TOO_MANY_REQUESTS.status()));
     return null;

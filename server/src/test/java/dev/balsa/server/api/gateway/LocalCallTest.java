@@ -1,6 +1,7 @@
 package dev.balsa.server.api.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.WatchRequest;
@@ -10,11 +11,13 @@ import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.wire.MessageMarshallers;
 import dev.balsa.server.api.wire.WireMessage;
 import io.grpc.Attributes;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Test;
@@ -24,13 +27,14 @@ class LocalCallTest {
   private final EmbeddedChannel loop = new EmbeddedChannel();
   private final Queue<Runnable> background = new ArrayDeque<>();
   private final UnreadResponseLimit.Total unread = new UnreadResponseLimit.Total(64 << 20);
+  private final WireMessage large =
+      WireMessage.of(
+          WatchResponse.newBuilder().setCancelReason("x".repeat(Gateway.LARGE_BYTES)).build());
+  private int wakeUps;
 
   @Test
   void aStreamThatEndsBeforeItsResponsesAreConvertedLeavesNothingCounted() {
     LocalCall<byte[], WireMessage> call = watch();
-    WireMessage large =
-        WireMessage.of(
-            WatchResponse.newBuilder().setCancelReason("x".repeat(Gateway.LARGE_BYTES)).build());
     for (int i = 0; i < 3; i++) {
       call.sendMessage(large);
     }
@@ -38,19 +42,42 @@ class LocalCallTest {
     assertTrue(unread.bytes() > 3 * large.size());
 
     call.cancelled();
+    runTasks();
+
+    assertEquals(0, unread.bytes());
+  }
+
+  @Test
+  void aStreamWaitsForEachLargeResponseInsteadOfExceedingTheLimit() {
+    LocalCall<byte[], WireMessage> call = watch();
+
+    call.sendMessage(large);
+    assertFalse(call.isReady());
+
+    runTasks();
+    assertTrue(call.isReady());
+    assertEquals(1, wakeUps);
+  }
+
+  private void runTasks() {
+    loop.runPendingTasks();
     while (!background.isEmpty()) {
       background.remove().run();
       loop.runPendingTasks();
     }
-
-    assertEquals(0, unread.bytes());
   }
 
   private LocalCall<byte[], WireMessage> watch() {
     ServerMethodDefinition<byte[], WireMessage> method =
         ServerMethodDefinition.create(
             MessageMarshallers.raw(MethodType.BIDI_STREAMING, "etcdserverpb.Watch/Watch"),
-            (call, headers) -> new ServerCall.Listener<>() {});
+            (served, headers) ->
+                new ServerCall.Listener<byte[]>() {
+                  @Override
+                  public void onReady() {
+                    wakeUps++;
+                  }
+                });
     Routes.Route route =
         new Routes.Route(
             method,
@@ -61,11 +88,15 @@ class LocalCallTest {
         Attributes.newBuilder()
             .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(unread))
             .build();
-    return new LocalCall<>(
-        method,
-        route,
-        new BackgroundQueue(background::add, 1),
-        new DiscardedReply(loop.eventLoop(), connection));
+    LocalCall<byte[], WireMessage> call =
+        new LocalCall<>(
+            method,
+            route,
+            new BackgroundQueue(background::add, 1),
+            new DiscardedReply(loop.eventLoop(), connection));
+    call.start(new Metadata(), List.of());
+    wakeUps = 0;
+    return call;
   }
 
   private record DiscardedReply(ScheduledExecutorService executor, Attributes connection)
