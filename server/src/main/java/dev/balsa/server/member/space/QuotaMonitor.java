@@ -52,6 +52,9 @@ public final class QuotaMonitor implements PeriodicTask {
   private long measuredRevision;
   private long measureNanos;
 
+  /** Only a measurement of the full store tells whether a compaction will make room. */
+  private boolean measuredFull;
+
   /** What the current values took when they were last measured. */
   private long floorBytes;
 
@@ -110,7 +113,8 @@ public final class QuotaMonitor implements PeriodicTask {
       futileAttempts = 0;
       defragment(run);
     } else if (measured == null
-        || (view.revision() != measuredRevision && run.nowNanos() - measureNanos >= 0)) {
+        || (view.revision() != measuredRevision
+            && (run.nowNanos() - measureNanos >= 0 || (assumed.isFull() && !measuredFull)))) {
       boolean unused =
           run.inBackground(
               task -> environment.maintain(BackgroundTask.MERGING, task), this::measure);
@@ -131,8 +135,9 @@ public final class QuotaMonitor implements PeriodicTask {
       measureNanos = nowNanos + PAUSE_PER_MEASUREMENT * (nowNanos - beganNanos);
       measuredRevision = view.revision();
       long compacted = view.compactRevision();
-      if (futileAttempts == 0
-          && Room.ofQuota(compacted, quota.getAsLong(), size, history).needsCompaction()) {
+      Room room = Room.ofQuota(compacted, quota.getAsLong(), size, history);
+      measuredFull = room.isFull();
+      if (futileAttempts == 0 && room.needsCompaction()) {
         retryNanos = nowNanos + PATIENCE_NANOS;
       }
       measured =
