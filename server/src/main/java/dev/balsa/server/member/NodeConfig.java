@@ -1,6 +1,7 @@
 package dev.balsa.server.member;
 
 import dev.balsa.server.config.AutoCompaction;
+import dev.balsa.server.platform.env.RequestHeap;
 
 /**
  * The settings of a running member.
@@ -63,7 +64,7 @@ public record NodeConfig(
 
   /** Bytes of requests under way at once. */
   public static final long DEFAULT_MAX_PENDING_BYTES =
-      Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 4);
+      Math.min(256L << 20, RequestHeap.bytes() / 4);
 
   /** The settings that follow from etcd's flags, for a member without a zone. */
   public static NodeConfig of(

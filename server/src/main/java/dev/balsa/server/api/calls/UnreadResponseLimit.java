@@ -1,5 +1,6 @@
 package dev.balsa.server.api.calls;
 
+import dev.balsa.server.platform.env.RequestHeap;
 import io.grpc.Attributes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -70,11 +71,11 @@ public final class UnreadResponseLimit {
     }
 
     /**
-     * A quarter of the maximum heap size: Netty's buffers may take as much memory again as the
+     * A quarter of the {@link RequestHeap}: Netty's buffers may take as much memory again as the
      * heap.
      */
     public static Total forThisJvm() {
-      return new Total(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
+      return new Total(RequestHeap.bytes() / SHARE_OF_HEAP);
     }
 
     /** The number of unread bytes. */

@@ -2,6 +2,7 @@ package dev.balsa.server.api.transport;
 
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.platform.env.ConnectionLimit;
+import dev.balsa.server.platform.env.RequestHeap;
 import dev.balsa.server.platform.tls.RejectedConnections;
 
 /**
@@ -32,16 +33,20 @@ final class Connections {
    * @param authorizer null if the port takes no credentials
    */
   Connections(CallAuthorizer authorizer) {
-    this(authorizer, Runtime.getRuntime().maxMemory());
+    this(authorizer, Runtime.getRuntime().maxMemory(), RequestHeap.bytes());
   }
 
   Connections(CallAuthorizer authorizer, long heapBytes) {
+    this(authorizer, heapBytes, heapBytes);
+  }
+
+  private Connections(CallAuthorizer authorizer, long heapBytes, long requestHeapBytes) {
     this.authorizer = authorizer;
     limit =
         ConnectionLimit.forClients(
             (int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_CONNECTION));
     unsent = new UnsentMessages.Shared(heapBytes / UNSENT_HEAP_DIVISOR);
-    userMemory = new MemoryPool(heapBytes / USERS_HEAP_DIVISOR);
+    userMemory = new MemoryPool(requestHeapBytes / USERS_HEAP_DIVISOR);
     anonymousMemory =
         new MemoryPool(Math.max(MIN_ANONYMOUS_BYTES, heapBytes / ANONYMOUS_HEAP_DIVISOR));
   }
