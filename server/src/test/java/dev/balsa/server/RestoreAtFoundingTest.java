@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.platform.logging.LogTap;
+import dev.balsa.server.storage.archive.BackupName;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
@@ -101,6 +104,30 @@ class RestoreAtFoundingTest extends ServerCluster {
       assertTrue(server(name).memberApi().reads().view().compactRevision() > 1_000_000_000);
     }
     assertFalse(cluster("a").clusterId() == lostCluster);
+  }
+
+  /** A member takes such a backup if it has not found the archive ten seconds after its start. */
+  @Test
+  void aBackupThatTheArchiveDoesNotMentionIsNotTakenForAnotherCluster() throws Exception {
+    flags.addAll(List.of(RESTORE, joinList(0), ALONE));
+    start("a", 0);
+    putAndArchive("a", "first");
+    start("b", 1, "--balsa-backup-read-only");
+    long revision = revision("b");
+    BackupName name = new BackupName(cluster("b").memberId(), Instant.now(), revision, false);
+    try (BalsaClient client = BalsaClient.connect(clientUrl(0));
+        OutputStream out = Files.newOutputStream(backups.resolve(name.text()))) {
+      client.maintenance().snapshot(out).await();
+    }
+    Files.copy(
+        backups.resolve(files(".*\\.cluster").get(0)),
+        backups.resolve("balsa-%x.cluster".formatted(name.memberId())));
+    putAndArchive("a", "second");
+    lose("a", "b");
+
+    start("a", 0);
+
+    assertEquals("second", get("a"));
   }
 
   /** It may have been renewed after the last write that the backups have. */

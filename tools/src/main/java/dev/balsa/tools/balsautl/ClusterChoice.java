@@ -1,31 +1,21 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.mvcc.MvccException;
-import dev.balsa.mvcc.backend.Space;
-import dev.balsa.mvcc.bolt.BoltDamagedException;
 import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchivedCluster;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
-import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.restore.BackupFile;
-import dev.balsa.server.storage.restore.BoltBackend;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The clusters with backups in one directory, and the selection of one of them. */
 final class ClusterChoice {
-
-  private static final int HEX = 16;
 
   private final BackupStore store;
   private final List<ArchivedCluster> clusters;
@@ -39,33 +29,10 @@ final class ClusterChoice {
     return new ClusterChoice(
         directory.store(),
         Archive.of(directory)
-            .clusters(backup -> membersIn(directory.store(), backup), Instant.now())
+            .clusters(backup -> BackupFile.membersIn(directory.store(), backup), Instant.now())
             .stream()
             .filter(cluster -> !cluster.restorePaths().isEmpty())
             .toList());
-  }
-
-  /** A damaged backup is ignored here; a restore that needs it reports the damage. */
-  private static Set<Long> membersIn(BackupStore store, BackupName backup) throws IOException {
-    Set<Long> ids = new TreeSet<>();
-    if (!backup.sealed()) {
-      try (BackupFile open =
-          BackupFile.open(
-              store, backup, Identities.NONE, Path.of(System.getProperty("java.io.tmpdir")))) {
-        new BoltBackend(open.bolt())
-            .scan(
-                Space.MEMBERS,
-                null,
-                null,
-                (key, value) -> {
-                  ids.add(Long.parseUnsignedLong(new String(key, StandardCharsets.US_ASCII), HEX));
-                  return true;
-                });
-      } catch (BoltDamagedException | MvccException damaged) {
-        return Set.of();
-      }
-    }
-    return ids;
   }
 
   /**

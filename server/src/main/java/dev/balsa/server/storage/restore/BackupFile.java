@@ -1,7 +1,10 @@
 package dev.balsa.server.storage.restore;
 
 import dev.balsa.client.pem.FileErrors;
+import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.backend.ScratchCipher;
+import dev.balsa.mvcc.backend.Space;
+import dev.balsa.mvcc.bolt.BoltDamagedException;
 import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
@@ -18,6 +21,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A backup: a bbolt file, usually followed by its SHA-256. A file copied from a data directory has
@@ -96,6 +101,31 @@ public final class BackupFile implements Closeable {
     try (InputStream in = store.open(name.text())) {
       return copy(path, in, name.sealed() ? identities : null, scratch);
     }
+  }
+
+  /**
+   * The members that a backup lists. None if it is encrypted or damaged; a restore reports that.
+   */
+  public static Set<Long> membersIn(BackupStore store, BackupName backup) throws IOException {
+    Set<Long> ids = new TreeSet<>();
+    if (!backup.sealed()) {
+      try (BackupFile open =
+          BackupFile.open(
+              store, backup, Identities.NONE, Path.of(System.getProperty("java.io.tmpdir")))) {
+        new BoltBackend(open.bolt())
+            .scan(
+                Space.MEMBERS,
+                null,
+                null,
+                (key, value) -> {
+                  ids.add(Long.parseUnsignedLong(new String(key, StandardCharsets.US_ASCII), 16));
+                  return true;
+                });
+      } catch (BoltDamagedException | MvccException damaged) {
+        return Set.of();
+      }
+    }
+    return ids;
   }
 
   /**

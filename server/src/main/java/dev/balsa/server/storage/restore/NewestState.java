@@ -76,9 +76,7 @@ public final class NewestState {
       Instant now)
       throws IOException {
     List<ArchivedCluster> all =
-        Archive.of(new ArchiveDirectory(store, identities))
-            .clusters(Archive.MemberLookup.NONE, now)
-            .stream()
+        clusters(store, identities, now).stream()
             .filter(each -> !each.restorePaths().isEmpty())
             .filter(each -> hasAny(each, own) || !hasAny(each, foreign))
             .toList();
@@ -102,6 +100,16 @@ public final class NewestState {
       throw new IOException("they are encrypted, and --balsa-backup-identity is not set");
     }
     return state;
+  }
+
+  /** Backups are opened only if one that no log mentions may belong to another cluster. */
+  private static List<ArchivedCluster> clusters(
+      BackupStore store, Identities identities, Instant now) throws IOException {
+    Archive archive = Archive.of(new ArchiveDirectory(store, identities));
+    List<ArchivedCluster> byName = archive.clusters(Archive.MemberLookup.NONE, now);
+    return byName.size() > 1
+        ? archive.clusters(backup -> BackupFile.membersIn(store, backup), now)
+        : byName;
   }
 
   private static boolean hasAny(ArchivedCluster cluster, Set<Long> members) {
