@@ -66,6 +66,7 @@ public final class ArchiveAgent implements Agent {
   private final RandomGenerator random;
   private final LogSegmentMerger merger;
   private final TimeMarks marks = new TimeMarks();
+  private final ChunkPacker packer = new ChunkPacker();
 
   /** The index up to which the log is archived. */
   private long archived;
@@ -299,7 +300,7 @@ public final class ArchiveAgent implements Agent {
         backups.isEmpty()
             ? new LogSegmentName(coordination.id(), newest, archived + 1, last)
             : unusedName(Instant.ofEpochMilli(nowMillis), directory.segments());
-    byte[] body = Chunk.pack(entries);
+    byte[] body = packer.pack(entries);
     if (header.sealed()) {
       body = config.recipients().seal(body);
     }

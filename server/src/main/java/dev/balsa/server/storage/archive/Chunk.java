@@ -3,9 +3,7 @@ package dev.balsa.server.storage.archive;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,8 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
-import java.util.zip.Deflater;
-import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
@@ -38,24 +34,6 @@ public record Chunk(ChunkHeader header, byte[] body) {
 
   private static final long MAGIC = 0x42414c53414c4f47L; // BALSALOG
   private static final byte[] NOTHING = {};
-
-  /** Encodes and compresses entries. */
-  static byte[] pack(List<Entry> entries) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-    try (DataOutputStream out =
-        new DataOutputStream(new DeflaterOutputStream(bytes, deflater, 1 << 16))) {
-      for (Entry entry : entries) {
-        out.writeByte(entry.type().number());
-        out.writeLong(entry.term());
-        out.writeInt(entry.data().length);
-        out.write(entry.data());
-      }
-    } finally {
-      deflater.end();
-    }
-    return bytes.toByteArray();
-  }
 
   /** Encodes the chunk. */
   ByteBuffer encode() {

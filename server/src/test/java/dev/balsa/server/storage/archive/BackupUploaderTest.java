@@ -43,7 +43,7 @@ class BackupUploaderTest {
             false,
             List.of(),
             false);
-    directory.write(name, MEMBER, List.of(new Chunk(header, Chunk.pack(List.of()))));
+    directory.write(name, MEMBER, List.of(new Chunk(header, new ChunkPacker().pack(List.of()))));
     return name;
   }
 

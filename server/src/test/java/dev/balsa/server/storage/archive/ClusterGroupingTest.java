@@ -55,7 +55,7 @@ class ClusterGroupingTest {
     directory.write(
         new LogSegmentName(line, at, first, last),
         1,
-        List.of(new Chunk(header, Chunk.pack(entries))));
+        List.of(new Chunk(header, new ChunkPacker().pack(entries))));
   }
 
   private List<Set<Long>> linesOfClusters() throws IOException {
