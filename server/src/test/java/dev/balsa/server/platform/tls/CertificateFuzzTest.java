@@ -136,6 +136,9 @@ class CertificateFuzzTest {
               byte[] changed = sent.get(which);
               assertTrue(
                   isDocumentedException(changed), e + " " + HexFormat.of().formatHex(changed));
+            } catch (StringIndexOutOfBoundsException e) {
+              // The JDK crashes on an empty DNS name in name constraints, so it has no verdict.
+              assertTrue(Arrays.toString(e.getStackTrace()).contains("DNSName.constrains"), "" + e);
             }
           }
         });
