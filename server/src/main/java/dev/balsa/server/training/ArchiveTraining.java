@@ -38,7 +38,7 @@ final class ArchiveTraining {
    */
   public static void main(String[] args) throws IOException {
     Path dir = Path.of(args[0]);
-    int port = freePort();
+    int port = freePorts(1).get(0);
     CompletableFuture<Void> unused =
         CompletableFuture.runAsync(
                 () -> runWorkload(dir, port), new SystemEnvironment("workload")::execute)
@@ -82,8 +82,9 @@ final class ArchiveTraining {
   private static List<BalsaServer> startCluster(Path dir) throws IOException {
     StringBuilder cluster = new StringBuilder();
     List<String> peers = new ArrayList<>();
+    List<Integer> ports = freePorts(MEMBERS);
     for (int i = 0; i < MEMBERS; i++) {
-      peers.add("https://127.0.0.1:" + freePort());
+      peers.add("https://127.0.0.1:" + ports.get(i));
       cluster.append(i == 0 ? "" : ",").append('m').append(i).append('=').append(peers.get(i));
     }
     List<CompletableFuture<BalsaServer>> starts = new ArrayList<>();
@@ -111,7 +112,7 @@ final class ArchiveTraining {
 
   /** Two members agree on a founder, and the other one joins it. */
   private static List<BalsaServer> foundAndJoin(Path dir) throws IOException {
-    List<String> peers = List.of("127.0.0.1:" + freePort(), "127.0.0.1:" + freePort());
+    List<String> peers = freePorts(2).stream().map(port -> "127.0.0.1:" + port).toList();
     List<CompletableFuture<BalsaServer>> starts = new ArrayList<>();
     for (int i = 0; i < peers.size(); i++) {
       BalsaConfig config =
@@ -139,9 +140,12 @@ final class ArchiveTraining {
     }
   }
 
-  private static int freePort() throws IOException {
+  /** Each stays bound until all are chosen, or the system might choose one twice. */
+  private static List<Integer> freePorts(int count) throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
+      List<Integer> ports = count == 1 ? new ArrayList<>() : freePorts(count - 1);
+      ports.add(socket.getLocalPort());
+      return ports;
     }
   }
 }
