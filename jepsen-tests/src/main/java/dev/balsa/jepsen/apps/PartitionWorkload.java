@@ -295,7 +295,9 @@ final class PartitionWorkload implements Workload {
     open.remove(leaving);
     awaitMoves(actor, before, () -> share);
     checkIdle(actor);
-    checkBrokenInstance(actor);
+    if (!live().isEmpty()) {
+      checkBrokenInstance(actor);
+    }
   }
 
   private void checkIdle(Actor actor) throws InterruptedException {
