@@ -9,6 +9,7 @@ import java.util.logging.LogManager;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Applications with the real client against the simulated cluster. */
 class ApplicationsTest {
@@ -67,6 +68,7 @@ class ApplicationsTest {
   }
 
   @Test
+  @Timeout(3_600) // for all variants
   void applicationsKeepTheirPromisesInTheFirstSeeds() throws InterruptedException {
     int seeds = Boolean.getBoolean("test.all.variants") ? 200 : 2;
     for (long seed = 1; seed <= seeds; seed++) {
