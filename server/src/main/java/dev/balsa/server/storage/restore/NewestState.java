@@ -75,8 +75,33 @@ public final class NewestState {
       Restorer restorer,
       Instant now)
       throws IOException {
+    Archive archive = Archive.of(new ArchiveDirectory(store, identities));
+    List<ArchivedCluster> byName = archive.clusters(Archive.MemberLookup.NONE, now);
+    try {
+      return among(byName, store, identities, own, foreign, restorer);
+    } catch (IOException doubt) {
+      // A backup that no log mentions looks like another cluster until its members are read.
+      try {
+        List<ArchivedCluster> byMembers =
+            archive.clusters(backup -> BackupFile.membersIn(store, backup), now);
+        return among(byMembers, store, identities, own, foreign, restorer);
+      } catch (IOException again) {
+        doubt.addSuppressed(again);
+        throw doubt;
+      }
+    }
+  }
+
+  private static NewestState among(
+      List<ArchivedCluster> clusters,
+      BackupStore store,
+      Identities identities,
+      Set<Long> own,
+      Set<Long> foreign,
+      Restorer restorer)
+      throws IOException {
     List<ArchivedCluster> all =
-        clusters(store, identities, now).stream()
+        clusters.stream()
             .filter(each -> !each.restorePaths().isEmpty())
             .filter(each -> hasAny(each, own) || !hasAny(each, foreign))
             .toList();
@@ -100,16 +125,6 @@ public final class NewestState {
       throw new IOException("they are encrypted, and --balsa-backup-identity is not set");
     }
     return state;
-  }
-
-  /** Backups are opened only if one that no log mentions may belong to another cluster. */
-  private static List<ArchivedCluster> clusters(
-      BackupStore store, Identities identities, Instant now) throws IOException {
-    Archive archive = Archive.of(new ArchiveDirectory(store, identities));
-    List<ArchivedCluster> byName = archive.clusters(Archive.MemberLookup.NONE, now);
-    return byName.size() > 1
-        ? archive.clusters(backup -> BackupFile.membersIn(store, backup), now)
-        : byName;
   }
 
   private static boolean hasAny(ArchivedCluster cluster, Set<Long> members) {
