@@ -44,6 +44,10 @@ final class LoopAgentTest {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final AtomicInteger workLeft = new AtomicInteger();
     private volatile long deadlineNanos = Long.MAX_VALUE;
+
+    /** Counts from the first turn, however late that is. */
+    private volatile long firstDelayNanos;
+
     private volatile RuntimeException failsWith;
     private volatile boolean calledElsewhere;
 
@@ -57,6 +61,10 @@ final class LoopAgentTest {
       calledElsewhere |= !loop.inEventLoop() && !loop.isTerminated();
       if (nowNanos - deadlineNanos >= 0) {
         deadlineNanos = Long.MAX_VALUE;
+      }
+      if (firstDelayNanos > 0) {
+        deadlineNanos = nowNanos + firstDelayNanos;
+        firstDelayNanos = 0;
       }
       turns.release();
       if (failsWith != null) {
@@ -127,7 +135,7 @@ final class LoopAgentTest {
 
   @Test
   void runsAtItsDeadlineWithoutAWakeUp() throws InterruptedException {
-    agent.deadlineNanos = clock.nanoTime() + 20_000_000;
+    agent.firstDelayNanos = 20_000_000;
     AgentHandle handle = loops.start(agent, clock);
     agent.awaitTurns(2);
     assertEquals(Long.MAX_VALUE, agent.deadlineNanos, "the second turn was at the deadline");
