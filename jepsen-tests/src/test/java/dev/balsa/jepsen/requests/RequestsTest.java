@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Samples of {@code bin/requests}. */
+@Timeout(3_600) // a round reports a step that hangs
 class RequestsTest {
   private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
