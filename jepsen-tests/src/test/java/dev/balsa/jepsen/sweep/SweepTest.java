@@ -111,15 +111,18 @@ class SweepTest {
   @Test
   @Tag("extended")
   void aStartOnAFullHeapReleasesTheDirectory() throws Exception {
-    check(Scenario.RESTART_AFTER_CRASH, Variant.STANDALONE, "OOM-lasting .*GaugeBindings.connect");
+    check(
+        Scenario.RESTART_AFTER_CRASH,
+        Variant.STANDALONE,
+        "OOM-lasting new ServerComponents.start ");
     check(
         Scenario.RESTART_AFTER_CRASH,
         Variant.STANDALONE_ENCRYPTED,
-        "OOM-lasting new DataEncryption.begin");
+        "OOM-lasting new DataEncryption\\.");
     check(
         Scenario.RESTART_AFTER_CRASH,
         Variant.EMBEDDED,
-        "OOM-lasting .*DirectoryCheck.afterStart>MemberIds");
+        "OOM-lasting new MemberIds.*DirectoryCheck.afterStart");
     check(Scenario.RECEIVE_SNAPSHOT, Variant.STANDALONE, "OOM-lasting new PeerEventLoops.start");
   }
 
@@ -186,9 +189,9 @@ class SweepTest {
         Scenario.READS,
         Variant.STANDALONE,
         "OOM-once .*PortSockets.add",
-        "OOM-once .*RocksFileCheck.step",
+        "OOM-once .*Verifier.Pass.step",
         "OOM-once .* balsa-starter",
-        "OOM-once .*ReadPath.*UnaryCall.answerRead",
+        "OOM-once .*ReadPath.lambda.read",
         "OOM-once new WireMessage.of .*Verifier",
         "OOM-once new FrameAllocator.allocate",
         "OOM-once new PortSniffer.becomeGrpc");
@@ -207,7 +210,7 @@ class SweepTest {
     check(
         Scenario.RECEIVE_SNAPSHOT,
         Variant.STANDALONE,
-        "OOM-once new Store.publish .*KvStateMachine.install");
+        "OOM-once .*KvStateMachine.install>Provenance.install");
     check(
         Scenario.RECEIVE_SNAPSHOT,
         Variant.STANDALONE_ENCRYPTED,
