@@ -168,13 +168,10 @@ final class SmallShares {
       world.count("writes that filled the rest of a share");
     }
     Machine asked = random.pick(voters);
-    // A promoted observer gets no requests here, and one key can exceed the margin of its alarm.
-    boolean expectsAlarm = voters.containsAll(currentVoters());
     await(
         () ->
             asked.api().membership().clusterStatus().getNoticesList().stream()
-                .filter(notice -> notice.getAlarm() || !expectsAlarm)
-                .anyMatch(notice -> notice.getText().contains("compact")),
+                .anyMatch(notice -> notice.getAlarm() && notice.getText().contains("compact")),
         "the status names the way out");
     while (call(CommandKind.PUT, put("top/" + keys++ + "x".repeat(KEY_BYTES / 40))) == null) {
       world.count("writes that filled the rest of a share");

@@ -162,6 +162,10 @@ class HeapAdmissionTest {
     pass(5);
     assertEquals(-1, machine.store.view().compactRevision());
     assertTrue(notices().contains("it is not what fills member"), notices());
+    assertTrue(
+        machine.member.api().membership().clusterStatus().getNoticesList().stream()
+            .anyMatch(notice -> notice.getKind().equals("compaction") && notice.getAlarm()),
+        "the leader raises an alarm, because the full voter may have seen no refused write");
   }
 
   @Test

@@ -68,11 +68,12 @@ final class CompactionPolicy {
   record Early(long revision, String voter, Room.Resource resource) implements Verdict {}
 
   /**
-   * Writes are refused, and an operator is needed.
+   * A voter is full, and an operator is needed.
    *
    * @param wayOut the reason and the remedy, for the cluster's status
+   * @param refusesWrites true for a heap; a quota has a tenth left, and then an alarm of its own
    */
-  record Stuck(String wayOut) implements Verdict {}
+  record Stuck(String wayOut, boolean refusesWrites) implements Verdict {}
 
   private record Need(String voter, Room room) {}
 
@@ -100,12 +101,15 @@ final class CompactionPolicy {
       long half = compacted + (state.revision() - compacted + 1) / 2;
       return new Early(half, pressing.get().voter, pressing.get().room.resource());
     }
-    return needs.stream()
-        .filter(need -> need.room.isFull())
-        .findFirst()
-        .<Verdict>map(
-            full -> new Stuck(pressing.isEmpty() ? futile(full) : objection(objector.get())))
-        .orElse(new Keep());
+    List<Need> full = needs.stream().filter(need -> need.room.isFull()).toList();
+    if (full.isEmpty()) {
+      return new Keep();
+    }
+    Optional<Need> ofHeap =
+        full.stream().filter(need -> need.room.resource() == Room.Resource.HEAP).findFirst();
+    return new Stuck(
+        pressing.isEmpty() ? futile(ofHeap.orElse(full.get(0))) : objection(objector.get()),
+        ofHeap.isPresent());
   }
 
   private static LongStream released(Participant voter) {

@@ -65,7 +65,9 @@ public final class CompactionTask implements PeriodicTask {
         run.leads() || votesUnderEarlierRelease()
             ? CompactionPolicy.decide(state(run.leads()))
             : new CompactionPolicy.Keep();
-    if (verdict instanceof Stuck stuck) {
+    if (verdict instanceof Stuck stuck && stuck.refusesWrites()) {
+      api.cluster().health().alarm(NOTICE, stuck.wayOut());
+    } else if (verdict instanceof Stuck stuck) {
       api.cluster().health().notice(NOTICE, stuck.wayOut());
     } else {
       api.cluster().health().clear(NOTICE);
