@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +36,16 @@ class NeedsTest {
   @Needs(value = Program.HELM, variant = "helm")
   void onlyTheNamedVariantNeedsTheProgram(String variant) {
     assertTrue(variant.equals("plain") || Files.isExecutable(Program.HELM.path()));
+  }
+
+  @Test
+  void aDirectoryWithTheNameOfAProgramIsPassedOver(@TempDir Path directory) throws IOException {
+    Path unpacked = Files.createDirectory(directory.resolve("etcd"));
+    Path spaced = Files.createDirectory(directory.resolve("my programs"));
+    Path program = Files.createFile(spaced.resolve("etcd"));
+    assertTrue(unpacked.toFile().canExecute() && program.toFile().setExecutable(true));
+    String searchPath = String.join(File.pathSeparator, "" + directory, "", "" + spaced);
+    assertEquals(Optional.of(program), Program.ETCD.findOn(searchPath));
   }
 
   @Test

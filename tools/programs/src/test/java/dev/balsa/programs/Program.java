@@ -55,10 +55,14 @@ public enum Program {
 
   /** The file that a shell would start. This is for commands; tests use {@link Needs}. */
   public Optional<Path> find() {
-    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+    return findOn(System.getenv().getOrDefault("PATH", ""));
+  }
+
+  Optional<Path> findOn(String searchPath) {
+    return Arrays.stream(searchPath.split(File.pathSeparator, -1))
         .filter(directory -> !directory.isEmpty())
-        .map(directory -> Path.of(directory, command()))
-        .filter(Files::isExecutable)
+        .map(directory -> Path.of(directory, command()).toAbsolutePath())
+        .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
         .findFirst();
   }
 
