@@ -68,6 +68,7 @@ public final class RequestDescriber {
   private static final Name LEARNER = Name.of("learner");
   private static final Name LEASE = Name.of("lease");
   private static final Name MEMBER = Name.of("member");
+  private static final Name MORE_OPS = Name.of("more_ops");
   private static final Name OPS = Name.of("ops");
   private static final Name PEER_URLS = Name.of("peer_urls");
   private static final Name PERMISSION = Name.of("permission");
@@ -95,6 +96,7 @@ public final class RequestDescriber {
   private boolean writes;
   private boolean matches;
   private boolean namesKeys;
+  private boolean omitsOperations;
 
   public RequestDescriber(JsonLine line, KeyVisitor keys) {
     this.line = line;
@@ -112,6 +114,7 @@ public final class RequestDescriber {
     writes = false;
     matches = false;
     namesKeys = false;
+    omitsOperations = false;
     try {
       fields(method, request);
     } catch (InvalidProtocolBufferException malformed) {
@@ -295,6 +298,9 @@ public final class RequestDescriber {
       beginList(OPS);
       operations(txn, "");
       endList();
+      if (omitsOperations) {
+        line.flag(MORE_OPS, true);
+      }
     }
   }
 
@@ -343,6 +349,7 @@ public final class RequestDescriber {
   private boolean hasRoom() {
     boolean full = line.length() > endOfRoom || keys.hasEnough();
     if (full) {
+      omitsOperations = true;
       assumeAnyWrite();
     }
     return !full;

@@ -115,6 +115,23 @@ class AuditedRequestTest {
     assertEquals(1_000_000 * size, line.get("key_bytes").getAsInt());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 40})
+  void aLineSaysIfItLeavesOutOperations(int compares) {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int i = 0; i < compares; i++) {
+      txn.addCompareBuilder().setKey(ByteString.copyFrom(new byte[16 << 10]));
+    }
+    txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(ByteString.copyFromUtf8("a"));
+    try (AuditLog log = open(false)) {
+      MethodAudit method = log.of("etcdserverpb.KV", "Txn", replica.authority());
+      end(start(method, txn.build().toByteArray()), ANSWER);
+      endOfTurn.forEach(Runnable::run);
+    }
+    JsonObject line = lines().get(0);
+    assertEquals(line.getAsJsonArray("ops").size() <= compares, line.has("more_ops"));
+  }
+
   @Test
   void aStrictLogReadsEachRequestOnce() {
     logOverwritten(true, 1);
