@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.storage.archive.BackupName;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -22,6 +23,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A self-managing cluster that has lost all its disks never starts empty beside its backups. */
 class RestoreAtFoundingTest extends ServerCluster {
@@ -128,6 +131,46 @@ class RestoreAtFoundingTest extends ServerCluster {
     start("a", 0);
 
     assertEquals("second", get("a"));
+  }
+
+  /** A member that was cut off takes such a backup, and may be lost before it is mentioned. */
+  @ParameterizedTest
+  @CsvSource({"a, first, second", "b, first, second", "a, third, third", "b, third, third"})
+  @Tag("extended")
+  void aLateBackupIsRestoredOnlyIfTheArchivedLogHasNotGoneFurther(
+      String member, String inBackup, String restored) throws Exception {
+    flags.addAll(List.of(RESTORE, joinList(0), ALONE));
+    start("a", 0);
+    putAndArchive("a", "first");
+    start("b", 1, "--balsa-backup-read-only");
+    long revision = revision("b");
+    long id = cluster(member).memberId();
+    byte[] backup = snapshot();
+    putAndArchive("a", "second");
+    if (inBackup.equals("third")) {
+      kill("a");
+      start("a", 0, "--balsa-backup-read-only");
+      put("a", "third");
+      revision = revision("a");
+      backup = snapshot();
+    }
+    lose("a", "b");
+    BackupName name = new BackupName(id, Instant.now().plusSeconds(2), revision, false);
+    Files.write(backups.resolve(name.text()), backup);
+    Files.writeString(backups.resolve("balsa-%x.cluster".formatted(id)), "etcd-cluster");
+    clockShift = Duration.ofMinutes(1);
+
+    start("a", 0);
+
+    assertEquals(restored, get("a"));
+  }
+
+  private byte[] snapshot() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (BalsaClient client = BalsaClient.connect(clientUrl(0))) {
+      client.maintenance().snapshot(out).await();
+    }
+    return out.toByteArray();
   }
 
   /** It may have been renewed after the last write that the backups have. */

@@ -119,7 +119,8 @@ final class FoundingBackups implements Backups, AutoCloseable {
       return waitFor(found, startEmpty, "start with " + BackupSettings.RESTORE + ", or ");
     }
     try {
-      newest = NewestState.find(store, identities, own, foreign, restorer(), now());
+      Path scratch = config.dataDir().toAbsolutePath();
+      newest = NewestState.find(store, identities, own, foreign, restorer(), scratch, now());
     } catch (IOException e) {
       return waitFor(found + " that cannot be restored (" + e.getMessage() + ")", startEmpty, "");
     }

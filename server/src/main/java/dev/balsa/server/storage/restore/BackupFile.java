@@ -12,6 +12,7 @@ import dev.balsa.server.storage.archive.Identities;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
@@ -107,25 +108,37 @@ public final class BackupFile implements Closeable {
    * The members that a backup lists. None if it is encrypted or damaged; a restore reports that.
    */
   public static Set<Long> membersIn(BackupStore store, BackupName backup) throws IOException {
-    Set<Long> ids = new TreeSet<>();
-    if (!backup.sealed()) {
-      try (BackupFile open =
-          BackupFile.open(
-              store, backup, Identities.NONE, Path.of(System.getProperty("java.io.tmpdir")))) {
-        new BoltBackend(open.bolt())
-            .scan(
-                Space.MEMBERS,
-                null,
-                null,
-                (key, value) -> {
-                  ids.add(Long.parseUnsignedLong(new String(key, StandardCharsets.US_ASCII), 16));
-                  return true;
-                });
-      } catch (BoltDamagedException | MvccException damaged) {
-        return Set.of();
-      }
+    if (backup.sealed()) {
+      return Set.of();
     }
+    Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
+    try (BackupFile open = BackupFile.open(store, backup, Identities.NONE, scratch)) {
+      return open.members();
+    } catch (BoltDamagedException | MvccException damaged) {
+      return Set.of();
+    }
+  }
+
+  /** The IDs of the members that it lists. */
+  Set<Long> members() {
+    Set<Long> ids = new TreeSet<>();
+    new BoltBackend(bolt)
+        .scan(
+            Space.MEMBERS,
+            null,
+            null,
+            (key, value) -> {
+              ids.add(Long.parseUnsignedLong(new String(key, StandardCharsets.US_ASCII), 16));
+              return true;
+            });
     return ids;
+  }
+
+  /** The index of its last log entry; 0 if it has none. */
+  long index() {
+    byte[] key = "consistent_index".getBytes(StandardCharsets.US_ASCII);
+    byte[] value = new BoltBackend(bolt).get(Space.META, key);
+    return value == null || value.length != Long.BYTES ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
   /**

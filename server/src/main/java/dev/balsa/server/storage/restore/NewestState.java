@@ -15,6 +15,7 @@ import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.Identities;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -65,6 +66,7 @@ public final class NewestState {
    *
    * @param own the members whose backups have this cluster's name; at least one has a backup
    * @param foreign the members whose backups have another name
+   * @param scratch a downloaded or decrypted copy goes into this directory, or one above it
    * @throws IOException if it cannot be restored
    */
   public static NewestState find(
@@ -73,18 +75,19 @@ public final class NewestState {
       Set<Long> own,
       Set<Long> foreign,
       Restorer restorer,
+      Path scratch,
       Instant now)
       throws IOException {
     Archive archive = Archive.of(new ArchiveDirectory(store, identities));
     List<ArchivedCluster> byName = archive.clusters(Archive.MemberLookup.NONE, now);
     try {
-      return among(byName, store, identities, own, foreign, restorer);
+      return among(byName, store, identities, own, foreign, restorer, scratch);
     } catch (IOException doubt) {
       // A backup that no log mentions looks like another cluster until its members are read.
       try {
         List<ArchivedCluster> byMembers =
             archive.clusters(backup -> BackupFile.membersIn(store, backup), now);
-        return among(byMembers, store, identities, own, foreign, restorer);
+        return among(byMembers, store, identities, own, foreign, restorer, scratch);
       } catch (IOException again) {
         doubt.addSuppressed(again);
         throw doubt;
@@ -98,7 +101,8 @@ public final class NewestState {
       Identities identities,
       Set<Long> own,
       Set<Long> foreign,
-      Restorer restorer)
+      Restorer restorer,
+      Path scratch)
       throws IOException {
     List<ArchivedCluster> all =
         clusters.stream()
@@ -123,6 +127,10 @@ public final class NewestState {
       throw new IOException(best.obstacle());
     } else if (best.backup().sealed() && identities.isEmpty()) {
       throw new IOException("they are encrypted, and --balsa-backup-identity is not set");
+    } else if (new OutdatedBackups(store, identities, scratch).includes(best, spans)) {
+      List<ArchivedCluster> rest =
+          clusters.stream().map(each -> OutdatedBackups.without(best, each)).toList();
+      return among(rest, store, identities, own, foreign, restorer, scratch);
     }
     return state;
   }
@@ -137,7 +145,8 @@ public final class NewestState {
 
   /**
    * Log indexes decide, because a member that was cut off takes new backups of an old state. Only a
-   * backup that the log does not mention yet has to be judged by its revision and time.
+   * backup that the log does not mention yet has to be judged by its revision and time, until
+   * {@link OutdatedBackups} opens it.
    *
    * @param all in the order of their revisions
    */
