@@ -82,7 +82,13 @@ final class ArchiveRestore {
    */
   RestoredMemberWriter.Result run(
       Moment moment, LastChange before, RestoreConfig config, long bumpBy) throws IOException {
-    for (Archive.RestorePath restorePath : candidates(moment)) {
+    List<Archive.RestorePath> left = new ArrayList<>(candidates(moment));
+    while (!left.isEmpty()) {
+      Archive.RestorePath restorePath = left.remove(0);
+      if (isOvertaken(restorePath, left, moment, config)) {
+        err.println(restorePath.backup().text() + " is behind the archived log; skipping it");
+        continue;
+      }
       Goal goal = goal(moment, restorePath);
       try {
         return found(before == null ? goal : before(before, goal, config), config, bumpBy);
@@ -101,7 +107,7 @@ final class ArchiveRestore {
    * The backups that are not newer than the point in time, nearest first, then the shortest log.
    */
   private List<Archive.RestorePath> candidates(Moment moment) {
-    long end = moment instanceof Moment.Time time ? time.instant().toEpochMilli() : Long.MAX_VALUE;
+    long end = endMillis(moment);
     return restorePaths.stream()
         .filter(restorePath -> restorePath.backup().at().toEpochMilli() <= end)
         .filter(
@@ -113,6 +119,23 @@ final class ArchiveRestore {
                     (Archive.RestorePath restorePath) -> Math.min(end, restorePath.lastMillis()))
                 .reversed())
         .toList();
+  }
+
+  private static long endMillis(Moment moment) {
+    return moment instanceof Moment.Time time ? time.instant().toEpochMilli() : Long.MAX_VALUE;
+  }
+
+  /** Log indexes decide, because a member that was cut off takes new backups of an old state. */
+  private boolean isOvertaken(
+      Archive.RestorePath path, List<Archive.RestorePath> others, Moment end, RestoreConfig config)
+      throws IOException {
+    long reached = others.stream().mapToLong(each -> each.indexAt(endMillis(end))).max().orElse(0);
+    if (reached == 0 || path.lastIndex() > 0) {
+      return path.lastIndex() < reached;
+    }
+    try (BackupFile unmentioned = open(path, config)) {
+      return unmentioned.index() < reached;
+    }
   }
 
   private Goal goal(Moment moment, Archive.RestorePath restorePath) throws IOException {

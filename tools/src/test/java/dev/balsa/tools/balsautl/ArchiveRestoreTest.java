@@ -16,6 +16,7 @@ import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.restore.BackupFile;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restores any point in time from a backup and the log that a member archives beside it. */
@@ -188,6 +190,26 @@ class ArchiveRestoreTest extends OwnDirectory {
     assertTrue(refused("--before", "delete nothing").contains("found no 'delete nothing' since"));
     assertTrue(refused("--revision", 9).contains("the newest revision in " + backups + " is 5"));
     assertTrue(UtlRun.ok("snapshot list --backup-dir", backups).contains("-r1.db, 1, "));
+  }
+
+  /** A member that was cut off takes such a backup, and may be lost before it is mentioned. */
+  @Test
+  @Tag("extended")
+  void aLateBackupOfAnOldStateDoesNotHideTheArchivedLog() throws Exception {
+    try (BalsaServer member = member();
+        HeldState state = new HeldState(member.clientPort())) {
+      state.put("key", "archived", 0);
+      assertEquals("[key=archived]", restoredAfterClose(member));
+    }
+    awaitNextSecond();
+    BackupName first =
+        names(backups).stream().flatMap(name -> BackupName.parse(name).stream()).toList().get(0);
+    BackupName late = new BackupName(first.memberId(), Instant.now(), first.revision(), false);
+    Files.copy(backups.resolve(first.text()), backups.resolve(late.text()));
+
+    assertEquals("[key=archived]", greeting());
+    assertEquals("[key=archived]", greeting("--at", "now"));
+    assertEquals("[key=archived]", greeting("--revision", 2));
   }
 
   /** With the same flags, the clusters also have the same IDs. */

@@ -135,7 +135,7 @@ public final class BackupFile implements Closeable {
   }
 
   /** The index of its last log entry; 0 if it has none. */
-  long index() {
+  public long index() {
     byte[] key = "consistent_index".getBytes(StandardCharsets.US_ASCII);
     byte[] value = new BoltBackend(bolt).get(Space.META, key);
     return value == null || value.length != Long.BYTES ? 0 : ByteBuffer.wrap(value).getLong();
