@@ -161,11 +161,7 @@ class HeapAdmissionTest {
     machine.timeStandsStill = false;
     pass(5);
     assertEquals(-1, machine.store.view().compactRevision());
-    assertTrue(notices().contains("it is not what fills member"), notices());
-    assertTrue(
-        machine.member.api().membership().clusterStatus().getNoticesList().stream()
-            .anyMatch(notice -> notice.getKind().equals("compaction") && notice.getAlarm()),
-        "the leader raises an alarm, because the full voter may have seen no refused write");
+    assertTrue(notices().contains("ALARM the history is kept, because it is not what"), notices());
   }
 
   @Test
@@ -457,7 +453,8 @@ class HeapAdmissionTest {
     StringBuilder texts = new StringBuilder();
     machine.member.api().membership().clusterStatus().getNoticesList().stream()
         .filter(notice -> List.of("heap", "compaction").contains(notice.getKind()))
-        .forEach(notice -> texts.append(notice.getText()));
+        .forEach(
+            notice -> texts.append(notice.getAlarm() ? "ALARM " : "").append(notice.getText()));
     return texts.toString();
   }
 
