@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.Recipients;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A self-managing cluster that has lost all its disks never starts empty beside its backups. */
 class RestoreAtFoundingTest extends ServerCluster {
@@ -110,17 +114,27 @@ class RestoreAtFoundingTest extends ServerCluster {
   }
 
   /** A member takes such a backup if it has not found the archive ten seconds after its start. */
-  @Test
-  void aBackupThatTheArchiveDoesNotMentionIsNotTakenForAnotherCluster() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("extended")
+  void aBackupThatTheArchiveDoesNotMentionIsNotTakenForAnotherCluster(boolean encrypted)
+      throws Exception {
     flags.addAll(List.of(RESTORE, joinList(0), ALONE));
+    if (encrypted) {
+      flags.add("--balsa-backup-recipient=" + PUBLIC_KEY);
+      flags.add(
+          "--balsa-backup-identity=" + Files.writeString(directory.resolve("key"), PRIVATE_KEY));
+    }
     start("a", 0);
     putAndArchive("a", "first");
     start("b", 1, "--balsa-backup-read-only");
     long revision = revision("b");
-    BackupName name = new BackupName(cluster("b").memberId(), Instant.now(), revision, false);
-    try (BalsaClient client = BalsaClient.connect(clientUrl(0));
-        OutputStream out = Files.newOutputStream(backups.resolve(name.text()))) {
-      client.maintenance().snapshot(out).await();
+    BackupName name = new BackupName(cluster("b").memberId(), Instant.now(), revision, encrypted);
+    try (WritableByteChannel file =
+            Channels.newChannel(Files.newOutputStream(backups.resolve(name.text())));
+        OutputStream out =
+            Channels.newOutputStream(encrypted ? Recipients.parse(PUBLIC_KEY).seal(file) : file)) {
+      out.write(snapshot());
     }
     Files.copy(
         backups.resolve(files(".*\\.cluster").get(0)),

@@ -5,8 +5,10 @@ import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchivedCluster;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
+import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.restore.BackupFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashSet;
@@ -26,10 +28,14 @@ final class ClusterChoice {
   }
 
   static ClusterChoice in(ArchiveDirectory directory) throws IOException {
+    BackupStore store = directory.store();
+    Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
     return new ClusterChoice(
-        directory.store(),
+        store,
         Archive.of(directory)
-            .clusters(backup -> BackupFile.membersIn(directory.store(), backup), Instant.now())
+            .clusters(
+                backup -> BackupFile.membersIn(store, backup, Identities.NONE, scratch),
+                Instant.now())
             .stream()
             .filter(cluster -> !cluster.restorePaths().isEmpty())
             .toList());

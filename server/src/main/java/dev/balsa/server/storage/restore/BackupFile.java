@@ -105,14 +105,18 @@ public final class BackupFile implements Closeable {
   }
 
   /**
-   * The members that a backup lists. None if it is encrypted or damaged; a restore reports that.
+   * The members that a backup lists. None if it is damaged, or encrypted and there are no
+   * identities; a restore reports that.
+   *
+   * @param scratch a downloaded or decrypted copy goes into this directory, or one above it
    */
-  public static Set<Long> membersIn(BackupStore store, BackupName backup) throws IOException {
-    if (backup.sealed()) {
+  public static Set<Long> membersIn(
+      BackupStore store, BackupName backup, Identities identities, Path scratch)
+      throws IOException {
+    if (backup.sealed() && identities.isEmpty()) {
       return Set.of();
     }
-    Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
-    try (BackupFile open = BackupFile.open(store, backup, Identities.NONE, scratch)) {
+    try (BackupFile open = BackupFile.open(store, backup, identities, scratch)) {
       return open.members();
     } catch (BoltDamagedException | MvccException damaged) {
       return Set.of();

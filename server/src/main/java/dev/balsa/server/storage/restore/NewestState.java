@@ -86,7 +86,8 @@ public final class NewestState {
       // A backup that no log mentions looks like another cluster until its members are read.
       try {
         List<ArchivedCluster> byMembers =
-            archive.clusters(backup -> BackupFile.membersIn(store, backup), now);
+            archive.clusters(
+                backup -> BackupFile.membersIn(store, backup, identities, scratch), now);
         return among(byMembers, store, identities, own, foreign, restorer, scratch);
       } catch (IOException again) {
         doubt.addSuppressed(again);
