@@ -148,8 +148,13 @@ class RestoreAtFoundingTest extends ServerCluster {
   }
 
   /** A member that was cut off takes such a backup, and may be lost before it is mentioned. */
+  @Test
+  void aLateBackupOfAnOldStateDoesNotHideTheArchivedLog() throws Exception {
+    aLateBackupIsRestoredOnlyIfTheArchivedLogHasNotGoneFurther("a", "first", "second");
+  }
+
   @ParameterizedTest
-  @CsvSource({"a, first, second", "b, first, second", "a, third, third", "b, third, third"})
+  @CsvSource({"b, first, second", "a, third, third", "b, third, third"})
   @Tag("extended")
   void aLateBackupIsRestoredOnlyIfTheArchivedLogHasNotGoneFurther(
       String member, String inBackup, String restored) throws Exception {

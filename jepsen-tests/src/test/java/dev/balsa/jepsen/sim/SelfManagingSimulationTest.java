@@ -94,6 +94,7 @@ class SelfManagingSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void reusingAnOldIdIsFound() {
     assertFound(
         "old-id",

@@ -223,6 +223,7 @@ class SimulationTest {
    * order.
    */
   @Test
+  @Tag("extended")
   void anotherProcessRunsASeedTheSameWay() throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     Process process =

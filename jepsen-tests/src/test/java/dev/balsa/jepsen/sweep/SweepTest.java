@@ -61,6 +61,7 @@ class SweepTest {
   }
 
   @Test
+  @Tag("extended")
   void aFailedLogReleasesAllItsFiles() throws Exception {
     check(
         Scenario.WRITES,

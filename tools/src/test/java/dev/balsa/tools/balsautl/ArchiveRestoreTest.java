@@ -37,7 +37,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restores any point in time from a backup and the log that a member archives beside it. */
@@ -194,7 +193,6 @@ class ArchiveRestoreTest extends OwnDirectory {
 
   /** A member that was cut off takes such a backup, and may be lost before it is mentioned. */
   @Test
-  @Tag("extended")
   void aLateBackupOfAnOldStateDoesNotHideTheArchivedLog() throws Exception {
     try (BalsaServer member = member();
         HeldState state = new HeldState(member.clientPort())) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.tools.bench.load.LoadFigures;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LargeStoreRowsTest {
@@ -15,6 +16,7 @@ class LargeStoreRowsTest {
   }
 
   @Test
+  @Tag("extended")
   void firstReadsListEveryRangeOnceAndInFull() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       ColdLists.fillUnread(List.of(endpointOf(balsa)), 5_000);

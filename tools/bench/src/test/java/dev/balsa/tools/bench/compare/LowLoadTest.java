@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LowLoadTest {
@@ -21,6 +22,7 @@ class LowLoadTest {
   }
 
   @Test
+  @Tag("extended")
   void putsDoNotExceedTheirRateAndHaveALatencyAndAnEvent() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       String endpoint = balsa.endpoints().get(0).replace("http://", "");
