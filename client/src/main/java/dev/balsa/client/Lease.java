@@ -345,13 +345,16 @@ public final class Lease implements AutoCloseable {
     finish(new LeaseLostException("lease " + Long.toHexString(id) + ": " + explanation, cause));
   }
 
+  /** A clock that was set back would otherwise hide as much of a later sleep. */
+  synchronized void wallClockWentBack() {
+    long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - clocks.nanoTime());
+    endWallMillis = Math.min(endWallMillis, clocks.wallMillis() + leftMillis);
+  }
+
   /** Renews the lease now. Called on the timer's thread. */
   void wallClockJumped() {
     synchronized (this) {
       nextNanos = clocks.nanoTime();
-      // A clock that was set back would otherwise hide a later sleep.
-      long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - nextNanos);
-      endWallMillis = Math.min(endWallMillis, clocks.wallMillis() + leftMillis);
     }
     step();
   }

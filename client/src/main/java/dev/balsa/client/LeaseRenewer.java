@@ -17,8 +17,11 @@ final class LeaseRenewer extends StreamOpener {
 
   private static final long CLOCK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A smaller jump of the wall clock is noticed when a lease is renewed next. */
+  /** After a smaller jump of the wall clock, leases are renewed at their usual time. */
   private static final long JUMP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The wall clock counts whole milliseconds. */
+  private static final long ROUNDING_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final Set<Lease> leases = new LinkedHashSet<>();
   private KeepAliveStream stream;
@@ -69,14 +72,18 @@ final class LeaseRenewer extends StreamOpener {
   /** The alarms of the leases do not count the time for which the machine has slept. */
   private void checkClocks() {
     Timestamp now = Timestamp.now(calls.environment());
-    if (Math.abs(now.jumpNanosSince(lastClockCheck)) > JUMP_NANOS) {
-      List<Lease> all;
-      synchronized (this) {
-        all = List.copyOf(leases);
-      }
-      all.forEach(Lease::wallClockJumped);
+    long jumpNanos = now.jumpNanosSince(lastClockCheck);
+    if (jumpNanos < -ROUNDING_NANOS) {
+      allLeases().forEach(Lease::wallClockWentBack);
+    }
+    if (Math.abs(jumpNanos) > JUMP_NANOS) {
+      allLeases().forEach(Lease::wallClockJumped);
     }
     lastClockCheck = now;
+  }
+
+  private synchronized List<Lease> allLeases() {
+    return List.copyOf(leases);
   }
 
   /** Renews a lease; on another server if the current one has not responded for too long. */

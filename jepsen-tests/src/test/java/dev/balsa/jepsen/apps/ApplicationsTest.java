@@ -63,6 +63,12 @@ class ApplicationsTest {
     run(AppSettings.draw(282_022_899L));
   }
 
+  @Test
+  @Tag("extended")
+  void aSmallCorrectionOfTheWallClockHidesNoPartOfASleep() throws InterruptedException {
+    run(AppSettings.draw(3_985_463_813L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The times after which a holder learns of its loss, on clocks that the test advances. */
 @BalsaTest
@@ -89,14 +90,15 @@ class LockClocksTest {
     assertTrue(lock.lost().await(TIMEOUT).getMessage().contains("could not be renewed"));
   }
 
-  @Test
-  void aSleepIsNoticedAfterTheWallClockWasSetBack() {
+  @ParameterizedTest
+  @ValueSource(longs = {2, 33, 86_400_000})
+  void aSleepIsNoticedAfterTheWallClockWasSetBack(long millis) {
     Lease lease = client.leases().grant(TTL).await();
     faults.throwAlways("LeaseKeepAlive", Step.CREATE);
-    clocks.jump(Duration.ofDays(-1));
+    clocks.jump(Duration.ofMillis(-millis));
     advanceMillis(100);
     assertTrue(lease.isAlive());
-    clocks.jump(TTL);
+    clocks.jump(TTL.minusMillis(100));
     assertFalse(lease.isAlive());
   }
 
