@@ -37,6 +37,18 @@ record KeyState(ByteString key, long revision, boolean deleted, ByteString value
     return request().toBuilder().setRevision(revision - 1).setCountOnly(true).build();
   }
 
+  /** Returns the read of the key's current state, which no compaction removes. */
+  RangeRequest requestNow() {
+    return request().toBuilder().clearRevision().setKeysOnly(true).build();
+  }
+
+  /** Whether a member that is past this change answers {@link #requestNow} with an older state. */
+  boolean isUndoneIn(RangeResponse now) {
+    return now.getHeader().getRevision() >= revision
+        && now.getKvsCount() > 0
+        && now.getKvs(0).getModRevision() < revision;
+  }
+
   /** Whether the response to {@link #request} shows this state. */
   boolean matches(RangeResponse found) {
     if (deleted || found.getKvsCount() == 0) {

@@ -173,11 +173,16 @@ final class RestoreDetector {
   private CompletableFuture<Boolean> differs(Endpoint server, KeyState expected) {
     return read(server, expected.request())
         .thenCompose(
-            found ->
-                found != null && expected.matches(found) && expected.deleted()
-                    ? read(server, expected.requestBefore())
-                        .thenApply(earlier -> earlier != null && earlier.getCount() == 0)
-                    : Reply.of(found != null && !expected.matches(found)));
+            found -> {
+              if (found == null) {
+                return read(server, expected.requestNow())
+                    .thenApply(now -> now != null && expected.isUndoneIn(now));
+              }
+              return expected.matches(found) && expected.deleted()
+                  ? read(server, expected.requestBefore())
+                      .thenApply(earlier -> earlier != null && earlier.getCount() == 0)
+                  : Reply.of(!expected.matches(found));
+            });
   }
 
   /** The result is null if the read is impossible, such as after a compaction. */

@@ -146,6 +146,25 @@ class RestoredClusterTest {
   }
 
   @Test
+  void aRestoreIsNoticedAlthoughTheLastRevisionThatTheClientSawIsCompacted() {
+    BalsaClient client = connect();
+    client.kv().put("config/limit", "lost").await();
+    client.kv().get("config/limit").await();
+    EmbeddedBalsa restored = fromBackup();
+    restored.client().kv().put("config/other", "missed").await();
+    restored.client().kv().put("config/other", "missed, too").await();
+    restored.client().kv().compact(4).await();
+
+    switchTo(restored.member(0));
+
+    client.kv().get("config/other").await();
+    Recorder seen = Recorder.of(client, Watch.prefix("config/"));
+    restored.client().kv().put("config/other", "later").await();
+    assertEquals(List.of("config/other=later"), seen.awaitChanges(1));
+    assertEquals(1, client.restoresDetected());
+  }
+
+  @Test
   void aWatchEndsIfItLastSawTheDeletionOfAKeyThatTheRestoredClusterNeverHad() {
     BalsaClient client = connect();
     Recorder seen = Recorder.of(client, Watch.prefix("config/"));
