@@ -190,7 +190,7 @@ final class QueueEntry {
           (kvs, failure) -> {
             if (failure == null) {
               next.accept(new GetResult(found.header(), kvs, found.more(), found.count()));
-            } else if (Reply.reason(failure) instanceof CompactedException) {
+            } else if (QueueKeys.isRevisionGone(failure)) {
               next.accept(new GetResult(found.header(), List.of(), true, found.count()));
             } else {
               joined.completeExceptionally(Reply.failureOf(failure));

@@ -96,7 +96,7 @@ final class QueueKeys {
                   read -> withRest(range, read, first == null ? read.header() : first, keys))
               .exceptionallyCompose(
                   failure ->
-                      first == null && Reply.reason(failure) instanceof CompactedException
+                      first == null && isRevisionGone(failure)
                           ? all(kv, prefix, leased, withValues)
                           : Reply.failed(failure));
     }
@@ -118,6 +118,13 @@ final class QueueKeys {
                 return Reply.of(new GetResult(header, List.copyOf(keys), false, keys.size()));
               });
     }
+  }
+
+  /** Whether a compaction or a restore has removed the revision of an earlier response. */
+  static boolean isRevisionGone(Throwable failure) {
+    Throwable reason = Reply.reason(failure);
+    return reason instanceof CompactedException
+        || "etcdserver: mvcc: required revision is a future revision".equals(reason.getMessage());
   }
 
   /** Whether a read of keys alone proves that its server does not omit leases. */

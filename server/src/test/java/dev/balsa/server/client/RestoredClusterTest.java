@@ -34,10 +34,12 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -198,6 +200,32 @@ class RestoredClusterTest {
     restored.client().kv().put("config/other", "later").await();
     assertEquals(List.of("config/other=later"), seen.awaitChanges(1));
     assertEquals(1, client.restoresDetected());
+  }
+
+  /** A key beside the queue makes the client read the queue's values at a fixed revision. */
+  @Test
+  void aReadOfTheLeaderThatARestoreInterruptsStartsOver() {
+    EmbeddedBalsa original = fromBackup();
+    original.client().kv().put("election/state", "lost").await();
+    Lease lease = original.client().leases().keep(LEASE_IN_BACKUP).await();
+    original.client().elections().campaign("election", lease, "lost").await();
+    EmbeddedMember restored = fromBackup().member(0);
+    ManagedChannel afterRestore = restored.channelBuilder().build();
+    closeLater(afterRestore::shutdownNow);
+    AtomicInteger calls = new AtomicInteger();
+    ClientInterceptor restoring =
+        new ClientInterceptor() {
+          @Override
+          public <Q, A> ClientCall<Q, A> interceptCall(
+              MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            boolean reads = method.getFullMethodName().startsWith("etcdserverpb.KV/");
+            boolean late = reads && calls.incrementAndGet() > 2;
+            return (late ? afterRestore : next).newCall(method, options);
+          }
+        };
+    BalsaClient client = closeLater(clientOf(original.member(0)).interceptors(restoring).build());
+
+    assertEquals(Optional.empty(), client.elections().leader("election").await());
   }
 
   @Test
