@@ -293,6 +293,11 @@ final class AppNemesis {
     return restoredNanos;
   }
 
+  /** Whether a fault has ever kept an application from the members. */
+  boolean hasDisconnected(Application application) {
+    return connectedFrom.containsKey(application);
+  }
+
   /** For how long nothing has kept an application from a member with a leader; may be negative. */
   long connectedNanos(Application application) {
     return run.now() - Math.max(clusterSoundFrom, connectedFrom.getOrDefault(application, 0L));

@@ -184,11 +184,23 @@ final class AppRun {
         revision = store.revision();
         movedNanos = now();
       }
-      if (now() - movedNanos > STUCK_NANOS || now() > MAX_NANOS) {
+      if (now() - movedNanos > STUCK_NANOS && restartWhereNeeded()) {
+        movedNanos = now();
+      } else if (now() - movedNanos > STUCK_NANOS || now() > MAX_NANOS) {
         stuck(unmet.get().check(), unmet.get().what());
       }
       pass(POLL_NANOS);
     }
+  }
+
+  /** The operator's last resort; returns whether it applies to any application. */
+  private boolean restartWhereNeeded() {
+    var uninformed = activeApplications().stream().filter(Application::mayNeedRestart).toList();
+    for (Application each : uninformed) {
+      cluster.count("applications that needed a restart");
+      each.kill();
+    }
+    return !uninformed.isEmpty();
   }
 
   private void pass(long nanos) {

@@ -7,6 +7,7 @@ import dev.balsa.jepsen.sim.SimRandom;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,7 @@ final class Application {
 
   private final List<Actor> actors = new ArrayList<>();
   private final SimRandom random;
+  private final long startedNanos;
 
   /** Null if the client is remote. */
   private final EmbeddedHome home;
@@ -45,6 +47,7 @@ final class Application {
   Application(AppRun run, String name) {
     this.run = run;
     this.name = name;
+    startedNanos = run.now();
     random = SimRandom.of(run.seed, "application " + name);
     process = new AppProcess(run, name);
     claims = new LeaseClaims(process);
@@ -137,6 +140,21 @@ final class Application {
       endpoints = urls;
       spawn("configuration", actor -> actor.persist(() -> client.setEndpoints(urls)));
     }
+  }
+
+  /**
+   * Whether the client may lack knowledge that only a restart gives it: a compaction has removed
+   * the evidence of a restore, or all members that it knew were replaced while it was cut off.
+   */
+  boolean mayNeedRestart() {
+    boolean compacts = run.settings.has(AppFault.COMPACT) || run.settings.has(AppFault.QUOTA);
+    if (compacts && startedNanos < run.nemesis.restoredNanos() && client.restoresDetected() == 0) {
+      return true;
+    }
+    return home != null
+        && run.nemesis.hasDisconnected(this)
+        && !client.endpoints().contains(home.url)
+        && Collections.disjoint(client.endpoints(), run.cluster.urls());
   }
 
   /** Closes the client while the other threads go on, and starts a successor. */

@@ -51,6 +51,11 @@ final class Effects {
     check(write);
   }
 
+  /** Notes that a write which has had no effect so far may still have one. */
+  void mayHappenLater(String write) {
+    denied.remove(write);
+  }
+
   private void check(String write) {
     if (happened.contains(write) && denied.containsKey(write)) {
       run.violated("no-effect", write + " took effect, but " + denied.get(write));

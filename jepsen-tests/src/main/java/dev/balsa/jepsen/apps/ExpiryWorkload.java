@@ -56,6 +56,10 @@ final class ExpiryWorkload implements Workload {
         case 1 -> {
           earliestEnd.put(write, end);
           claimed(write, actor.call(write, () -> kv.putIfAbsent(PREFIX + round, write, ttl)));
+          // As its Javadoc says, a late attempt can create the key again once it is deleted.
+          if (run.settings.has(AppFault.LATE)) {
+            effects.mayHappenLater(write);
+          }
         }
         case 2 -> {
           earliestEnd.put(write, end);
