@@ -142,15 +142,23 @@ final class Application {
     }
   }
 
-  /**
-   * Whether the client may lack knowledge that only a restart gives it: a compaction has removed
-   * the evidence of a restore, or all members that it knew were replaced while it was cut off.
-   */
-  boolean mayNeedRestart() {
-    boolean compacts = run.settings.has(AppFault.COMPACT) || run.settings.has(AppFault.QUOTA);
-    if (compacts && startedNanos < run.nemesis.restoredNanos() && client.restoresDetected() == 0) {
-      return true;
-    }
+  /** Whether a stated limit of the client can explain a stuck check; a restart then ends it. */
+  boolean mayNeedRestart(String check) {
+    return switch (check) {
+      case "ownerless-key" -> mayHaveMissedRestore();
+      case "reply-pending" -> knowsNoMember();
+      default -> false;
+    };
+  }
+
+  /** A compaction can remove the evidence of a restore. */
+  private boolean mayHaveMissedRestore() {
+    return (run.settings.has(AppFault.COMPACT) || run.settings.has(AppFault.QUOTA))
+        && startedNanos < run.nemesis.restoredNanos()
+        && client.restoresDetected() == 0;
+  }
+
+  private boolean knowsNoMember() {
     return home != null
         && run.nemesis.hasDisconnected(this)
         && !client.endpoints().contains(home.url)

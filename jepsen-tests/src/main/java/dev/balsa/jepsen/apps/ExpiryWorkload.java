@@ -55,9 +55,10 @@ final class ExpiryWorkload implements Workload {
         }
         case 1 -> {
           earliestEnd.put(write, end);
-          claimed(write, actor.call(write, () -> kv.putIfAbsent(PREFIX + round, write, ttl)));
+          var claim = actor.call(write, () -> kv.putIfAbsent(PREFIX + round, write, ttl));
+          claimed(write, claim);
           // As its Javadoc says, a late attempt can create the key again once it is deleted.
-          if (run.settings.has(AppFault.LATE)) {
+          if (run.settings.has(AppFault.LATE) && Boolean.FALSE.equals(claim.value())) {
             effects.mayHappenLater(write);
           }
         }

@@ -1,6 +1,7 @@
 package dev.balsa.jepsen.apps;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.jepsen.sim.SeedResult;
@@ -67,6 +68,13 @@ class ApplicationsTest {
   @Tag("extended")
   void aSmallCorrectionOfTheWallClockHidesNoPartOfASleep() throws InterruptedException {
     run(AppSettings.draw(3_985_463_813L));
+  }
+
+  @Test
+  @Tag("extended")
+  void aClientNoticesARestoreAfterACompactionWithoutARestart() throws InterruptedException {
+    SeedResult result = run(AppSettings.draw(933_141_617L));
+    assertNull(result.counts().get("applications that needed a restart"));
   }
 
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
