@@ -35,7 +35,7 @@ final class EndpointPool {
   private final AtomicInteger nextIndex;
   private final ConcurrentLinkedQueue<Waiter> waiters = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();
-  private final Set<Endpoint> retired;
+  private final Set<Retired> retired;
   private final List<Consumer<Throwable>> transportListeners = new CopyOnWriteArrayList<>();
   private volatile Endpoint[] all = {};
   private volatile Endpoint[] ready = {};
@@ -80,7 +80,21 @@ final class EndpointPool {
       transportListeners.forEach(each -> each.accept(cause));
       transportFailed = false;
     }
+    closeRetired();
     Arrays.stream(all).forEach(Endpoint::tick);
+  }
+
+  /** A removed server, on which requests may finish. Its streams move when it is closed. */
+  private record Retired(Endpoint endpoint, long closeNanos) {}
+
+  private void closeRetired() {
+    long now = settings.environment().nanoTime();
+    for (Retired each : List.copyOf(retired)) {
+      if (now - each.closeNanos() >= 0) {
+        each.endpoint().close();
+        retired.remove(each);
+      }
+    }
   }
 
   /** A request that waits for a connection. */
@@ -284,7 +298,6 @@ final class EndpointPool {
           "at least one endpoint is required, such as http://127.0.0.1:2379");
     }
     List<Endpoint> fresh = new ArrayList<>();
-    List<Endpoint> gone = new ArrayList<>();
     synchronized (this) {
       if (closed) {
         return;
@@ -305,24 +318,14 @@ final class EndpointPool {
         fresh.forEach(Endpoint::close);
         throw e;
       }
-      gone.addAll(old.values());
       // Clients with the same list should not all start with the same server.
       Collections.shuffle(next, settings.environment().random());
       all = next.toArray(Endpoint[]::new);
+      long closeNanos = settings.environment().nanoTime() + settings.requestTimeout().toNanos();
+      old.values().forEach(each -> retired.add(new Retired(each, closeNanos)));
     }
     fresh.forEach(Endpoint::connect);
     changed();
-    // Requests in flight may finish on removed servers; streams move when the timeout is over.
-    long timeout = settings.requestTimeout().toNanos();
-    for (Endpoint each : gone) {
-      retired.add(each);
-      ClientTimer.Alarm ignored = timer.after(timeout, () -> close(each));
-    }
-  }
-
-  private void close(Endpoint gone) {
-    gone.close();
-    retired.remove(gone);
   }
 
   /**
@@ -354,14 +357,14 @@ final class EndpointPool {
     for (Endpoint each : last) {
       each.close();
     }
-    retired.forEach(Endpoint::close);
+    retired.forEach(each -> each.endpoint().close());
     wakeAll();
     try {
       for (Endpoint each : last) {
         each.awaitClosed(CLOSING_MILLIS);
       }
-      for (Endpoint each : retired) {
-        each.awaitClosed(CLOSING_MILLIS);
+      for (Retired each : retired) {
+        each.endpoint().awaitClosed(CLOSING_MILLIS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

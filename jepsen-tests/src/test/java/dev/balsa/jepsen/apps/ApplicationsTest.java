@@ -77,6 +77,12 @@ class ApplicationsTest {
     assertNull(result.counts().get("applications that needed a restart"));
   }
 
+  @Test
+  @Tag("extended")
+  void streamsLeaveARemovedServerAlthoughTheClientHadNoMemory() throws InterruptedException {
+    run(AppSettings.draw(362_771_115L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
