@@ -420,6 +420,7 @@ class Machine {
   /** Cuts the machine's power: data that was not durable is lost. */
   void losePower(String cause) {
     note("loses power: " + cause);
+    world.beforeStoreCloses.run();
     gone();
     disk.restart();
   }

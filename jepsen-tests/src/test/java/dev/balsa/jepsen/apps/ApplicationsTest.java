@@ -83,6 +83,12 @@ class ApplicationsTest {
     run(AppSettings.draw(362_771_115L));
   }
 
+  @Test
+  @Tag("extended")
+  void writesThatAMemberAnswersJustBeforeItLosesPowerAreSeen() throws InterruptedException {
+    run(AppSettings.draw(362_773_513L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
