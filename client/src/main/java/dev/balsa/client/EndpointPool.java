@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -35,10 +34,10 @@ final class EndpointPool {
   private final AtomicInteger nextIndex;
   private final ConcurrentLinkedQueue<Waiter> waiters = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();
-  private final Set<Retired> retired;
   private final List<Consumer<Throwable>> transportListeners = new CopyOnWriteArrayList<>();
   private volatile Endpoint[] all = {};
   private volatile Endpoint[] ready = {};
+  private volatile List<Retired> retired = List.of();
   private volatile boolean closed;
 
   /** Whether connections may still use an event loop that has died. Used only by the timer. */
@@ -56,7 +55,6 @@ final class EndpointPool {
     this.settings = settings;
     this.timer = timer;
     nextIndex = new AtomicInteger(settings.environment().random().nextInt());
-    retired = settings.environment().newConcurrentSet();
     channels = new ChannelBuilder(settings);
     try {
       replace(settings.endpoints());
@@ -80,19 +78,23 @@ final class EndpointPool {
       transportListeners.forEach(each -> each.accept(cause));
       transportFailed = false;
     }
-    closeRetired();
+    tickRetired();
     Arrays.stream(all).forEach(Endpoint::tick);
   }
 
   /** A removed server, on which requests may finish. Its streams move when it is closed. */
   private record Retired(Endpoint endpoint, long closeNanos) {}
 
-  private void closeRetired() {
+  private void tickRetired() {
     long now = settings.environment().nanoTime();
-    for (Retired each : List.copyOf(retired)) {
-      if (now - each.closeNanos() >= 0) {
+    for (Retired each : retired) {
+      if (now - each.closeNanos() < 0) {
+        each.endpoint().tick();
+      } else {
         each.endpoint().close();
-        retired.remove(each);
+        synchronized (this) {
+          retired = retired.stream().filter(other -> !other.equals(each)).toList();
+        }
       }
     }
   }
@@ -320,9 +322,12 @@ final class EndpointPool {
       }
       // Clients with the same list should not all start with the same server.
       Collections.shuffle(next, settings.environment().random());
-      all = next.toArray(Endpoint[]::new);
       long closeNanos = settings.environment().nanoTime() + settings.requestTimeout().toNanos();
-      old.values().forEach(each -> retired.add(new Retired(each, closeNanos)));
+      List<Retired> removed = new ArrayList<>(retired);
+      old.values().forEach(each -> removed.add(new Retired(each, closeNanos)));
+      // Both change or neither does, even if memory runs out.
+      all = next.toArray(Endpoint[]::new);
+      retired = removed;
     }
     fresh.forEach(Endpoint::connect);
     changed();
