@@ -148,9 +148,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
    * Returns how often this client has found its cluster restored from a backup or replaced. When
    * the number changes, revisions and fencing tokens from before cannot be compared with new ones.
    *
-   * <p>The client notices another cluster ID, a revision that went back, and a change that it saw
-   * and the cluster does not have. It can miss a restore without {@code --bump-revision} if the
-   * cluster has passed the client's revision before it reconnects.
+   * <p>The client notices another cluster ID, a revision that went back, a change that it saw and
+   * the cluster does not have, and the return of a lock that it has released. It can miss a restore
+   * that keeps the cluster's ID and brings back no such lock, if the cluster is past the client's
+   * revision when it reconnects.
    */
   public long restoresDetected() {
     return calls.restores().epoch();
@@ -161,7 +162,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     return calls.endpoints().names();
   }
 
-  /** Replaces the endpoints. Connections to endpoints that stay in the list are kept. */
+  /**
+   * Replaces the endpoints. Connections to endpoints that stay in the list are kept. The others are
+   * closed after the request timeout, and their watches and renewals move then at the latest.
+   */
   public void setEndpoints(List<String> endpoints) {
     calls.endpoints().replace(endpoints);
   }
@@ -173,8 +177,9 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
 
   /**
    * Closes the client with its connections and threads. Pending requests and watches fail with
-   * {@link ClientClosedException}. Leases are reported as lost; the server removes them when they
-   * expire. So a lock that is still held is not handed over early, while its owner may be at work.
+   * {@link ClientClosedException}. Leases are reported as lost, which can also be the error of a
+   * wait for a lock; the server removes them when they expire. So a lock that is still held is not
+   * handed over early, while its owner may be at work.
    */
   @Override
   public void close() {

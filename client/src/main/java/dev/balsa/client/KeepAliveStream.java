@@ -103,12 +103,12 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
   private void checkForRestore(LeaseKeepAliveResponse response) {
     if (checked.compareAndSet(false, true)) {
       ByteString anyKey = renewer.calls.settings().namespace().plus("/").toByteString();
-      var unused =
-          renewer
-              .calls
-              .restores()
-              .verify(endpoint, opened, response.getHeader(), anyKey)
-              .whenComplete((done, failure) -> checked.set(failure == null));
+      RestoreDetector restores = renewer.calls.restores();
+      var verified = restores.verify(endpoint, opened, response.getHeader(), anyKey);
+      for (Lease each : renewer.allLeases()) {
+        verified = verified.thenCompose(done -> restores.verifyKeys(endpoint, each));
+      }
+      var unused = verified.whenComplete((done, failure) -> checked.set(failure == null));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.client.env.Recovery;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Reports the state of one key: from a read, and then from a watch. After any failure it stops, and
@@ -13,16 +14,17 @@ final class KeyMonitor {
   private final Kv kv;
   private final Watches watches;
   private final Bytes key;
-  private final Consumer<KeyValue> listener;
+  private final ObjLongConsumer<KeyValue> listener;
 
   // Guarded by this.
   private Run current;
   private boolean closed;
 
   /**
-   * @param listener receives the key, or null if it does not exist; must not block
+   * @param listener receives the key, or null if it does not exist, and the revision; must not
+   *     block
    */
-  KeyMonitor(Kv kv, Watches watches, Bytes key, Consumer<KeyValue> listener) {
+  KeyMonitor(Kv kv, Watches watches, Bytes key, ObjLongConsumer<KeyValue> listener) {
     this.kv = kv;
     this.watches = watches;
     this.key = key;
@@ -78,7 +80,7 @@ final class KeyMonitor {
         stop(failure);
         return;
       }
-      listener.accept(result.first().orElse(null));
+      listener.accept(result.first().orElse(null), result.revision());
       Watcher fresh =
           watches.prepareShared(Watch.key(key).fromRevision(result.revision() + 1), this);
       synchronized (KeyMonitor.this) {
@@ -97,7 +99,7 @@ final class KeyMonitor {
 
     private void report(WatchBatch batch) {
       WatchEvent last = batch.events().get(batch.events().size() - 1);
-      listener.accept(last.isPut() ? last.kv() : null);
+      listener.accept(last.isPut() ? last.kv() : null, last.kv().modRevision());
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +18,17 @@ final class LeaseQueueKeys {
 
   static final int NO_SLOT = -1;
 
+  private static final int MAX_DELETED = 10_000;
+
   private final Set<QueueTicket> tickets = new LinkedHashSet<>();
   private final Map<Bytes, CompletableFuture<Void>> pending = new HashMap<>();
   private final boolean granted;
 
   /** By queue: the slots that tickets use. */
   private final Map<Bytes, BitSet> slots = new HashMap<>();
+
+  /** See {@link #noteDeleted}; the latest key is last. */
+  private final Map<Bytes, Long> deleted = new LinkedHashMap<>();
 
   /**
    * @param granted whether this client has granted the lease; only then does it use slots, so that
@@ -88,5 +94,31 @@ final class LeaseQueueKeys {
 
   private synchronized void forget(Bytes queue, CompletableFuture<Void> removed) {
     pending.remove(queue, removed);
+  }
+
+  /** Notes that a key is gone if it was created up to a revision. Only a restore brings it back. */
+  synchronized void noteDeleted(Bytes key, long createdUpTo) {
+    Long earlier = deleted.remove(key);
+    deleted.put(key, earlier == null ? createdUpTo : Math.max(earlier, createdUpTo));
+    if (deleted.size() > MAX_DELETED) {
+      deleted.remove(deleted.keySet().iterator().next());
+    }
+  }
+
+  synchronized int deletedCount() {
+    return deleted.size();
+  }
+
+  /** Returns what was {@link #noteDeleted noted}, once the pending removals are over. */
+  CompletableFuture<Map<Bytes, Long>> deleted() {
+    CompletableFuture<?>[] removals;
+    synchronized (this) {
+      removals = pending.values().toArray(CompletableFuture<?>[]::new);
+    }
+    return CompletableFuture.allOf(removals).thenApply(over -> copyOfDeleted());
+  }
+
+  private synchronized Map<Bytes, Long> copyOfDeleted() {
+    return Map.copyOf(deleted);
   }
 }

@@ -82,7 +82,7 @@ final class LeaseRenewer extends StreamOpener {
     lastClockCheck = now;
   }
 
-  private synchronized List<Lease> allLeases() {
+  synchronized List<Lease> allLeases() {
     return List.copyOf(leases);
   }
 

@@ -330,6 +330,9 @@ final class QueueEntry {
   }
 
   private void removed(boolean failed) {
+    if (!failed && createRevision > 0) {
+      lease.queueKeys().noteDeleted(key, createRevision);
+    }
     StrayKey left;
     synchronized (this) {
       if (failed) {

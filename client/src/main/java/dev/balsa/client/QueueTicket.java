@@ -348,7 +348,7 @@ final class QueueTicket implements QueueWatches.Monitored {
     }
     if (heldAtLastCheck) {
       if (monitor == null) {
-        monitor = new KeyMonitor(queues.kv, queues.watches, key(), this::keyFound);
+        monitor = new KeyMonitor(queues.kv, queues.watches, key(), (found, at) -> keyFound(found));
       }
       monitor.start();
       if (over) {

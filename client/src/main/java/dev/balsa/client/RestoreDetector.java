@@ -2,12 +2,17 @@ package dev.balsa.client;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.LeaseGrpc;
+import dev.balsa.api.LeaseTimeToLiveRequest;
+import dev.balsa.api.LeaseTimeToLiveResponse;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.api.ResponseHeader;
 import dev.balsa.client.env.Recovery;
+import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -15,10 +20,11 @@ import java.util.function.Consumer;
 /**
  * Detects that the cluster was restored from a backup or replaced. Thread-safe.
  *
- * <p>Three things prove that, and a lagging member causes none of them: another cluster ID; a
+ * <p>Four things prove that, and a lagging member causes none of them: another cluster ID; a
  * linearizable response with a lower revision than the client had seen before it sent the request;
- * and a key whose state at some revision differs from what the client saw there. The last one finds
- * a restored cluster that has already passed the client's revision.
+ * a key whose state at some revision differs from what the client saw there; and the return of a
+ * key that the client has deleted from a queue. The last two find a restored cluster that has
+ * already passed the client's revision, and the last one also after a compaction.
  *
  * <p>Each detection starts a new epoch. Watches and leases belong to the epoch in which they began.
  */
@@ -185,10 +191,60 @@ final class RestoreDetector {
             });
   }
 
-  /** The result is null if the read is impossible, such as after a compaction. */
+  /**
+   * Checks that a lease has regained none of the keys that the client has deleted from queues.
+   * Renewing it would otherwise keep locks that have no owner. The result is as for {@link
+   * #verify}.
+   */
+  CompletableFuture<Void> verifyKeys(Endpoint server, Lease lease) {
+    var request = LeaseTimeToLiveRequest.newBuilder().setID(lease.id()).setKeys(true).build();
+    return lease
+        .queueKeys()
+        .deleted()
+        .thenCompose(
+            deleted ->
+                deleted.isEmpty() || lease.hasEnded()
+                    ? Reply.of(null)
+                    : read(server, LeaseGrpc.getLeaseTimeToLiveMethod(), request)
+                        .thenCompose(found -> confirmDeleted(server, lease, deleted, found)));
+  }
+
+  /** Names are used again, so only its revision tells a key that has returned from a new one. */
+  private CompletableFuture<Void> confirmDeleted(
+      Endpoint server, Lease lease, Map<Bytes, Long> deleted, LeaseTimeToLiveResponse attached) {
+    KeyPrefix keys = new KeyPrefix(calls.settings().namespace());
+    CompletableFuture<Void> checked = CompletableFuture.completedFuture(null);
+    for (ByteString key : attached == null ? List.<ByteString>of() : attached.getKeysList()) {
+      Long createdUpTo = keys.sees(key) ? deleted.get(keys.seen(key)) : null;
+      if (createdUpTo != null) {
+        RangeRequest request = RangeRequest.newBuilder().setKey(key).setKeysOnly(true).build();
+        checked =
+            checked
+                .thenCompose(done -> read(server, request))
+                .thenAccept(now -> judgeDeleted(lease, createdUpTo, now));
+      }
+    }
+    return checked;
+  }
+
+  private synchronized void judgeDeleted(Lease lease, long createdUpTo, RangeResponse now) {
+    if (lease.epoch() == epoch()
+        && now != null
+        && now.getKvsCount() > 0
+        && now.getKvs(0).getCreateRevision() <= createdUpTo) {
+      restored("key " + Bytes.from(now.getKvs(0).getKey()) + " is back after its deletion");
+    }
+  }
+
   private CompletableFuture<RangeResponse> read(Endpoint server, RangeRequest request) {
+    return read(server, KVGrpc.getRangeMethod(), request);
+  }
+
+  /** The result is null if the read is impossible, such as after a compaction. */
+  private <Q, A> CompletableFuture<A> read(
+      Endpoint server, MethodDescriptor<Q, A> method, Q request) {
     return calls
-        .internalRead(server, KVGrpc.getRangeMethod(), request)
+        .internalRead(server, method, request)
         .exceptionallyCompose(
             failure ->
                 failure instanceof InvalidRequestException || failure instanceof NotAllowedException

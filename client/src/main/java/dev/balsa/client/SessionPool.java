@@ -28,6 +28,9 @@ final class SessionPool {
 
   private static final int MAX_IDLE = 64;
 
+  /** A lease remembers the keys that it has had, so after this many another one takes over. */
+  private static final int MAX_KEYS = 256;
+
   /** After this time without users, all sessions but the latest are ended. */
   private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -73,7 +76,14 @@ final class SessionPool {
     /** A lease that has missed a renewal would leave a new lock too little time. */
     private boolean isUsable() {
       Lease lease = retired ? null : granted.getNow(null);
-      return lease == null ? !retired : lease.remaining().toMillis() > lease.ttl().toMillis() / 2;
+      return lease == null
+          ? !retired
+          : !isUsedUp() && lease.remaining().toMillis() > lease.ttl().toMillis() / 2;
+    }
+
+    private boolean isUsedUp() {
+      Lease lease = retired ? null : granted.getNow(null);
+      return lease != null && lease.queueKeys().deletedCount() >= MAX_KEYS;
     }
   }
 
@@ -168,7 +178,9 @@ final class SessionPool {
       busy.remove(session);
       shared.remove(session.ttl, session);
       over = session.retired;
-      if (!over) {
+      if (session.isUsedUp()) {
+        surplus = session;
+      } else if (!over) {
         session.idleSinceNanos = calls.nanoTime();
         idle.addFirst(session);
         surplus = idle.size() > MAX_IDLE ? idle.removeLast() : null;

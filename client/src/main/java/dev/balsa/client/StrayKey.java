@@ -37,7 +37,7 @@ final class StrayKey implements QueueWatches.Monitored {
     return true;
   }
 
-  private void found(KeyValue stray) {
+  private void found(KeyValue stray, long revision) {
     if (stray != null) { // not a transaction, which etcd 3.4 refuses when it is full
       Recovery.whenDone(
           kv.delete(Delete.key(key).idempotent()),
@@ -47,7 +47,10 @@ final class StrayKey implements QueueWatches.Monitored {
             }
           },
           thrown -> monitor.stop());
-    } else if (!mayAppear) {
+      return;
+    }
+    lease.queueKeys().noteDeleted(key, revision);
+    if (!mayAppear) {
       gone = true;
       monitor.close();
     }

@@ -184,7 +184,9 @@ final class AppRun {
         revision = store.revision();
         movedNanos = now();
       }
-      if (now() - movedNanos > STUCK_NANOS && restartWhereNeeded(unmet.get().check())) {
+      if (now() - movedNanos > STUCK_NANOS
+          && unmet.get().check().equals("reply-pending")
+          && restartWhereNeeded()) {
         movedNanos = now();
       } else if (now() - movedNanos > STUCK_NANOS || now() > MAX_NANOS) {
         stuck(unmet.get().check(), unmet.get().what());
@@ -194,9 +196,8 @@ final class AppRun {
   }
 
   /** The operator's last resort; returns whether it applies to any application. */
-  private boolean restartWhereNeeded(String check) {
-    var uninformed =
-        activeApplications().stream().filter(each -> each.mayNeedRestart(check)).toList();
+  private boolean restartWhereNeeded() {
+    var uninformed = activeApplications().stream().filter(Application::knowsNoMember).toList();
     for (Application each : uninformed) {
       cluster.count("applications that needed a restart");
       each.kill();

@@ -31,7 +31,6 @@ final class Application {
 
   private final List<Actor> actors = new ArrayList<>();
   private final SimRandom random;
-  private final long startedNanos;
 
   /** Null if the client is remote. */
   private final EmbeddedHome home;
@@ -47,7 +46,6 @@ final class Application {
   Application(AppRun run, String name) {
     this.run = run;
     this.name = name;
-    startedNanos = run.now();
     random = SimRandom.of(run.seed, "application " + name);
     process = new AppProcess(run, name);
     claims = new LeaseClaims(process);
@@ -142,23 +140,8 @@ final class Application {
     }
   }
 
-  /** Whether a stated limit of the client can explain a stuck check; a restart then ends it. */
-  boolean mayNeedRestart(String check) {
-    return switch (check) {
-      case "ownerless-key" -> mayHaveMissedRestore();
-      case "reply-pending" -> knowsNoMember();
-      default -> false;
-    };
-  }
-
-  /** A compaction can remove the evidence of a restore. */
-  private boolean mayHaveMissedRestore() {
-    return (run.settings.has(AppFault.COMPACT) || run.settings.has(AppFault.QUOTA))
-        && startedNanos < run.nemesis.restoredNanos()
-        && client.restoresDetected() == 0;
-  }
-
-  private boolean knowsNoMember() {
+  /** Whether all members that an embedded client knew were replaced while it was cut off. */
+  boolean knowsNoMember() {
     return home != null
         && run.nemesis.hasDisconnected(this)
         && !client.endpoints().contains(home.url)

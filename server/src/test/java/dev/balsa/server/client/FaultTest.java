@@ -9,6 +9,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.ClientClosedException;
 import dev.balsa.client.CompactedException;
+import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
 import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.OutcomeUnknownException;
@@ -19,12 +20,14 @@ import dev.balsa.client.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Broken, refused and silent connections, and what the client does about each. */
 class FaultTest extends OnEachServer {
@@ -153,6 +156,37 @@ class FaultTest extends OnEachServer {
       awaitResponse(hasty);
       proxy.forgetConnections();
       awaitResponse(hasty);
+    }
+  }
+
+  @Test
+  void aWatchLeavesASilentServerAlsoIfThatWasRemovedFromTheEndpoints() {
+    try (BalsaClient patient = shortTimeouts().requestTimeout(Duration.ofHours(1)).build()) {
+      Recorder seen = Recorder.of(patient, Watch.prefix("k"));
+      proxy.forgetConnections();
+      patient.setEndpoints(client.endpoints());
+      client.kv().put("k", "1").await();
+      assertEquals(List.of("k=1"), seen.awaitChanges(1));
+    }
+  }
+
+  @Test
+  @Timeout(120)
+  void aLockThatIsHeldAgainIsNotMistakenForARestoredOne() {
+    RequestTap tap = new RequestTap();
+    try (BalsaClient tapped = shortTimeouts().interceptors(tap).build()) {
+      Lease lease = tapped.leases().grant(Duration.ofSeconds(6)).await();
+      tapped.locks().acquire("job", lease).await().unlock().await();
+      HeldLock again = tapped.locks().acquire("job", lease).await();
+      // Leases are checked one after another, so a request for the second ends the first's check.
+      tapped.locks().acquire("other", Duration.ofMinutes(1)).await().unlock().await();
+      proxy.drop();
+      List<String> requests = new ArrayList<>();
+      while (Collections.frequency(requests, "LeaseTimeToLive") < 2) {
+        requests.addAll(tap.drain());
+        assertEquals(0, tapped.restoresDetected());
+      }
+      assertTrue(again.isHeld());
     }
   }
 

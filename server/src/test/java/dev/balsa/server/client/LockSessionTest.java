@@ -88,6 +88,23 @@ class LockSessionTest {
   }
 
   @Test
+  void aLeaseThatHasHadManyLocksIsReplacedAndEndsWithItsLastOne() {
+    FencedLock kept = locked("kept");
+    long first = holder("kept").lease();
+    for (int i = 0; i < 256; i++) {
+      locked("order/" + i).unlock();
+    }
+    FencedLock unused = locked("next");
+    assertNotEquals(first, holder("next").lease());
+    assertTrue(isTrue(kept.held()));
+
+    kept.unlock();
+    while (leases().contains(first)) {
+      Thread.onSpinWait();
+    }
+  }
+
+  @Test
   void allLocksOfARevokedLeaseAreReportedLostAndTheNextOneWorks() {
     FencedLock a = locked("a");
     FencedLock b = locked("b");

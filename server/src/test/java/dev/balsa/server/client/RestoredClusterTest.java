@@ -13,6 +13,7 @@ import dev.balsa.client.ClusterRestoredException;
 import dev.balsa.client.Get;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.KeyRange;
+import dev.balsa.client.Kv;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A client drops what it remembers when its cluster is restored from a backup. Here a second
@@ -248,6 +251,30 @@ class RestoredClusterTest {
     switchTo(fromBackup().member(0));
 
     assertInstanceOf(ClusterRestoredException.class, lock.lost().await(TIMEOUT).getCause());
+  }
+
+  /** The last change that the client saw is compacted, so only the lock's key shows the restore. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "tenant/"})
+  void aReleasedLockThatTheBackupHasIsNotKeptAlive(String namespace) {
+    BalsaClient client = closeLater(clientOf(fromBackup().member(0)).namespace(namespace).build());
+    Lease lease = client.leases().keep(LEASE_IN_BACKUP).await();
+    HeldLock lock = client.locks().acquire("job", lease).await();
+    EmbeddedBalsa restored = fromBackup();
+    Kv other = restored.client().kv();
+    other.put(Put.of(namespace + lock.key().utf8(), "").withLease(lease)).await();
+    lock.unlock().await();
+    client.kv().put("config/new", "lost").await();
+    client.kv().get("config/new").await();
+    for (int i = 0; i < 3; i++) {
+      other.put("config/other", "missed").await();
+    }
+    other.compact(6).await();
+    closeLater(client.leases().grant(Duration.ofSeconds(5)).await()); // renewed soon
+
+    switchTo(restored.member(0));
+
+    assertInstanceOf(ClusterRestoredException.class, lease.lost().await(TIMEOUT).getCause());
   }
 
   @Test
