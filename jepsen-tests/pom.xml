@@ -12,7 +12,6 @@
   <description>Correctness tests: simulation, fault injection and history checkers.</description>
 
   <properties>
-    <test.jvms>2</test.jvms>
     <!-- Not a library, so it is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -90,6 +89,9 @@
   <profiles>
     <profile>
       <id>extended</id>
+      <properties>
+        <test.jvms>2</test.jvms>
+      </properties>
       <dependencies>
         <!-- Only for the order of the build: some live scenarios run tools/bin/balsautl. -->
         <dependency>

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ class DeploymentTest {
   }
 
   @Test
+  @Tag("extended")
   void aSlowStartInTheBackgroundAdvisesNeitherALossOfDataNorTheBackground() {
     instances.add(
         instance(0).directory(directory).startTimeout(Duration.ofMillis(100)).startAsync());
@@ -80,6 +82,7 @@ class DeploymentTest {
   }
 
   @Test
+  @Tag("extended")
   void anInstanceThatWaitsAloneNamesARemedyThatWorks() {
     EmbeddedBalsa.Builder alone = instance(0).directory(directory);
     String message =

@@ -79,6 +79,7 @@ class LostQuorumTest {
   }
 
   @Test
+  @Tag("extended")
   void theExceptionAndOneLineOfTheLogNameTheMissingMember() throws IOException {
     Said log = new Said();
     EmbeddedBalsa survivor = start(0, log);

@@ -23,6 +23,7 @@ class SpringBoot4Test extends SampleTest {
   class InvalidConfiguration extends InvalidConfigurationTest {}
 
   @Nested
+  @Tag("extended")
   class EmbeddedMember extends EmbeddedMemberTest {}
 
   @Nested

@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
@@ -131,6 +132,7 @@ public class SampleTest {
   }
 
   @Test
+  @Tag("extended")
   void clientAndConfigurationTrustTheBundleThatIsNamed(@TempDir Path directory) throws Exception {
     OwnCertificate own = OwnCertificate.in(directory);
     try (EmbeddedBalsa secured =

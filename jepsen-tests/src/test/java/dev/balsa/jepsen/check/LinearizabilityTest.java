@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random correct runs of any size are accepted. */
@@ -29,11 +30,13 @@ class LinearizabilityTest {
   }
 
   @Test
+  @Tag("extended")
   void tenThousandOperationsOfTwentyFiveClientsAreDecided() {
     decide(new RandomRun.Shape(25, 10_000, 50, 0, true, false));
   }
 
   @Test
+  @Tag("extended")
   void tenThousandOperationsAreDecidedWithFivePercentOfUnknownOutcomes() {
     decide(new RandomRun.Shape(25, 10_000, 50, 0.05, false, false));
   }

@@ -8,6 +8,7 @@ import dev.balsa.jepsen.history.Operation;
 import dev.balsa.jepsen.history.RunHistory;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Impossible answers are found; and on tiny histories, the search agrees with brute force. */
@@ -17,6 +18,7 @@ class MutationTest {
   private static final int TINY_RUNS = 1_500;
 
   @Test
+  @Tag("extended")
   void detectsAnImpossibleResponse() {
     long first = Long.getLong("fuzz.seed", new Random().nextLong());
     Undecided undecided = new Undecided(RUNS);

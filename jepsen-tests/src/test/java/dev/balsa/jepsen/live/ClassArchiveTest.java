@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -47,6 +48,7 @@ class ClassArchiveTest {
    * verified, too.
    */
   @Test
+  @Tag("extended")
   void firstRequestsLoadTheirClassesFromTheArchive(@TempDir Path directory) throws Exception {
     Path loaded = directory.resolve("loaded.txt");
     Map<String, String> environment = Map.of("BALSA_JAVA_OPTS", "-Xlog:class+load:file=" + loaded);

@@ -16,6 +16,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -143,6 +144,7 @@ class LauncherTest {
 
   /** G1 silently replaces some values with its defaults, and then never stops growing the heap. */
   @Test
+  @Tag("extended")
   void theJvmAcceptsTheSettingThatKeepsTheHeapSmall() throws Exception {
     assumeTrue(Runtime.version().feature() <= 25, "later releases do not need it");
     String flags = flagsWith("-Xmx1g");
@@ -238,6 +240,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("extended")
   void aUserWhoChoosesG1GetsShortPausesButKeepsOwnSizes() throws Exception {
     assertTrue(optionsWith("-XX:+UseG1GC").contains(YOUNG_SPACE));
     List<String> options =
@@ -290,6 +293,7 @@ class LauncherTest {
 
   /** After copying, moving or installing, the jars have other paths. */
   @Test
+  @Tag("extended")
   void aCopiedInstallationKeepsItsClassArchive(@TempDir Path elsewhere) throws Exception {
     Path loaded = elsewhere.resolve("loaded.txt");
     Path root = PROGRAM.getParent().getParent();

@@ -48,6 +48,7 @@ class OperatedProcessTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("extended")
   void notifiesSystemdOfReadinessAndShutdown() throws Exception {
     for (String name :
         List.of(
@@ -95,6 +96,7 @@ class OperatedProcessTest {
 
   @Test
   @Needs(Program.ETCD)
+  @Tag("extended")
   void acceptsLogLevelsAsEtcdDoes() throws Exception {
     List<List<String>> responses = new ArrayList<>();
     for (Path program : List.of(Program.ETCD.path(), PROGRAM)) {

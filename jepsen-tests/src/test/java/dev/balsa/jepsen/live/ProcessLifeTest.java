@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -89,6 +90,7 @@ class ProcessLifeTest {
   // The test cannot control how long closing takes. A signal after that finds no process, so there
   // are several attempts.
   @Test
+  @Tag("extended")
   void aSecondSigtermEndsTheProcessImmediately(@TempDir Path directory)
       throws IOException, InterruptedException {
     try (ServerProcess server = new ServerProcess(program(), directory.resolve("data"))) {
@@ -111,6 +113,7 @@ class ProcessLifeTest {
   }
 
   @Test
+  @Tag("extended")
   void aStartOnAReadOnlyDiskFailsWithOneLineAndChangesNothing(@TempDir Path directory)
       throws IOException, InterruptedException {
     String obstacle = LoopDisk.obstacle(directory);
@@ -192,6 +195,7 @@ class ProcessLifeTest {
   }
 
   @Test
+  @Tag("extended")
   void filesAreMergedEvenWhileOtherProcessesAreBusy(@TempDir Path directory) throws Exception {
     assumeTrue(Files.isDirectory(Path.of("/proc/self/task")), "only Linux shows threads");
     try (ServerProcess server = new ServerProcess(program(), directory.resolve("data"))) {

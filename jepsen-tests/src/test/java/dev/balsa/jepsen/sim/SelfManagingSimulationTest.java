@@ -64,6 +64,7 @@ class SelfManagingSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void aSeedRunsTheSameWayTwice() {
     assertEquals(
         run(1, new InjectionPoints()).traceHash(), run(1, new InjectionPoints()).traceHash());

@@ -24,16 +24,22 @@ class SelfTest {
 
   @ParameterizedTest
   @EnumSource(
-      mode = EnumSource.Mode.EXCLUDE,
-      names = {"VOTE_NOT_SYNCED", "COMMITTED_TOO_EARLY"})
+      names = {
+        "STALE_READ",
+        "LOST_TAIL",
+        "APPLIED_TWICE",
+        "INDEX_AHEAD_OF_DATA",
+        "WATCHER_SKIPS_A_REVISION",
+        "ACKNOWLEDGED_BEFORE_FSYNC"
+      })
   void aPlantedBugIsFound(PlantedBug plant) {
     assertFound(plant);
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"VOTE_NOT_SYNCED", "COMMITTED_TOO_EARLY"})
+  @EnumSource
   @Tag("extended")
-  void aRarePlantedBugIsFound(PlantedBug plant) {
+  void everyPlantedBugIsFound(PlantedBug plant) {
     assertFound(plant);
   }
 

@@ -22,7 +22,7 @@ import picocli.CommandLine;
 /** Runs fixed seeds and some new random ones. */
 class SimulationTest {
 
-  private static final long FIXED_SEEDS = Boolean.getBoolean("test.all.variants") ? 25 : 10;
+  private static final long FIXED_SEEDS = Boolean.getBoolean("test.all.variants") ? 25 : 5;
   private static final long FRESH_SEEDS = 30;
   private static final long SEEDS_WITH_FEATURES = 11;
   private static final int THREADS = 2;

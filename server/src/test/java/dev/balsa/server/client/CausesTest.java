@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.LogRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If a client cannot reach a server, the error names the address and the cause. */
@@ -76,6 +77,7 @@ class CausesTest {
   }
 
   @Test
+  @Tag("extended")
   void everyMistakeIsNamedWithItsAddress() throws Exception {
     Path directory = Scratch.directory("causes");
     TestAuthority known = TestAuthority.in(directory.resolve("known"), "known");

@@ -272,6 +272,7 @@ class JoinedEtcdTest {
   }
 
   @Test
+  @Tag("extended")
   void aMemberThatTheEtcdCannotDialVotesAndTakesWrites() throws Exception {
     List<Proxy> ways = new ArrayList<>();
     try (EmbeddedBalsa balsa =
@@ -292,6 +293,7 @@ class JoinedEtcdTest {
   }
 
   @Test
+  @Tag("extended")
   void anEtcdThatCannotWinDoesNotKeepAMemberWithMoreOfTheLogFromLeading() throws Exception {
     List<Proxy> ways = new ArrayList<>();
     try (EmbeddedBalsa balsa = join(settings -> ways.add(proxied(settings)));

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -366,6 +367,7 @@ class BalsaCtlTest {
   }
 
   @Test
+  @Tag("extended")
   void everyCommandHasHelp() {
     for (String command : Commands.names()) {
       assertTrue(ok(command, "--help").startsWith("Usage: balsactl " + command), command);

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ class IncidentTest {
   }
 
   @Test
+  @Tag("extended")
   void findsTheClientThatPollsAKey() {
     try (BalsaClient bob = balsa.clientBuilder().user("bob", "b").build()) {
       for (int i = 0; i < 300; i++) {
@@ -147,6 +149,7 @@ class IncidentTest {
   }
 
   @Test
+  @Tag("extended")
   void findsTheReadersOfOneKey() {
     try (BalsaClient bob = balsa.clientBuilder().user("bob", "b").build();
         BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
@@ -174,6 +177,7 @@ class IncidentTest {
   }
 
   @Test
+  @Tag("extended")
   void findsTheWatchersOfAPrefix() {
     try (BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
       for (String prefix : List.of("app/", "app/", "app/", "jobs/")) {
@@ -215,6 +219,7 @@ class IncidentTest {
   }
 
   @Test
+  @Tag("extended")
   void findsLeasesThatAreAboutToExpireTogether() {
     try (BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
       for (int i = 0; i < 30; i++) {
@@ -230,6 +235,7 @@ class IncidentTest {
   }
 
   @Test
+  @Tag("extended")
   void aFollowerPointsToTheLeaderForLeases() {
     try (EmbeddedBalsa three = EmbeddedBalsa.builder().members(3).listen().start()) {
       three.client().kv().put("a", "1").await();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ class TlsCommandsTest {
   }
 
   @Test
+  @Tag("extended")
   void messagesThatAreLargerThanAllowedFailAtOnce() {
     String[] small = {"--insecure-skip-tls-verify", "--max-recv-bytes=10"};
     assertTrue(get(ctl, small).err().contains("RESOURCE_EXHAUSTED"), get(ctl, small).err());

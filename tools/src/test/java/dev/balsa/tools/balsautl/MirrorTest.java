@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Mirrors a cluster under load with mirrors that are soon killed. */
@@ -174,6 +175,7 @@ class MirrorTest extends OwnDirectory {
   }
 
   @Test
+  @Tag("extended")
   void copiesAgainIntoEtcdAfterMissedChangesWereCompacted() throws Exception {
     System.out.println("mirror: -Dfuzz.seed=" + seed);
     try (BalsaServer balsa = Balsa.start(directory.resolve("balsa"));

@@ -196,6 +196,7 @@ class ObjectStorageTest extends OwnDirectory {
   }
 
   @Test
+  @Tag("extended")
   void aBucketThatNeverAnswersDelaysNoWriteAndDoesNotPreventAStop() throws Exception {
     AtomicInteger hanging = new AtomicInteger();
     try (FaultyProxy proxy =

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -63,6 +64,7 @@ class LocalClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void addsAndWipesMembersAndStartsAddedOnesAgainInTheNextRun() throws Exception {
     try (ClusterProcess cluster = start("--members", "2")) {
       cluster.awaitLine("all 2 members serve clients");
@@ -81,6 +83,7 @@ class LocalClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void restartsDeadMembersWithTheRestartFlag() throws Exception {
     try (ClusterProcess cluster = start("--restart", "--members", "1")) {
       cluster.awaitLine("all 1 members serve clients");
@@ -91,6 +94,7 @@ class LocalClusterTest {
 
   @Test
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
+  @Tag("extended")
   void leavesNoMemberBehindHoweverItEnds() throws Exception {
     for (boolean forcibly : new boolean[] {false, true}) {
       try (ClusterProcess cluster = start("--fresh")) {

@@ -81,6 +81,7 @@ class RunbooksTest {
   }
 
   @Test
+  @Tag("extended")
   void deletedKeysAreRestoredFromTheHistory() throws Exception {
     site.start("balsa", 1);
     site.ctl(M1, "put app/name shop");
@@ -105,6 +106,7 @@ class RunbooksTest {
   }
 
   @Test
+  @Tag("extended")
   void compactedKeysAreRecoveredFromScheduledBackups() throws Exception {
     site.machine(1).set("balsa-backup-lag", "1s");
     site.start("balsa", 1);

@@ -57,6 +57,7 @@ class ConsoleClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void theAutomationSaysWhatItWaitsForAndCanBePaused() throws Exception {
     try (EmbeddedBalsa balsa =
         EmbeddedBalsa.builder()
@@ -72,6 +73,7 @@ class ConsoleClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void observersAreShownWithTheirZoneAndDoNotCountForTheMajority() throws Exception {
     String peerUrl = "http://127.0.0.1:" + Ports.free(1)[0];
     try (EmbeddedBalsa balsa =
@@ -132,6 +134,7 @@ class ConsoleClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void membersAreShownBeforeTheyHaveAnswered() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       browser.open(balsa.endpoints().get(0) + "/console/#/keys");
@@ -177,6 +180,7 @@ class ConsoleClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void anObserverIsAddedWithTheCommandThatStartsIt() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       open(balsa);

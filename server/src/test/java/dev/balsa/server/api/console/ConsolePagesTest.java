@@ -153,6 +153,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void acceptsARevisionOrALocalTime() throws Exception {
     balsa.client().kv().put("a", "old").await();
     balsa.faults().advanceClock(Duration.ofHours(2));
@@ -223,6 +224,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void renewsAndRevokesALease() throws Exception {
     open("keys");
     browser.click("button", "Create the first key");
@@ -405,6 +407,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void liveChangesCanBePausedAndFiltered() throws Exception {
     open("live?at=job/");
     browser.see("Waiting for changes");

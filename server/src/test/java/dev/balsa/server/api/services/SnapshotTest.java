@@ -173,6 +173,7 @@ class SnapshotTest {
   }
 
   @Test
+  @Tag("extended")
   void aThrottledSnapshotIsComplete() throws Exception {
     for (int i = 0; i < 40; i++) {
       put("large" + i, 1_000_000);

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -124,6 +125,7 @@ class HalfDeadConnectionTest {
   }
 
   @Test
+  @Tag("extended")
   void anIdleConnectionStaysOpen() throws Exception {
     for (int i = 0; i < 2 * TIMEOUT * ELECTION_TICKS; i++) {
       pass();
@@ -133,6 +135,7 @@ class HalfDeadConnectionTest {
   }
 
   @Test
+  @Tag("extended")
   void afterTheNetworkHasHealedMessagesComeThroughAboutAnElectionTimeoutLater() throws Exception {
     wire.hold();
     ticksUntilGivenUp();
