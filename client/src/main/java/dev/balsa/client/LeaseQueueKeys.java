@@ -21,7 +21,7 @@ final class LeaseQueueKeys {
   private static final int MAX_DELETED = 10_000;
 
   private final Set<QueueTicket> tickets = new LinkedHashSet<>();
-  private final Map<Bytes, CompletableFuture<Void>> pending = new HashMap<>();
+  private final Map<Bytes, CompletableFuture<Void>> pending = new LinkedHashMap<>();
   private final boolean granted;
 
   /** By queue: the slots that tickets use. */
