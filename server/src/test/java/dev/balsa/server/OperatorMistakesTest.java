@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A flag left on, a copied directory or an old one costs no acknowledged write. */
@@ -107,7 +106,6 @@ class OperatorMistakesTest extends ServerCluster {
   }
 
   @Test
-  @Tag("extended")
   void withoutAJoinListTheFlagActsButTheOthersDoNotFollow() {
     startThreeWithoutJoin();
     lose("a", "b");
