@@ -96,7 +96,11 @@ final class LeaseQueueKeys {
     pending.remove(queue, removed);
   }
 
-  /** Notes that a key is gone if it was created up to a revision. Only a restore brings it back. */
+  /**
+   * Notes that a key is gone if it was created up to a revision. Only a restore brings it back.
+   *
+   * @param key with its namespace, because another client may lock with this lease
+   */
   synchronized void noteDeleted(Bytes key, long createdUpTo) {
     Long earlier = deleted.remove(key);
     deleted.put(key, earlier == null ? createdUpTo : Math.max(earlier, createdUpTo));

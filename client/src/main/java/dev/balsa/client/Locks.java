@@ -152,8 +152,8 @@ public final class Locks {
   /**
    * Returns the lock with this name as a reentrant {@link java.util.concurrent.locks.Lock} that
    * belongs to a thread. It excludes the holders of {@link #lock} with the same name. All of a
-   * client's reentrant locks with the same time to live share one lease, so revoking it ends all of
-   * them.
+   * client's reentrant locks with the same time to live share a lease, so revoking it ends all that
+   * were taken under it.
    *
    * @param ttl how long the lock stays held after its owner's process died
    */

@@ -331,7 +331,7 @@ final class QueueEntry {
 
   private void removed(boolean failed) {
     if (!failed && createRevision > 0) {
-      lease.queueKeys().noteDeleted(key, createRevision);
+      queues.noteDeleted(lease, key, createRevision);
     }
     StrayKey left;
     synchronized (this) {

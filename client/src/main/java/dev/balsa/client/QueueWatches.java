@@ -36,6 +36,11 @@ final class QueueWatches {
         calls.timer().every(CHECK_NANOS, () -> monitored.removeIf(each -> !each.check()));
   }
 
+  /** See {@link LeaseQueueKeys#noteDeleted}. */
+  void noteDeleted(Lease lease, Bytes key, long createdUpTo) {
+    lease.queueKeys().noteDeleted(calls.settings().namespace().plus(key), createdUpTo);
+  }
+
   void monitor(Monitored key) {
     monitored.add(key);
   }

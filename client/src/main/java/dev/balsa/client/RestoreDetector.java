@@ -212,10 +212,9 @@ final class RestoreDetector {
   /** Names are used again, so only its revision tells a key that has returned from a new one. */
   private CompletableFuture<Void> confirmDeleted(
       Endpoint server, Lease lease, Map<Bytes, Long> deleted, LeaseTimeToLiveResponse attached) {
-    KeyPrefix keys = new KeyPrefix(calls.settings().namespace());
     CompletableFuture<Void> checked = CompletableFuture.completedFuture(null);
     for (ByteString key : attached == null ? List.<ByteString>of() : attached.getKeysList()) {
-      Long createdUpTo = keys.sees(key) ? deleted.get(keys.seen(key)) : null;
+      Long createdUpTo = deleted.get(Bytes.from(key));
       if (createdUpTo != null) {
         RangeRequest request = RangeRequest.newBuilder().setKey(key).setKeysOnly(true).build();
         checked =

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
  * The leases under which a client holds locks for callers that only name a time to live. Such a
  * session lease outlasts its locks, so that a lock costs neither a grant nor a revocation.
  *
- * <p>All {@link FencedLock}s with one time to live share a session. A {@link HeldLock} hands its
- * lease to the caller, so it has a session to itself while it is held.
+ * <p>All {@link FencedLock}s with one time to live share the current session. A {@link HeldLock}
+ * hands its lease to the caller, so it has a session to itself while it is held.
  *
  * <p>A session that may have a stray key is retired: it gets no new users, and its lease is revoked
  * when the last one is done. Thread-safe; leases and replies are completed outside the monitor.
@@ -28,8 +28,11 @@ final class SessionPool {
 
   private static final int MAX_IDLE = 64;
 
-  /** A lease remembers the keys that it has had, so after this many another one takes over. */
-  private static final int MAX_KEYS = 256;
+  /**
+   * A lease remembers the keys that it has had, so after this many another one takes over. A lower
+   * limit would leave more deleted keys in the queues, because their names contain the lease's id.
+   */
+  private static final int MAX_KEYS = 1_000;
 
   /** After this time without users, all sessions but the latest are ended. */
   private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -8,7 +8,7 @@ import dev.balsa.client.env.Recovery;
  */
 final class StrayKey implements QueueWatches.Monitored {
 
-  private final Kv kv;
+  private final QueueWatches queues;
   private final Lease lease;
   private final Bytes key;
   private final boolean mayAppear;
@@ -20,11 +20,11 @@ final class StrayKey implements QueueWatches.Monitored {
    *     the key is watched until the lease is over.
    */
   StrayKey(QueueWatches queues, Lease lease, Bytes key, boolean mayAppear) {
-    kv = queues.kv;
+    this.queues = queues;
     this.lease = lease;
     this.key = key;
     this.mayAppear = mayAppear;
-    monitor = new KeyMonitor(kv, queues.watches, key, this::found);
+    monitor = new KeyMonitor(queues.kv, queues.watches, key, this::found);
   }
 
   @Override
@@ -40,7 +40,7 @@ final class StrayKey implements QueueWatches.Monitored {
   private void found(KeyValue stray, long revision) {
     if (stray != null) { // not a transaction, which etcd 3.4 refuses when it is full
       Recovery.whenDone(
-          kv.delete(Delete.key(key).idempotent()),
+          queues.kv.delete(Delete.key(key).idempotent()),
           (deleted, failure) -> {
             if (failure != null) {
               monitor.stop();
@@ -49,7 +49,7 @@ final class StrayKey implements QueueWatches.Monitored {
           thrown -> monitor.stop());
       return;
     }
-    lease.queueKeys().noteDeleted(key, revision);
+    queues.noteDeleted(lease, key, revision);
     if (!mayAppear) {
       gone = true;
       monitor.close();

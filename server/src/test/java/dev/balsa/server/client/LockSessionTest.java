@@ -91,7 +91,7 @@ class LockSessionTest {
   void aLeaseThatHasHadManyLocksIsReplacedAndEndsWithItsLastOne() {
     FencedLock kept = locked("kept");
     long first = holder("kept").lease();
-    for (int i = 0; i < 256; i++) {
+    for (int i = 0; i < 1_000; i++) {
       locked("order/" + i).unlock();
     }
     FencedLock unused = locked("next");

@@ -257,9 +257,10 @@ class RestoredClusterTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "tenant/"})
   void aReleasedLockThatTheBackupHasIsNotKeptAlive(String namespace) {
-    BalsaClient client = closeLater(clientOf(fromBackup().member(0)).namespace(namespace).build());
+    BalsaClient client = connect();
+    BalsaClient locking = closeLater(clientOf(serving).namespace(namespace).build());
     Lease lease = client.leases().keep(LEASE_IN_BACKUP).await();
-    HeldLock lock = client.locks().acquire("job", lease).await();
+    HeldLock lock = locking.locks().acquire("job", lease).await();
     EmbeddedBalsa restored = fromBackup();
     Kv other = restored.client().kv();
     other.put(Put.of(namespace + lock.key().utf8(), "").withLease(lease)).await();
