@@ -420,7 +420,6 @@ class Machine {
   /** Cuts the machine's power: data that was not durable is lost. */
   void losePower(String cause) {
     note("loses power: " + cause);
-    world.beforeStoreCloses.run();
     gone();
     disk.restart();
   }
@@ -433,6 +432,7 @@ class Machine {
   }
 
   private void gone() {
+    world.beforeStoreCloses.run();
     world.network.leave(place);
     state = State.DOWN;
     life++;

@@ -88,6 +88,12 @@ class ApplicationsTest {
     run(AppSettings.draw(362_773_513L));
   }
 
+  @Test
+  @Tag("extended")
+  void writesThatAMemberAnswersJustBeforeItsDiskFailsAreSeen() throws InterruptedException {
+    run(AppSettings.draw(3_067_144_527L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
