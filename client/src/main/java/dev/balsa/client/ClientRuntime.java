@@ -49,13 +49,8 @@ final class ClientRuntime {
     executor = ownedExecutor == null ? settings.executor().get() : ownedExecutor;
     requestQueue = new RequestQueue(settings.refuseWhenBusy(), environment());
     tokens = new TokenCache(this, settings.user(), settings.password());
-    endpoints = new EndpointPool(settings, timer, this::reconnected);
-  }
-
-  /** While no server could be reached, the cluster may have been restored from a backup. */
-  private void reconnected() {
-    restores.contactLost();
-    tokens.markSuspect();
+    // Any new connection may lead to a restored cluster, while the old ones still look sound.
+    endpoints = new EndpointPool(settings, timer, restores::contactLost, tokens::markSuspect);
   }
 
   /** Sends a request to any server. */

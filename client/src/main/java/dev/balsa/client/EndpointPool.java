@@ -30,6 +30,7 @@ final class EndpointPool {
   private final ClientSettings settings;
   private final ChannelBuilder channels;
   private final ClientTimer timer;
+  private final Runnable onConnect;
   private final Runnable onReconnect;
   private final AtomicInteger nextIndex;
   private final ConcurrentLinkedQueue<Waiter> waiters = new ConcurrentLinkedQueue<>();
@@ -47,10 +48,12 @@ final class EndpointPool {
   private boolean wasConnected;
 
   /**
-   * @param onReconnect runs when a server is connected after all connections were lost, before any
-   *     request is sent to it
+   * @param onConnect runs when a server is connected, before any request is sent to it
+   * @param onReconnect likewise, but only after all connections were lost
    */
-  EndpointPool(ClientSettings settings, ClientTimer timer, Runnable onReconnect) {
+  EndpointPool(
+      ClientSettings settings, ClientTimer timer, Runnable onConnect, Runnable onReconnect) {
+    this.onConnect = onConnect;
     this.onReconnect = onReconnect;
     this.settings = settings;
     this.timer = timer;
@@ -265,6 +268,9 @@ final class EndpointPool {
   private void changed() {
     synchronized (this) {
       Endpoint[] now = Arrays.stream(all).filter(Endpoint::isReady).toArray(Endpoint[]::new);
+      if (!ready().containsAll(List.of(now))) {
+        onConnect.run();
+      }
       if (wasConnected && ready.length == 0 && now.length > 0) {
         onReconnect.run();
       }

@@ -94,6 +94,13 @@ class ApplicationsTest {
     run(AppSettings.draw(3_067_144_527L));
   }
 
+  @Test
+  @Tag("extended")
+  void aWaiterGetsItsLockAfterARestoreThatLeftItsWatchOnASilentServer()
+      throws InterruptedException {
+    run(AppSettings.draw(3_069_698_521L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }

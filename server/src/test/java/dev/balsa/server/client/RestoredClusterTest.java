@@ -205,6 +205,29 @@ class RestoredClusterTest {
     assertEquals(1, client.restoresDetected());
   }
 
+  /** A connection to a machine that has vanished looks sound for a while. */
+  @Test
+  void aRestoreIsNoticedAlthoughTheClientWasNeverWithoutAConnection() {
+    EmbeddedMember original = fromBackup().member(0);
+    EmbeddedBalsa restored = fromBackup();
+    restored.client().kv().put("config/other", "missed").await();
+    restored.client().kv().put("config/other", "missed, too").await();
+    BalsaClient client = closeLater(clientOf(original).build());
+    client.kv().put("config/new", "lost").await();
+    client.kv().get("config/new").await();
+
+    serving = restored.member(0);
+    client.setEndpoints(List.of("cluster", "restored"));
+    client.maintenance().status("restored").await();
+    client.setEndpoints(List.of("restored"));
+
+    client.kv().get("config/other").await();
+    Recorder seen = Recorder.of(client, Watch.prefix("config/"));
+    restored.client().kv().put("config/other", "later").await();
+    assertEquals(List.of("config/other=later"), seen.awaitChanges(1));
+    assertEquals(1, client.restoresDetected());
+  }
+
   /** A key beside the queue makes the client read the queue's values at a fixed revision. */
   @Test
   void aReadOfTheLeaderThatARestoreInterruptsStartsOver() {
