@@ -41,15 +41,21 @@ final class Evidence {
   Evidence(Problem problem) {
     for (Operation op : problem.settled()) {
       if (op.reply() != null) {
-        observe(op.request(), op.reply(), op.reply().revision());
+        observe(op.request(), op.reply(), op.reply());
       }
     }
   }
 
-  private void observe(Request request, RecordedReply reply, long revision) {
+  /**
+   * @param whole the answer that {@code reply} is part of
+   */
+  private void observe(Request request, RecordedReply reply, RecordedReply whole) {
+    long revision = whole.revision();
     if (request instanceof Request.Range range && reply instanceof RecordedReply.Range response) {
       if (!range.keysOnly()) {
-        long at = range.revision() > 0 ? range.revision() : revision;
+        // A transaction may change a key after it has read it.
+        long current = whole.madeRevision() ? revision - 1 : revision;
+        long at = range.revision() > 0 ? range.revision() : current;
         response.kvs().forEach(kv -> observe(kv, at));
       }
     } else if (reply instanceof RecordedReply.Put response && response.prev() != null) {
@@ -59,7 +65,7 @@ final class Evidence {
     } else if (request instanceof Request.Txn txn && reply instanceof RecordedReply.Txn response) {
       List<Request> branch = response.succeeded() ? txn.success() : txn.failure();
       for (int i = 0; i < Math.min(branch.size(), response.replies().size()); i++) {
-        observe(branch.get(i), response.replies().get(i), revision);
+        observe(branch.get(i), response.replies().get(i), whole);
       }
     }
   }

@@ -49,17 +49,24 @@ final class Linearizability {
     evidence.leasesOf(history, true, options);
     evidence.trustObservations(history);
     evidence.trustWatches(history);
-    Search first = new Search(together, evidence, options.maxExecutions());
-    Search.Decision joint = first.run();
-    if (joint == Search.Decision.LINEARIZABLE) {
-      return new Outcome(joint, first.executions(), null, true, false, together, first.order());
+    long executions = 0;
+    boolean open = false;
+    // If a watch is wrong about an answered write, only the second search finds an order, and the
+    // watch checker can then name the wrong event.
+    for (Search.Compared compared : List.of(Search.Compared.ALL, Search.Compared.UNANSWERED)) {
+      Search joint = new Search(together, evidence, compared, options.maxExecutions());
+      Search.Decision decision = joint.run();
+      executions += joint.executions();
+      if (decision == Search.Decision.LINEARIZABLE) {
+        return new Outcome(decision, executions, null, true, false, together, joint.order());
+      }
+      open = decision == Search.Decision.UNDECIDED;
     }
     Search search = search(problem, history, options);
     Search.Decision decision = search.run();
     Finding finding =
         decision == Search.Decision.VIOLATION ? explain(PROMISE, problem, history, options) : null;
-    long executions = first.executions() + search.executions();
-    boolean open = joint == Search.Decision.UNDECIDED;
+    executions += search.executions();
     return new Outcome(decision, executions, finding, false, open, problem, search.order());
   }
 
@@ -78,7 +85,7 @@ final class Linearizability {
   private static Search search(Problem problem, RunHistory history, CheckOptions options) {
     Evidence evidence = new Evidence(problem);
     evidence.leasesOf(history, false, options);
-    return new Search(problem, evidence, options.maxExecutions());
+    return new Search(problem, evidence, Search.Compared.UNANSWERED, options.maxExecutions());
   }
 
   private static Finding explain(

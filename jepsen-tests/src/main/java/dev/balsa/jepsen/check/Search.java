@@ -36,6 +36,17 @@ final class Search {
     UNDECIDED
   }
 
+  /** The steps whose changes must agree with the {@link Evidence}. */
+  enum Compared {
+    /** Operations of unknown outcome, and expiries. */
+    UNANSWERED,
+    /**
+     * Answered operations, too. An answer does not tell which keys a delete has found, or whether a
+     * revocation has made its revision: that may depend on an earlier choice.
+     */
+    ALL
+  }
+
   private record Memory(long a, long b) {}
 
   private static final class Frame {
@@ -52,14 +63,18 @@ final class Search {
 
   private final SearchPosition position;
   private final NextSteps nextSteps;
+  private final Evidence evidence;
+  private final Compared compared;
   private final long maxExecutions;
   private final Deque<Frame> frames = new ArrayDeque<>();
   private final Set<Memory> remembered = new HashSet<>();
   private DeadEnd deepest;
 
-  Search(Problem problem, Evidence evidence, long maxExecutions) {
+  Search(Problem problem, Evidence evidence, Compared compared, long maxExecutions) {
     this.position = new SearchPosition(problem);
     this.nextSteps = new NextSteps(position, problem, evidence);
+    this.evidence = evidence;
+    this.compared = compared;
     this.maxExecutions = maxExecutions;
   }
 
@@ -78,7 +93,7 @@ final class Search {
           deadEnd();
         }
         frames.pop();
-      } else if (position.take(frame.choices.get(frame.next++))) {
+      } else if (take(frame.choices.get(frame.next++))) {
         frame.advanced = true;
         if (arrive()) {
           return Decision.LINEARIZABLE;
@@ -86,6 +101,22 @@ final class Search {
       }
     }
     return Decision.VIOLATION;
+  }
+
+  /** {@link NextSteps} has already compared the steps without an answer. */
+  private boolean take(SearchStep step) {
+    SearchPosition.Mark mark = position.mark();
+    long before = position.model.revision();
+    if (!position.take(step)) {
+      return false;
+    }
+    if (compared == Compared.ALL
+        && position.model.revision() > before
+        && !evidence.allows(position.model, position.changed())) {
+      position.backTo(mark);
+      return false;
+    }
+    return true;
   }
 
   /** Places operations that need no branching and opens a frame; true if none remains. */

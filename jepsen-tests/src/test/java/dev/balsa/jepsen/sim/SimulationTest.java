@@ -133,6 +133,16 @@ class SimulationTest {
     var unused = assertClean(3400842316L, 1, List.of("--self-managing"));
   }
 
+  @Test
+  @Tag("extended")
+  void aLostTransactionEmptiesALeaseJustBeforeItIsRevoked() {
+    var unused =
+        assertClean(
+            1541410420L,
+            1,
+            List.of("--features=audit,encryption,small-shares", "--mistakes=second-process"));
+  }
+
   /** The output names the first seed, and for each failure the command that reproduces it. */
   private static String assertClean(long first, long count, List<String> options) {
     List<String> arguments = new ArrayList<>(options);
