@@ -3,6 +3,7 @@ package dev.balsa.jepsen.sim;
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.Message;
 import dev.balsa.server.member.ConsensusStatus;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -148,5 +149,8 @@ final class Invariants {
   /** Handles the end of a process: a restarted member continues from its disk. */
   void forget(Machine machine) {
     seen[machine.place] = null;
+    if (Arrays.stream(seen).allMatch(status -> status == null || status.learner())) {
+      leases.noVoterRuns();
+    }
   }
 }

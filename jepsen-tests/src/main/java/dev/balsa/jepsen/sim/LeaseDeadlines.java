@@ -21,17 +21,26 @@ final class LeaseDeadlines {
   /** How late a lease may expire, apart from clock drift and one election timeout. */
   private static final long MAX_LATE_NANOS = 6 * SECOND;
 
+  /** What a crash of all voters may add: they forget the time since the leader last recorded it. */
+  private static final long MAX_LOST_IN_CRASH_NANOS = SECOND;
+
   private static final double MAX_DRIFT = 1.06;
 
   /**
    * @param stamp the last one that the store had from a grant, which tells if there was another
    * @param renewedNanos the working time at the last request that may have renewed the lease
+   * @param crashes how many crashes of all voters came before that request
    */
-  private record Known(long stamp, long renewedNanos) {}
+  private record Known(long stamp, long renewedNanos, int crashes) {
+
+    Known renewedBy(long nanos) {
+      return new Known(stamp, Math.min(renewedNanos, nanos), crashes);
+    }
+  }
 
   private final SimWorld world;
 
-  /** Only accessed by key. */
+  /** Its order has no effect. */
   private Map<Long, Known> leases = new HashMap<>();
 
   private long workingNanos;
@@ -39,6 +48,10 @@ final class LeaseDeadlines {
   private long appliedIndex;
   private long appliedNanos;
   private long checkedNanos;
+  private int crashes;
+
+  /** Whether a leader has worked since the last crash, so that there is time to lose. */
+  private boolean hasWorked;
 
   LeaseDeadlines(SimWorld world) {
     this.world = world;
@@ -46,7 +59,14 @@ final class LeaseDeadlines {
 
   /** Notes that a renewal has reached a member. */
   void mayRenew(long id) {
-    leases.computeIfPresent(id, (key, known) -> new Known(known.stamp(), workingNanos));
+    long renewedNanos = workingNanos + world.schedule.nowNanos() - appliedNanos;
+    leases.computeIfPresent(id, (key, known) -> new Known(known.stamp(), renewedNanos, crashes));
+  }
+
+  /** Notes that the processes of all voters have ended. */
+  void noVoterRuns() {
+    crashes += hasWorked ? 1 : 0;
+    hasWorked = false;
   }
 
   /** Checks a member whose status has changed. */
@@ -59,7 +79,12 @@ final class LeaseDeadlines {
       return;
     }
     long pauseNanos = world.schedule.nowNanos() - appliedNanos;
-    workingNanos += status.term() == term && pauseNanos <= MAX_PAUSE_NANOS ? pauseNanos : 0;
+    if (status.term() == term && pauseNanos <= MAX_PAUSE_NANOS) {
+      workingNanos += pauseNanos;
+    } else { // the pause does not count, not even its part before a renewal
+      leases.replaceAll((id, known) -> known.renewedBy(workingNanos));
+    }
+    hasWorked = true;
     term = status.term();
     appliedIndex = status.appliedIndex();
     appliedNanos = world.schedule.nowNanos();
@@ -75,12 +100,15 @@ final class LeaseDeadlines {
       long stamp = leader.store().leases().stamp(lease.id());
       Known known = leases.get(lease.id());
       if (known == null || (stamp < 0 && stamp != known.stamp())) {
-        known = new Known(stamp, workingNanos);
+        known = new Known(stamp, workingNanos, crashes);
       }
       present.put(lease.id(), known);
       long idleNanos = workingNanos - known.renewedNanos();
       long allowedNanos =
-          lease.ttlSeconds() * SECOND + MAX_LATE_NANOS + world.settings.electionNanos() / 2;
+          lease.ttlSeconds() * SECOND
+              + MAX_LATE_NANOS
+              + world.settings.electionNanos() / 2
+              + (crashes - known.crashes()) * MAX_LOST_IN_CRASH_NANOS;
       if (idleNanos > allowedNanos * MAX_DRIFT) {
         throw BrokenPromiseException.safety(
             "lease-late",

@@ -143,6 +143,13 @@ class SimulationTest {
             List.of("--features=audit,encryption,small-shares", "--mistakes=second-process"));
   }
 
+  @Test
+  @Tag("extended")
+  void aLeaseOutlivesFourCrashesOfTheOnlyVoter() {
+    var unused =
+        assertClean(1541407449L, 1, List.of("--features=backups", "--mistakes=none", "--voters=1"));
+  }
+
   /** The output names the first seed, and for each failure the command that reproduces it. */
   private static String assertClean(long first, long count, List<String> options) {
     List<String> arguments = new ArrayList<>(options);
