@@ -71,7 +71,7 @@ public final class Barrier {
     Reply<Void> gone = new Reply<>();
     Watcher watcher =
         watches.listen(
-            Watch.key(holder).fromRevision(seenRevision + 1),
+            Watch.key(holder).fromRevision(seenRevision + 1).withoutResuming(),
             new WatchListener() {
               @Override
               public void onBatch(WatchBatch batch) {

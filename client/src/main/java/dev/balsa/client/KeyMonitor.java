@@ -81,8 +81,8 @@ final class KeyMonitor {
         return;
       }
       listener.accept(result.first().orElse(null), result.revision());
-      Watcher fresh =
-          watches.prepareShared(Watch.key(key).fromRevision(result.revision() + 1), this);
+      Watch changes = Watch.key(key).fromRevision(result.revision() + 1);
+      Watcher fresh = watches.prepareShared(changes.withoutResuming(), this);
       synchronized (KeyMonitor.this) {
         if (current != this) {
           return;

@@ -50,7 +50,7 @@ public final class Observation implements AutoCloseable, WatchListener {
     if (closed) {
       return;
     }
-    watcher = watches.listen(Watch.prefix(election + "/"), this);
+    watcher = watches.listen(Watch.prefix(election + "/").withoutResuming(), this);
     // Read the leader once the watch has started, to see changes from before.
     Recovery.whenDone(
         watcher.started(),

@@ -26,6 +26,8 @@ final class QueueWatch implements WatchListener {
    */
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
   private final ClientRuntime calls;
   private final Kv kv;
   private final Watches watches;
@@ -104,17 +106,28 @@ final class QueueWatch implements WatchListener {
     lingerIfUnused();
   }
 
+  /** Keeps trying, because tickets wait through an outage for as long as their leases last. */
   private void load() {
+    if (isClosed()) {
+      return;
+    }
     Recovery.whenDone(
         ClientRuntime.detached(() -> QueueKeys.all(kv, prefix, anyKey(), policy.reader())),
         (found, failure) -> {
           if (failure == null) {
             follow(found);
+          } else if (failure instanceof UnavailableException
+              || failure instanceof RetryLaterException) {
+            calls.pause(RETRY_NANOS, () -> Recovery.guard(QueueWatch::load, this, fail));
           } else {
             fail(failure);
           }
         },
         fail);
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
   }
 
   /** The key of a waiter; null if there is none. */
@@ -124,7 +137,7 @@ final class QueueWatch implements WatchListener {
 
   private void follow(GetResult found) {
     Watch changes = Watch.range(KeyRange.prefix(prefix)).fromRevision(found.revision() + 1);
-    Watcher fresh = watches.prepareShared(changes, this);
+    Watcher fresh = watches.prepareShared(changes.withoutResuming(), this);
     synchronized (this) {
       if (closed) {
         return;

@@ -15,10 +15,12 @@ public final class Watch {
 
   private final WatchCreateRequest request;
   private final boolean progress;
+  private final boolean resumes;
 
-  private Watch(WatchCreateRequest request, boolean progress) {
+  private Watch(WatchCreateRequest request, boolean progress, boolean resumes) {
     this.request = request;
     this.progress = progress;
+    this.resumes = resumes;
   }
 
   /** Watches one key. */
@@ -40,7 +42,9 @@ public final class Watch {
   public static Watch range(KeyRange range) {
     ByteString end = range.wireEnd();
     return new Watch(
-        WatchCreateRequest.newBuilder().setKey(range.wireKey()).setRangeEnd(end).build(), false);
+        WatchCreateRequest.newBuilder().setKey(range.wireKey()).setRangeEnd(end).build(),
+        false,
+        true);
   }
 
   /**
@@ -49,22 +53,23 @@ public final class Watch {
    * <p>To follow a read without a gap, start at the read's revision plus one.
    */
   public Watch fromRevision(long revision) {
-    return new Watch(request.toBuilder().setStartRevision(revision).build(), progress);
+    return new Watch(request.toBuilder().setStartRevision(revision).build(), progress, resumes);
   }
 
   /** Includes the previous value in each event. */
   public Watch withPrevious() {
-    return new Watch(request.toBuilder().setPrevKv(true).build(), progress);
+    return new Watch(request.toBuilder().setPrevKv(true).build(), progress, resumes);
   }
 
   /** Leaves out deletions. */
   public Watch putsOnly() {
-    return new Watch(request.toBuilder().addFilters(FilterType.NODELETE).build(), progress);
+    return new Watch(
+        request.toBuilder().addFilters(FilterType.NODELETE).build(), progress, resumes);
   }
 
   /** Leaves out puts. */
   public Watch deletesOnly() {
-    return new Watch(request.toBuilder().addFilters(FilterType.NOPUT).build(), progress);
+    return new Watch(request.toBuilder().addFilters(FilterType.NOPUT).build(), progress, resumes);
   }
 
   /**
@@ -72,7 +77,20 @@ public final class Watch {
    * delivered; see {@link WatchListener#onProgress}.
    */
   public Watch withProgress() {
-    return new Watch(request, true);
+    return new Watch(request, true, resumes);
+  }
+
+  /**
+   * Makes the watch end with a {@link CompactedException} where it would resume, so that its owner
+   * reads the keys again. A watch that resumes after a restore that the client has missed skips
+   * changes, and nobody may wait for such a change for ever.
+   */
+  Watch withoutResuming() {
+    return new Watch(request, progress, false);
+  }
+
+  boolean resumes() {
+    return resumes;
   }
 
   WatchCreateRequest request() {
