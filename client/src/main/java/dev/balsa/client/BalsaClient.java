@@ -53,8 +53,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     calls.restores().onRestore(watchStreams::restored);
     calls.endpoints().onTransportFailure(watchStreams::recover);
     calls.endpoints().onTransportFailure(leaseRenewer::recover);
-    kv = new Kv(calls, keys);
     watches = new Watches(watchStreams, keys);
+    kv = new Kv(calls, keys, watches);
     leases = new Leases(calls, keys, kv, leaseRenewer);
     sessions = new SessionPool(calls, leases);
     QueueWatches queues = new QueueWatches(calls, kv, watches);

@@ -1,9 +1,12 @@
 package dev.balsa.client;
 
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
+import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -20,11 +23,13 @@ final class KeyClaims {
 
   private final ClientRuntime calls;
   private final Kv kv;
+  private final Watches watches;
   private final ExpiryLeasePool leases;
 
-  KeyClaims(ClientRuntime calls, Kv kv) {
+  KeyClaims(ClientRuntime calls, Kv kv, Watches watches) {
     this.calls = calls;
     this.kv = kv;
+    this.watches = watches;
     leases = new ExpiryLeasePool(calls, true);
   }
 
@@ -114,13 +119,14 @@ final class KeyClaims {
     Txn create =
         Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0))
             .then(Put.of(key, value).withLease(lease));
+    long before = calls.restores().position().revision();
     ReplyChain<Boolean> chain = new ReplyChain<>();
     chain.step(
         () -> commit.apply(create),
         result -> chain.complete(result.succeeded()),
         failure -> {
           if (failure instanceof OutcomeUnknownException) {
-            repeat(chain, create, key, lease);
+            repeat(chain, create, key, lease, before);
           } else {
             chain.fail(failure);
           }
@@ -129,25 +135,73 @@ final class KeyClaims {
   }
 
   /**
-   * Repeats a claim whose outcome is unknown. An existing key was won if it began with our lease.
-   * These steps bypass the request queue, whose places may all be held by claims.
+   * Repeats a claim whose outcome is unknown. This bypasses the request queue, whose places may all
+   * be held by claims.
+   *
+   * @param before a revision from before the first attempt
    */
-  private void repeat(ReplyChain<Boolean> chain, Txn create, Bytes key, long lease) {
+  private void repeat(ReplyChain<Boolean> chain, Txn create, Bytes key, long lease, long before) {
     chain.step(
         () -> kv.commitAtOnce(create.orElse(Get.key(key)).idempotent()),
         result -> {
           Optional<KeyValue> found = result.succeeded() ? Optional.empty() : result.get(0).first();
-          if (found.isEmpty() || found.get().version() == 1) {
-            chain.complete(found.isEmpty() || found.get().lease() == lease);
+          if (found.isEmpty() || found.get().lease() == lease) {
+            chain.complete(true);
+          } else if (found.get().createRevision() <= before) {
+            chain.complete(false);
           } else {
             chain.step(
-                () ->
-                    kv.commitAtOnce(Txn.of(Get.key(key).atRevision(found.get().createRevision()))),
-                created -> chain.complete(created.get(0).first().orElseThrow().lease() == lease),
+                () -> hadLease(found.get(), lease, before),
+                chain::complete,
                 failure -> chain.fail(unknown(failure)));
           }
         },
         failure -> chain.fail(unknown(failure)));
+  }
+
+  /**
+   * Finds out whether a key has had a lease since a revision. Only its history can tell, because
+   * the key may have been changed since, or have expired and been won by a rival.
+   */
+  private Reply<Boolean> hadLease(KeyValue now, long lease, long since) {
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    Consumer<Throwable> fail = answer::completeExceptionally;
+    WatchListener history =
+        new WatchListener() {
+          @Override
+          public void onBatch(WatchBatch batch) {
+            Recovery.guard(this::search, batch, fail);
+          }
+
+          private void search(WatchBatch batch) {
+            boolean found = batch.events().stream().anyMatch(each -> each.kv().lease() == lease);
+            if (found || batch.revision() >= now.createRevision()) {
+              answer.complete(found);
+            }
+          }
+
+          @Override
+          public void onEnd(RuntimeException reason) {
+            fail.accept(reason);
+          }
+        };
+    Watcher watcher = watches.prepareShared(Watch.key(now.key()).fromRevision(since + 1), history);
+    Reply<Boolean> had = new Reply<>();
+    Runnable report =
+        () -> {
+          watcher.close();
+          Recovery.whenDone(answer, had::settle, had::completeExceptionally);
+        };
+    // On a callback thread, because the caller's callbacks may block.
+    Recovery.whenDone(
+        answer,
+        (result, failure) -> calls.execute(1, had, report),
+        thrown -> calls.execute(1, had, report));
+    calls.pause(
+        calls.settings().requestTimeout().toNanos(),
+        () -> fail.accept(new UnavailableException("no server sent the history of the key", null)));
+    watches.start(watcher);
+    return had;
   }
 
   private static OutcomeUnknownException unknown(Throwable failure) {

@@ -39,12 +39,12 @@ public final class Kv {
   private final KeyClaims claims;
   private final CounterBatches counters;
 
-  Kv(ClientRuntime calls, KeyPrefix keys) {
+  Kv(ClientRuntime calls, KeyPrefix keys, Watches watches) {
     this.calls = calls;
     this.keys = keys;
     wire = new ProtoConverter(keys);
     expiring = new ExpiryLeasePool(calls, false);
-    claims = new KeyClaims(calls, this);
+    claims = new KeyClaims(calls, this, watches);
     counters = new CounterBatches(calls, this);
   }
 

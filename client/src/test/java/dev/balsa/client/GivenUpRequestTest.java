@@ -96,13 +96,18 @@ class GivenUpRequestTest {
     public void sendMessage(Q message) {}
   }
 
+  private static Kv kvOf(ClientRuntime calls) {
+    KeyPrefix keys = new KeyPrefix(Bytes.EMPTY);
+    return new Kv(calls, keys, new Watches(new WatchStreamPool(calls), keys));
+  }
+
   @Test
   void aLeaseGrantedAfterCancellationIsNotKeptAlive() throws Exception {
     BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
     ClientRuntime calls = new ClientRuntime(settings(held::add));
     LeaseRenewer keeper = new LeaseRenewer(calls);
     KeyPrefix keys = new KeyPrefix(Bytes.EMPTY);
-    Leases leases = new Leases(calls, keys, new Kv(calls, keys), keeper);
+    Leases leases = new Leases(calls, keys, kvOf(calls), keeper);
     try {
       Reply<Lease> first = leases.grant(LONG);
       cancelAndRespond(first, held);
@@ -284,7 +289,7 @@ class GivenUpRequestTest {
   void aServerThatDoesNotAnswerAWriteIsAvoided() {
     ClientRuntime calls = new ClientRuntime(settings(Runnable::run));
     try {
-      GetResult connected = new Kv(calls, new KeyPrefix(Bytes.EMPTY)).get(Get.key(KEY)).await();
+      GetResult connected = kvOf(calls).get(Get.key(KEY)).await();
       assertEquals(0, connected.count());
       PutRequest put = PutRequest.getDefaultInstance();
       Reply<PutResponse> unanswered =
@@ -307,7 +312,7 @@ class GivenUpRequestTest {
     RequestQueue line = new RequestQueue(false, ClientEnvironment.system());
     Late late = new Late(new LinkedBlockingQueue<>());
     try {
-      GetResult connected = new Kv(calls, new KeyPrefix(Bytes.EMPTY)).get(Get.key(KEY)).await();
+      GetResult connected = kvOf(calls).get(Get.key(KEY)).await();
       assertEquals(0, connected.count());
       Reply<PutResponse> unanswered =
           new RetryingCall<>(

@@ -260,6 +260,22 @@ class ExpiringKeysTest extends OnEachServer {
   }
 
   @Test
+  void aWinnerWhoseResponseIsLostLearnsThatItWonAlthoughARivalHasTheKeyByNow()
+      throws InterruptedException {
+    for (Duration ttl : new Duration[] {DAY, null}) {
+      String key = "key for " + ttl;
+      var losses = tap.loseNextTransactionResponseLater();
+      Reply<Boolean> won =
+          ttl == null ? tapped.kv().putIfAbsent(key, "a") : tapped.kv().putIfAbsent(key, "a", ttl);
+      Runnable loss = losses.take();
+      client.leases().revoke(stored(key).lease()).await();
+      assertTrue(client.kv().putIfAbsent(key, "b", DAY).await());
+      loss.run();
+      assertTrue(won.await(), key);
+    }
+  }
+
+  @Test
   void aKeyCanBeWonAgainAfterItWasDeletedButUnderAnotherLease() {
     assertTrue(tapped.kv().putIfAbsent("a", "", DAY).await());
     long lease = stored("a").lease();

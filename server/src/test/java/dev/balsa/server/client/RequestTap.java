@@ -29,6 +29,7 @@ final class RequestTap implements ClientInterceptor {
   private volatile Status refusal;
   private volatile Status everyResponse;
   private volatile BlockingQueue<Runnable> delayedWatches;
+  private volatile BlockingQueue<Runnable> delayedLosses;
 
   /** Returns the methods that were called since the last time, such as {@code Txn}. */
   List<String> drain() {
@@ -62,6 +63,13 @@ final class RequestTap implements ClientInterceptor {
   /** The next transaction takes effect, but ends like one whose connection broke. */
   void loseNextTransactionResponse() {
     lostResponse.set(Status.UNAVAILABLE);
+  }
+
+  /** Like {@link #loseNextTransactionResponse}; the result receives the task that ends the call. */
+  BlockingQueue<Runnable> loseNextTransactionResponseLater() {
+    delayedLosses = new LinkedBlockingQueue<>();
+    loseNextTransactionResponse();
+    return delayedLosses;
   }
 
   /** Transactions take effect, but end with this status. */
@@ -98,7 +106,13 @@ final class RequestTap implements ClientInterceptor {
             new SimpleForwardingClientCallListener<>(listener) {
               @Override
               public void onClose(Status status, Metadata trailers) {
-                super.onClose(replaced == null ? status : replaced, trailers);
+                BlockingQueue<Runnable> delayed = replaced == null ? null : delayedLosses;
+                if (delayed == null) {
+                  super.onClose(replaced == null ? status : replaced, trailers);
+                } else {
+                  delayedLosses = null;
+                  delayed.add(() -> super.onClose(replaced, trailers));
+                }
               }
             },
             headers);
