@@ -130,7 +130,7 @@ final class Actor {
     doing = what;
     note("calls " + what);
     if (run.injects(AppFault.CLOSE) && random.oneIn(100)) {
-      Runnable unused = soon(application::close);
+      Runnable unused = soon(this::closeUnlessFaultsHaveEnded);
     }
     Runnable spare =
         run.injects(AppFault.INTERRUPT) && random.oneIn(4) ? soon(thread::interrupt) : () -> {};
@@ -156,6 +156,12 @@ final class Actor {
         || failure instanceof CancellationException
         || failure instanceof InterruptedException
         || InjectedError.caused(failure);
+  }
+
+  private void closeUnlessFaultsHaveEnded() {
+    if (run.hasFaults()) {
+      application.close();
+    }
   }
 
   private Runnable soon(Runnable action) {

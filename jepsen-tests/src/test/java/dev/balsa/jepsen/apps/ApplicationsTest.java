@@ -101,6 +101,24 @@ class ApplicationsTest {
     run(AppSettings.draw(3_069_698_521L));
   }
 
+  @Test
+  @Tag("extended")
+  void aWaiterGetsItsLockAfterARestoreThatItsClientHasMissed() throws InterruptedException {
+    run(AppSettings.draw(1_498_209_957L));
+  }
+
+  @Test
+  @Tag("extended")
+  void noClientIsClosedAfterTheFaultsHaveEnded() throws InterruptedException {
+    run(AppSettings.draw(1_498_210_610L));
+  }
+
+  @Test
+  @Tag("extended")
+  void aCallThatHasCreatedAKeySaysSoAlthoughTheKeyHasExpired() throws InterruptedException {
+    run(AppSettings.draw(1_498_210_773L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
