@@ -2,6 +2,8 @@ package dev.balsa.client;
 
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +20,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Barrier {
 
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private final ClientRuntime calls;
   private final Kv kv;
   private final Watches watches;
   private final NamedLock holding;
   private final String name;
 
-  Barrier(Kv kv, Watches watches, NamedLock holding, String name) {
+  Barrier(ClientRuntime calls, Kv kv, Watches watches, NamedLock holding, String name) {
+    this.calls = calls;
     this.kv = kv;
     this.watches = watches;
     this.holding = holding;
@@ -45,33 +51,50 @@ public final class Barrier {
     Reply<Void> open = new Reply<>();
     open.cancelHasNoEffect();
     open.onCancel(() -> {}); // so that a wait that times out cancels it
-    check(open);
+    check(open, open::completeExceptionally);
     return open;
   }
 
-  private void check(Reply<Void> open) {
+  private void check(Reply<Void> open, Consumer<Throwable> onFailure) {
     if (open.isDone()) {
       return;
     }
+    long contactLosses = watches.contactLosses();
     Recovery.whenDone(
         QueueKeys.first(kv, Bytes.of(name + "/")),
         (found, failure) -> {
           if (failure != null) {
-            open.completeExceptionally(failure);
+            onFailure.accept(failure);
           } else if (found.first().isEmpty()) {
             open.complete(null);
           } else {
-            await(found.first().get().key(), found.revision(), open);
+            Watch holder = Watch.key(found.first().get().key()).fromRevision(found.revision() + 1);
+            await(holder.whileInContact(contactLosses), open);
           }
         },
         thrown -> open.completeExceptionally(Reply.failureOf(thrown)));
   }
 
-  private void await(Bytes holder, long seenRevision, Reply<Void> open) {
+  /** A wait that has begun outlasts an outage. */
+  private void checkAgain(Reply<Void> open) {
+    check(
+        open,
+        failure -> {
+          boolean temporary =
+              failure instanceof UnavailableException || failure instanceof RetryLaterException;
+          if (temporary && calls.permanentOutage() == null) {
+            calls.pause(RETRY_NANOS, () -> calls.execute(1, open, () -> checkAgain(open)));
+          } else {
+            open.completeExceptionally(failure);
+          }
+        });
+  }
+
+  private void await(Watch holder, Reply<Void> open) {
     Reply<Void> gone = new Reply<>();
     Watcher watcher =
         watches.listen(
-            Watch.key(holder).fromRevision(seenRevision + 1).withoutResuming(),
+            holder,
             new WatchListener() {
               @Override
               public void onBatch(WatchBatch batch) {
@@ -96,7 +119,7 @@ public final class Barrier {
         (done, failure) -> {
           watcher.close();
           if (failure == null) {
-            check(open);
+            checkAgain(open);
           } else {
             open.completeExceptionally(failure);
           }

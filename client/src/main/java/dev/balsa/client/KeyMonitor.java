@@ -71,6 +71,7 @@ final class KeyMonitor {
   /** One read and the watch that follows it. */
   private final class Run implements WatchListener {
     private final Consumer<Throwable> stop = this::stop;
+    private final long contactLosses = watches.contactLosses();
 
     /** Guarded by the monitor. */
     private Watcher watcher;
@@ -82,7 +83,7 @@ final class KeyMonitor {
       }
       listener.accept(result.first().orElse(null), result.revision());
       Watch changes = Watch.key(key).fromRevision(result.revision() + 1);
-      Watcher fresh = watches.prepareShared(changes.withoutResuming(), this);
+      Watcher fresh = watches.prepareShared(changes.whileInContact(contactLosses), this);
       synchronized (KeyMonitor.this) {
         if (current != this) {
           return;
@@ -105,6 +106,9 @@ final class KeyMonitor {
     @Override
     public void onEnd(RuntimeException reason) {
       stop(reason);
+      if (reason instanceof CompactedException) {
+        start();
+      }
     }
 
     private void stop(Throwable reason) {

@@ -139,7 +139,8 @@ public final class Kv {
 
   /**
    * Creates a key unless it exists, and returns whether this call created it. The client retries if
-   * a response is lost, and the result is right even then.
+   * a response is lost, and the result is right even then. If the history that would tell is
+   * compacted, the call fails with {@link OutcomeUnknownException}.
    *
    * <p>For that, the key is created under a temporary lease and then detached from it, which takes
    * four commits and leaves it at version 2. An existing key costs one read. With a time to live,
@@ -156,8 +157,8 @@ public final class Kv {
 
   /**
    * Creates a key that expires, unless it exists, and returns whether this call created it. The
-   * client retries if a response is lost, and the result is right even then. An existing key keeps
-   * its value and its deadline.
+   * client retries if a response is lost, and the result is right even then, or unknown as in
+   * {@link #putIfAbsent(Bytes, Bytes)}. An existing key keeps its value and its deadline.
    *
    * <p>The attempt whose response was lost may still be under way. If the key is deleted in the
    * next seconds, that attempt can create it once more, until its time to live ends.

@@ -195,7 +195,7 @@ public final class Locks {
 
   /** Returns a barrier, at which clients wait until it is lifted. */
   public Barrier barrier(String name) {
-    return new Barrier(kv, watches, named(name, QueuePolicy.free(), Bytes.EMPTY), name);
+    return new Barrier(calls, kv, watches, named(name, QueuePolicy.free(), Bytes.EMPTY), name);
   }
 
   private NamedLock named(String name, QueuePolicy policy, Bytes value) {

@@ -50,7 +50,8 @@ public final class Observation implements AutoCloseable, WatchListener {
     if (closed) {
       return;
     }
-    watcher = watches.listen(Watch.prefix(election + "/").withoutResuming(), this);
+    Watch changes = Watch.prefix(election + "/").whileInContact(watches.contactLosses());
+    watcher = watches.listen(changes, this);
     // Read the leader once the watch has started, to see changes from before.
     Recovery.whenDone(
         watcher.started(),

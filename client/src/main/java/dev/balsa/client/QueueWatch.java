@@ -92,7 +92,7 @@ final class QueueWatch implements WatchListener {
     if (seen.more()) {
       load();
     } else {
-      follow(seen);
+      follow(seen, watches.contactLosses()); // the ticket's new key reveals any earlier restore
     }
   }
 
@@ -111,11 +111,12 @@ final class QueueWatch implements WatchListener {
     if (isClosed()) {
       return;
     }
+    long contactLosses = watches.contactLosses();
     Recovery.whenDone(
         ClientRuntime.detached(() -> QueueKeys.all(kv, prefix, anyKey(), policy.reader())),
         (found, failure) -> {
           if (failure == null) {
-            follow(found);
+            follow(found, contactLosses);
           } else if (failure instanceof UnavailableException
               || failure instanceof RetryLaterException) {
             calls.pause(RETRY_NANOS, () -> Recovery.guard(QueueWatch::load, this, fail));
@@ -135,9 +136,9 @@ final class QueueWatch implements WatchListener {
     return waiters.isEmpty() ? null : waiters.firstEntry().getValue().key();
   }
 
-  private void follow(GetResult found) {
+  private void follow(GetResult found, long contactLosses) {
     Watch changes = Watch.range(KeyRange.prefix(prefix)).fromRevision(found.revision() + 1);
-    Watcher fresh = watches.prepareShared(changes.withoutResuming(), this);
+    Watcher fresh = watches.prepareShared(changes.whileInContact(contactLosses), this);
     synchronized (this) {
       if (closed) {
         return;

@@ -39,6 +39,7 @@ final class RestoreDetector {
   // Written under the monitor.
   private volatile Position position = new Position(0, 0, 0);
   private volatile KeyState latest;
+  private volatile long contactLosses;
 
   /**
    * The latest state from before each loss of contact, until a server has confirmed it. No single
@@ -127,8 +128,14 @@ final class RestoreDetector {
     return header.getRevision() > 0 && header.getRevision() < seen.revision();
   }
 
+  /** How often a restore may have happened, whether or not the client can notice it. */
+  long contactLosses() {
+    return contactLosses;
+  }
+
   /** Notes that a restore may have happened, so that the next stream checks for it. */
   synchronized void contactLost() {
+    contactLosses = contactLosses + 1;
     if (latest != null && !unconfirmed.contains(latest)) {
       if (unconfirmed.size() == MAX_UNCONFIRMED) {
         unconfirmed.remove(1); // the first one may be the only one from before a restore

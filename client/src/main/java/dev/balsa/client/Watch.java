@@ -3,6 +3,7 @@ package dev.balsa.client;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchCreateRequest.FilterType;
+import java.util.OptionalLong;
 
 /**
  * A request to watch one key or a range of keys. Immutable: each method returns a new instance.
@@ -15,12 +16,12 @@ public final class Watch {
 
   private final WatchCreateRequest request;
   private final boolean progress;
-  private final boolean resumes;
+  private final OptionalLong lossesAtRead;
 
-  private Watch(WatchCreateRequest request, boolean progress, boolean resumes) {
+  private Watch(WatchCreateRequest request, boolean progress, OptionalLong lossesAtRead) {
     this.request = request;
     this.progress = progress;
-    this.resumes = resumes;
+    this.lossesAtRead = lossesAtRead;
   }
 
   /** Watches one key. */
@@ -44,7 +45,7 @@ public final class Watch {
     return new Watch(
         WatchCreateRequest.newBuilder().setKey(range.wireKey()).setRangeEnd(end).build(),
         false,
-        true);
+        OptionalLong.empty());
   }
 
   /**
@@ -53,23 +54,25 @@ public final class Watch {
    * <p>To follow a read without a gap, start at the read's revision plus one.
    */
   public Watch fromRevision(long revision) {
-    return new Watch(request.toBuilder().setStartRevision(revision).build(), progress, resumes);
+    return new Watch(
+        request.toBuilder().setStartRevision(revision).build(), progress, lossesAtRead);
   }
 
   /** Includes the previous value in each event. */
   public Watch withPrevious() {
-    return new Watch(request.toBuilder().setPrevKv(true).build(), progress, resumes);
+    return new Watch(request.toBuilder().setPrevKv(true).build(), progress, lossesAtRead);
   }
 
   /** Leaves out deletions. */
   public Watch putsOnly() {
     return new Watch(
-        request.toBuilder().addFilters(FilterType.NODELETE).build(), progress, resumes);
+        request.toBuilder().addFilters(FilterType.NODELETE).build(), progress, lossesAtRead);
   }
 
   /** Leaves out puts. */
   public Watch deletesOnly() {
-    return new Watch(request.toBuilder().addFilters(FilterType.NOPUT).build(), progress, resumes);
+    return new Watch(
+        request.toBuilder().addFilters(FilterType.NOPUT).build(), progress, lossesAtRead);
   }
 
   /**
@@ -77,20 +80,22 @@ public final class Watch {
    * delivered; see {@link WatchListener#onProgress}.
    */
   public Watch withProgress() {
-    return new Watch(request, true, resumes);
+    return new Watch(request, true, lossesAtRead);
   }
 
   /**
-   * Makes the watch end with a {@link CompactedException} where it would resume, so that its owner
-   * reads the keys again. A watch that resumes after a restore that the client has missed skips
-   * changes, and nobody may wait for such a change for ever.
+   * Makes the watch end with a {@link CompactedException} where it would start or resume after a
+   * loss of contact, so that its owner reads the keys again. It could otherwise skip changes after
+   * a restore that the client has missed, and nobody may wait for such a change for ever.
+   *
+   * @param contactLosses {@link Watches#contactLosses} from before the owner's read
    */
-  Watch withoutResuming() {
-    return new Watch(request, progress, false);
+  Watch whileInContact(long contactLosses) {
+    return new Watch(request, progress, OptionalLong.of(contactLosses));
   }
 
-  boolean resumes() {
-    return resumes;
+  boolean isOutdated(long contactLosses) {
+    return lossesAtRead.orElse(contactLosses) != contactLosses;
   }
 
   WatchCreateRequest request() {

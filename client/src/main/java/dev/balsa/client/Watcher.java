@@ -58,7 +58,6 @@ public final class Watcher implements AutoCloseable {
   private long id;
   private boolean terminated;
   private boolean disconnected;
-  private boolean reassigned;
   private long nextRevision;
   private long epoch;
   private final List<Event> held = new ArrayList<>();
@@ -167,7 +166,6 @@ public final class Watcher implements AutoCloseable {
   }
 
   void assignTo(SharedWatchStream newStream, long newId) {
-    reassigned = id != 0;
     stream = newStream;
     id = newId;
     held.clear();
@@ -190,7 +188,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   void created(long storeRevision) {
-    if (reassigned && !watch.resumes()) { // only now, so that the owner's read finds a server
+    if (watch.isOutdated(streams.calls.restores().contactLosses())) {
       leaveStream();
       end(new CompactedException("the watch was interrupted", 0, null));
       return;

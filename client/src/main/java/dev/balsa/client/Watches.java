@@ -70,6 +70,11 @@ public final class Watches {
     return new Watcher(streams, keys, watch, listener, Long.MAX_VALUE, Watcher.INLINE);
   }
 
+  /** See {@link Watch#whileInContact}. */
+  long contactLosses() {
+    return streams.calls.restores().contactLosses();
+  }
+
   void start(Watcher watcher) {
     streams.add(watcher);
   }

@@ -23,6 +23,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +42,7 @@ class MissedRestoreTest {
   private static final long LEASE = 7;
 
   private final BlockingQueue<Long> watched = new LinkedBlockingQueue<>();
+  private final RequestTap tap = new RequestTap();
   private EmbeddedBalsa original;
   private EmbeddedBalsa restored;
   private volatile EmbeddedBalsa serving;
@@ -56,7 +58,7 @@ class MissedRestoreTest {
         BalsaClient.builder()
             .endpoints("cluster")
             .channels(name -> serving.member(0).channelBuilder())
-            .interceptors(new WatchedRevisions())
+            .interceptors(tap, new WatchedRevisions())
             .build();
     lease = client.leases().keep(LEASE).await();
   }
@@ -159,6 +161,39 @@ class MissedRestoreTest {
 
     open.await();
     assertEquals(0, client.restoresDetected());
+  }
+
+  @Test
+  void aBarrierOpensIfTheRestoreComesBetweenItsReadAndItsWatch() throws InterruptedException {
+    putInto(original, "gate/7");
+    putInto(restored, "gate/7");
+    original.client().kv().put("other", "lost").await();
+    restored.client().kv().delete("gate/7").await();
+    BlockingQueue<Runnable> reads = tap.delayNextReadResponse();
+    Reply<?> open = client.locks().barrier("gate").pass();
+    Runnable response = reads.take();
+    serving = restored;
+    original.member(0).stop();
+    client.kv().get("connected").await();
+
+    response.run();
+
+    open.await();
+    assertEquals(0, client.restoresDetected());
+  }
+
+  @Test
+  void aBarrierWaitsOnIfItsReadFailsAfterAReconnect() throws InterruptedException {
+    putInto(original, "gate/7");
+    putInto(restored, "gate/7");
+    Reply<?> open = client.locks().barrier("gate").pass();
+    awaitWatchAt(1);
+    tap.failNextRead(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: heap share exceeded"));
+
+    restoreAndDelete("gate/7");
+
+    open.await();
+    assertFalse(tap.willFailRead());
   }
 
   @Test

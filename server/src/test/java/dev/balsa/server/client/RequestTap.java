@@ -26,10 +26,12 @@ final class RequestTap implements ClientInterceptor {
   private final AtomicInteger keyWatches = new AtomicInteger();
   private final AtomicInteger holderChecks = new AtomicInteger();
   private final AtomicReference<Status> lostResponse = new AtomicReference<>();
+  private final AtomicReference<Status> readFailure = new AtomicReference<>();
+  private final AtomicReference<BlockingQueue<Runnable>> delayedLoss = new AtomicReference<>();
+  private final AtomicReference<BlockingQueue<Runnable>> delayedRead = new AtomicReference<>();
   private volatile Status refusal;
   private volatile Status everyResponse;
   private volatile BlockingQueue<Runnable> delayedWatches;
-  private volatile BlockingQueue<Runnable> delayedLosses;
 
   /** Returns the methods that were called since the last time, such as {@code Txn}. */
   List<String> drain() {
@@ -67,9 +69,10 @@ final class RequestTap implements ClientInterceptor {
 
   /** Like {@link #loseNextTransactionResponse}; the result receives the task that ends the call. */
   BlockingQueue<Runnable> loseNextTransactionResponseLater() {
-    delayedLosses = new LinkedBlockingQueue<>();
+    BlockingQueue<Runnable> delayed = new LinkedBlockingQueue<>();
+    delayedLoss.set(delayed);
     loseNextTransactionResponse();
-    return delayedLosses;
+    return delayed;
   }
 
   /** Transactions take effect, but end with this status. */
@@ -88,6 +91,22 @@ final class RequestTap implements ClientInterceptor {
     return delayedWatches;
   }
 
+  /** Holds back the end of the next read; the result receives the task that ends it. */
+  BlockingQueue<Runnable> delayNextReadResponse() {
+    BlockingQueue<Runnable> delayed = new LinkedBlockingQueue<>();
+    delayedRead.set(delayed);
+    return delayed;
+  }
+
+  /** The next read of a range of keys ends with this status. */
+  void failNextRead(Status status) {
+    readFailure.set(status);
+  }
+
+  boolean willFailRead() {
+    return readFailure.get() != null;
+  }
+
   private Status nextResponse() {
     Status lost = lostResponse.getAndSet(null);
     return lost != null ? lost : everyResponse;
@@ -98,20 +117,24 @@ final class RequestTap implements ClientInterceptor {
       MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
     String name = method.getBareMethodName();
     Status refused = name.equals("Txn") ? refusal : null;
-    Status replaced = name.equals("Txn") && refused == null ? nextResponse() : refused;
+    Status lost = name.equals("Txn") && refused == null ? nextResponse() : refused;
+    boolean reads = name.equals("Range");
+    BlockingQueue<Runnable> delayedEnd =
+        reads ? delayedRead.getAndSet(null) : lost == null ? null : delayedLoss.getAndSet(null);
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+      private volatile Status replaced = lost;
+
       @Override
       public void start(Listener<A> listener, Metadata headers) {
         super.start(
             new SimpleForwardingClientCallListener<>(listener) {
               @Override
               public void onClose(Status status, Metadata trailers) {
-                BlockingQueue<Runnable> delayed = replaced == null ? null : delayedLosses;
-                if (delayed == null) {
-                  super.onClose(replaced == null ? status : replaced, trailers);
+                Status ending = replaced == null ? status : replaced;
+                if (delayedEnd == null) {
+                  super.onClose(ending, trailers);
                 } else {
-                  delayedLosses = null;
-                  delayed.add(() -> super.onClose(replaced, trailers));
+                  delayedEnd.add(() -> super.onClose(ending, trailers));
                 }
               }
             },
@@ -120,6 +143,9 @@ final class RequestTap implements ClientInterceptor {
 
       @Override
       public void sendMessage(Q message) {
+        if (message instanceof RangeRequest range && !range.getRangeEnd().isEmpty()) {
+          replaced = readFailure.getAndSet(null);
+        }
         if (isHolderCheck(message)) {
           holderChecks.incrementAndGet();
           if (message instanceof WatchRequest) {
