@@ -80,9 +80,7 @@ public final class Barrier {
     check(
         open,
         failure -> {
-          boolean temporary =
-              failure instanceof UnavailableException || failure instanceof RetryLaterException;
-          if (temporary && calls.permanentOutage() == null) {
+          if (calls.isTemporary(failure)) {
             calls.pause(RETRY_NANOS, () -> calls.execute(1, open, () -> checkAgain(open)));
           } else {
             open.completeExceptionally(failure);

@@ -263,6 +263,12 @@ final class ClientRuntime {
         : null;
   }
 
+  /** Whether a read that has failed for this reason may succeed later. */
+  boolean isTemporary(Throwable failure) {
+    return (failure instanceof UnavailableException || failure instanceof RetryLaterException)
+        && permanentOutage() == null;
+  }
+
   boolean isClosed() {
     return endpoints.isClosed();
   }

@@ -105,6 +105,9 @@ public final class Observation implements AutoCloseable, WatchListener {
   }
 
   private void end(Throwable reason) {
+    synchronized (this) {
+      closed = true;
+    }
     if (ended.completeExceptionally(reason) && !(reason instanceof ClientClosedException)) {
       System.getLogger(Observation.class.getName())
           .log(
@@ -137,7 +140,7 @@ public final class Observation implements AutoCloseable, WatchListener {
   }
 
   private void seen(Optional<KeyValue> leader, Throwable failure) {
-    if (failure != null && !isTemporary(Reply.reason(failure))) {
+    if (failure != null && !calls.isTemporary(Reply.reason(failure))) {
       end(Reply.reason(failure));
       close();
       return;
@@ -161,10 +164,6 @@ public final class Observation implements AutoCloseable, WatchListener {
     } else if (again) {
       refresh();
     }
-  }
-
-  private static boolean isTemporary(Throwable failure) {
-    return failure instanceof UnavailableException || failure instanceof RetryLaterException;
   }
 
   private void notifyObserver(Optional<KeyValue> leader) {

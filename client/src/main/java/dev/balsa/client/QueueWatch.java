@@ -117,8 +117,7 @@ final class QueueWatch implements WatchListener {
         (found, failure) -> {
           if (failure == null) {
             follow(found, contactLosses);
-          } else if (failure instanceof UnavailableException
-              || failure instanceof RetryLaterException) {
+          } else if (calls.isTemporary(failure)) {
             calls.pause(RETRY_NANOS, () -> Recovery.guard(QueueWatch::load, this, fail));
           } else {
             fail(failure);

@@ -2,6 +2,7 @@ package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.LeaseGrantRequest;
@@ -13,6 +14,7 @@ import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
+import dev.balsa.client.UnavailableException;
 import dev.balsa.embedded.EmbeddedBalsa;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -24,6 +26,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
@@ -194,6 +197,25 @@ class MissedRestoreTest {
 
     open.await();
     assertFalse(tap.willFailRead());
+  }
+
+  @Test
+  void aWaiterThatReadsItsQueueAgainFailsWhenItsEmbeddedMemberIsClosed() throws Exception {
+    try (BalsaClient local =
+        original.clientBuilder().interceptors(tap, new WatchedRevisions()).build()) {
+      putInto(original, "job/7");
+      Reply<HeldLock> waiter = local.locks().acquire("job", Duration.ofHours(1));
+      awaitWatchAt(1);
+      tap.refuseTransactions(Status.UNAVAILABLE);
+      tap.drain();
+      original.member(0).stop();
+      original.member(0).start();
+      tap.await("Txn");
+
+      original.close();
+
+      assertThrows(UnavailableException.class, waiter::await);
+    }
   }
 
   @Test

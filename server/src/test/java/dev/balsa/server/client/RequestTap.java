@@ -40,6 +40,14 @@ final class RequestTap implements ClientInterceptor {
     return methods;
   }
 
+  /** Waits for a call of this method, and forgets the earlier ones. */
+  void await(String method) throws InterruptedException {
+    String called = "";
+    while (!called.equals(method)) {
+      called = requests.take();
+    }
+  }
+
   int watchesCreated() {
     return watches.get();
   }
