@@ -40,12 +40,12 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
   }
 
   /**
-   * A store on the heap takes no snapshot in etcd's format, as a real one would. After a removal,
-   * the quorum that has to finish the move may need a member that waits for one; so once the faults
-   * have ended, it gets the same state in Balsa's format.
+   * A store on the heap takes no snapshot in etcd's format, as a real one would. But the run cannot
+   * begin or end while a member waits for one; so before and after the faults, it gets the same
+   * state in Balsa's format.
    */
   private StoreLocation.Outgoing receivable(StoreLocation.Outgoing copy) {
-    if (!(copy instanceof EtcdSnapshot) || !machine.world.nemesis.hasEnded()) {
+    if (!(copy instanceof EtcdSnapshot) || machine.world.nemesis.isActive()) {
       return copy;
     }
     try (copy) {

@@ -41,7 +41,9 @@ final class SimStoreLocation extends MemoryStoreLocation {
 
   SimStoreLocation duplicateFor(Machine owner) {
     try {
-      return new SimStoreLocation(owner, read(bytes(backend())));
+      SimStoreLocation copy = new SimStoreLocation(owner, read(bytes(backend())));
+      copyReceivedTo(copy);
+      return copy;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -119,6 +119,12 @@ class ApplicationsTest {
     run(AppSettings.draw(1_498_210_773L));
   }
 
+  @Test
+  @Tag("extended")
+  void aCopyOfTheDisksHasTheSnapshotThatAMemberIsInstalling() throws InterruptedException {
+    run(AppSettings.draw(2_859_715_984L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }

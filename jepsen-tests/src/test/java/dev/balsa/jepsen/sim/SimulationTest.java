@@ -150,6 +150,23 @@ class SimulationTest {
         assertClean(1541407449L, 1, List.of("--features=backups", "--mistakes=none", "--voters=1"));
   }
 
+  @Test
+  @Tag("extended")
+  void aMemberOfAClusterFromEtcdGetsASnapshotBeforeTheFaultsBegin() {
+    var unused =
+        assertClean(2879296658L, 1, List.of("--features=from-etcd,users", "--mistakes=none"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aShareDoesNotGrowAfterACrashAtHalfOfItsLimit() {
+    var unused =
+        assertClean(
+            2879294019L,
+            1,
+            List.of("--features=small-shares", "--mistakes=last-copy", "--voters=2"));
+  }
+
   /** The output names the first seed, and for each failure the command that reproduces it. */
   private static String assertClean(long first, long count, List<String> options) {
     List<String> arguments = new ArrayList<>(options);

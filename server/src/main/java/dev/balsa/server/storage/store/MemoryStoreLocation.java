@@ -50,6 +50,11 @@ public class MemoryStoreLocation implements StoreLocation {
     return closeInto(new MemoryStoreLocation(backend.crashed()));
   }
 
+  /** Gives a copy of this location, which must not be open, the snapshot that it has received. */
+  protected final synchronized void copyReceivedTo(MemoryStoreLocation copy) throws IOException {
+    copy.received = received == null ? null : read(bytes(received));
+  }
+
   /** Closes this location, and passes a received snapshot on to its successor. */
   protected final synchronized <H extends MemoryStoreLocation> H closeInto(H successor) {
     closed = true;
