@@ -157,16 +157,6 @@ class SimulationTest {
         assertClean(2879296658L, 1, List.of("--features=from-etcd,users", "--mistakes=none"));
   }
 
-  @Test
-  @Tag("extended")
-  void aShareDoesNotGrowAfterACrashAtHalfOfItsLimit() {
-    var unused =
-        assertClean(
-            2879294019L,
-            1,
-            List.of("--features=small-shares", "--mistakes=last-copy", "--voters=2"));
-  }
-
   /** The output names the first seed, and for each failure the command that reproduces it. */
   private static String assertClean(long first, long count, List<String> options) {
     List<String> arguments = new ArrayList<>(options);

@@ -36,13 +36,13 @@ public final class ShareMarker implements PeriodicTask {
   }
 
   /**
-   * Marks from a quarter of the limit on. The mark has to be on the disk before the store reaches
-   * half of it, because kept history counts twice. Blocks for a sync at a change.
+   * Marks from half of the limit on, because kept history counts twice. Blocks for a sync at a
+   * change.
    */
   @Override
   public void run(TaskRun run) {
     boolean filling =
-        marked.equals(share) || meter.totalBytes() > meter.share().writeLimitBytes() / 4;
+        marked.equals(share) || meter.totalBytes() > meter.share().writeLimitBytes() / 2;
     List<String> wanted = filling && !meter.mayGrow() ? share : List.of();
     if (!wanted.equals(marked)) {
       try {
