@@ -281,10 +281,6 @@ final class SimNemesis {
     later("rot in copies", () -> machine.rotOneIn(0));
   }
 
-  boolean hasEnded() {
-    return over;
-  }
-
   void end() {
     over = true;
     world.trace.event(Kind.FAULT, -1);
