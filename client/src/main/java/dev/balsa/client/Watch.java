@@ -86,7 +86,7 @@ public final class Watch {
   /**
    * Makes the watch end with a {@link CompactedException} where it would start or resume after a
    * loss of contact, so that its owner reads the keys again. It could otherwise skip changes after
-   * a restore that the client has missed, and nobody may wait for such a change for ever.
+   * a restore that the client has missed, and its owner would wait for one of them for ever.
    *
    * @param contactLosses {@link Watches#contactLosses} from before the owner's read
    */
