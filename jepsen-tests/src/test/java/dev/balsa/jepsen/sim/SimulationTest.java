@@ -157,6 +157,13 @@ class SimulationTest {
         assertClean(2879296658L, 1, List.of("--features=from-etcd,users", "--mistakes=none"));
   }
 
+  @Test
+  @Tag("extended")
+  void noDiskHangsWhileAnotherVoterHasYetToNoticeALostFile() {
+    var unused =
+        assertClean(1281467142L, 1, List.of("--features=encryption", "--mistakes=last-copy"));
+  }
+
   /** The output names the first seed, and for each failure the command that reproduces it. */
   private static String assertClean(long first, long count, List<String> options) {
     List<String> arguments = new ArrayList<>(options);
