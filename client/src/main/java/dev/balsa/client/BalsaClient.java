@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.EnvironmentHolder;
+import dev.balsa.client.env.ReadFailures;
 import io.grpc.ClientInterceptor;
 import java.time.Duration;
 import java.util.Arrays;
@@ -46,6 +47,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
   private BalsaClient(ClientSettings settings) {
     super(settings.environment());
     calls = new ClientRuntime(settings);
+    ReadFailures failures = calls::isTemporary;
+    failures.applyTo(this);
     KeyPrefix keys = new KeyPrefix(settings.namespace());
     watchStreams = new WatchStreamPool(calls);
     leaseRenewer = new LeaseRenewer(calls);

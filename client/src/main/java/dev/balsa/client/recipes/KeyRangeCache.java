@@ -9,14 +9,13 @@ import dev.balsa.client.Get;
 import dev.balsa.client.GetResult;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
-import dev.balsa.client.RetryLaterException;
-import dev.balsa.client.UnavailableException;
 import dev.balsa.client.Watch;
 import dev.balsa.client.WatchBatch;
 import dev.balsa.client.WatchEvent;
 import dev.balsa.client.WatchListener;
 import dev.balsa.client.Watcher;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.ReadFailures;
 import dev.balsa.client.env.Recovery;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -240,7 +239,7 @@ public final class KeyRangeCache implements AutoCloseable {
             }
           } else if (failure instanceof CompactedException || (at > 0 && isFuture(failure))) {
             load();
-          } else if (isTemporary(failure)) {
+          } else if (ReadFailures.of(client).isTemporary(failure)) {
             loadLater(failure);
           } else {
             end(failure);
@@ -291,10 +290,6 @@ public final class KeyRangeCache implements AutoCloseable {
     return reason instanceof BalsaException known
         ? known
         : new IllegalStateException("the cache of " + range + " is not up to date", reason);
-  }
-
-  private static boolean isTemporary(Throwable failure) {
-    return failure instanceof UnavailableException || failure instanceof RetryLaterException;
   }
 
   private void loadedPage(

@@ -14,6 +14,7 @@ import dev.balsa.client.Lease;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Observation;
 import dev.balsa.client.RetryLaterException;
+import dev.balsa.client.UnavailableException;
 import dev.balsa.client.discovery.BalsaNameResolverProvider;
 import dev.balsa.client.discovery.Discovery;
 import dev.balsa.client.discovery.RoundRobin;
@@ -39,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +77,29 @@ class TemporaryErrorsTest {
       busy.accept(KVGrpc.getRangeMethod());
       cache.awaitRevision(last).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertEquals("1", cache.get("c/a").orElseThrow().valueText());
+    }
+  }
+
+  @Test
+  void aCacheWhoseMemberIsClosedWhileItLoadsAgainEnds() throws Exception {
+    EmbeddedBalsa own = EmbeddedBalsa.start();
+    try (BalsaClient client = client(own);
+        KeyRangeCache cache = KeyRangeCache.follow(client, KeyRange.prefix("c/"))) {
+      try (own) {
+        cache.ready().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        busy.refuse(WatchGrpc.getWatchMethod());
+        own.member(0).stop();
+        own.member(0).start();
+        own.client().kv().put("c/a", "1").await();
+        own.client().kv().compact(own.client().kv().put("other", "1").await().revision()).await();
+        busy.refuse(KVGrpc.getRangeMethod());
+        busy.accept(WatchGrpc.getWatchMethod());
+        busy.refused.take();
+      }
+      var ended = cache.ended().toCompletableFuture();
+      assertThrows(
+          ExecutionException.class, () -> ended.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+      assertThrows(UnavailableException.class, () -> cache.get("c/a"));
     }
   }
 
