@@ -24,10 +24,11 @@ final class ElasticShare {
   private volatile boolean unchecked;
   private volatile boolean learner;
 
-  private volatile boolean resumed;
+  private volatile ShareUse earlierUse = ShareUse.NONE;
 
   // These stay set, because a store with a retention shrinks and grows again.
   private volatile boolean tooSmallAtStart;
+  private volatile boolean beyondAtStart;
   private volatile boolean exceeded;
   private volatile boolean beyondByUncheckedWrites;
 
@@ -51,8 +52,8 @@ final class ElasticShare {
     starting = false;
   }
 
-  void resumed() {
-    resumed = true;
+  void resumed(ShareUse use) {
+    earlierUse = use;
   }
 
   boolean isOversized() {
@@ -64,7 +65,12 @@ final class ElasticShare {
   }
 
   private boolean hadNoSay() {
-    return (tooSmallAtStart && !resumed) || beyondByUncheckedWrites;
+    return beyondByUncheckedWrites
+        || switch (earlierUse) {
+          case NONE -> tooSmallAtStart;
+          case LIGHT -> beyondAtStart;
+          case HEAVY -> false;
+        };
   }
 
   boolean isGrowing() {
@@ -86,6 +92,9 @@ final class ElasticShare {
     }
     if (starting && storeBytes + keptBytes > configured.writeLimitBytes()) {
       tooSmallAtStart = true;
+    }
+    if (starting && beyond) {
+      beyondAtStart = true;
     }
     if (beyond && unchecked) {
       beyondByUncheckedWrites = true;

@@ -100,9 +100,9 @@ public final class HeapMeter implements Applier.DeletionCheck {
     limits.started();
   }
 
-  /** Notes that the store has grown under this share, which therefore holds however full it is. */
-  public void resumed() {
-    limits.resumed();
+  /** Notes how far the member had used this share before its start. */
+  public void resumed(ShareUse use) {
+    limits.resumed(use);
   }
 
   /** Whether the share may grow beyond its configured size. */

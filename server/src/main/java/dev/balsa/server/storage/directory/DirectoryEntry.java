@@ -69,7 +69,10 @@ public enum DirectoryEntry {
   FOUNDING_FORMAT(
       Place.LOG, "founding-format-N", "[1-9][0-9]{0,8}", "the format that a founder asks for"),
   HEAP_SHARE(
-      Place.LOG, "heap-share-BYTES", "[0-9]{1,19}", "the share that the store has grown under"),
+      Place.LOG,
+      "heap-share-BYTES",
+      "[0-9]{1,19}(-light)?",
+      "the last heap share; `-light` while little of it was used"),
   RETENTION(
       Place.LOG,
       "retention-ID",
