@@ -1,6 +1,7 @@
 package dev.balsa.server.storage.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,12 +14,23 @@ class FreeHeapTest {
 
   @Test
   void theHeapHasRoomForWhatFitsAndNoMoreHoweverOftenItIsAsked() throws Exception {
+    assertEquals("true true false false ".repeat(Host.ROUNDS), answers(1_000));
+  }
+
+  /** Whether what fits is found then depends on the milliseconds between two collections. */
+  @Test
+  void referencesThatAgeAtOnceAsInANearlyFullHeapNeverFeignRoom() throws Exception {
+    String answers = answers(0);
+    assertTrue(answers.matches("(\\w+ \\w+ false false )".repeat(Host.ROUNDS)), answers);
+  }
+
+  private static String answers(int referenceMillisPerFreeMebibyte) throws Exception {
     Process jvm =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx96m",
                 "-XX:+UseSerialGC",
-                "-XX:SoftRefLRUPolicyMSPerMB=0", // references age at once, as in a nearly full heap
+                "-XX:SoftRefLRUPolicyMSPerMB=" + referenceMillisPerFreeMebibyte,
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
@@ -26,8 +38,7 @@ class FreeHeapTest {
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     try {
-      String answers = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertEquals("true true false false ".repeat(Host.ROUNDS), answers);
+      return new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } finally {
       jvm.destroyForcibly();
     }
