@@ -155,6 +155,19 @@ class EmbeddedStateTest {
   }
 
   @Test
+  void aCacheThatHasEndedBeforeItsFirstLoadAcceptsListeners() {
+    EmbeddedBalsa balsa = EmbeddedBalsa.start();
+    try (BalsaClient client = balsa.clientBuilder().build()) {
+      balsa.close();
+      try (KeyRangeCache cache = KeyRangeCache.follow(client, KeyRange.prefix("a"))) {
+        assertThrows(CompletionException.class, cache.ended().toCompletableFuture()::join);
+        cache.listen((key, before, after) -> {});
+        assertThrows(CompletionException.class, cache.ready().toCompletableFuture()::join);
+      }
+    }
+  }
+
+  @Test
   void aClientThatOutlivesItsServerSaysSo() {
     EmbeddedBalsa balsa = EmbeddedBalsa.start();
     try (BalsaClient client = balsa.clientBuilder().requestTimeout(FOREVER).build()) {

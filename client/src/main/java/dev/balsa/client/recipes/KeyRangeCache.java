@@ -208,9 +208,9 @@ public final class KeyRangeCache implements AutoCloseable {
     }
   }
 
-  /** A cache that is still loading accepts listeners, also during an outage. */
+  /** A cache that has never been loaded accepts listeners; {@link #ready} reports its failure. */
   private synchronized NavigableMap<Bytes, KeyValue> existing() {
-    return loadedOnce || endReason != null ? snapshot() : Collections.emptyNavigableMap();
+    return loadedOnce ? snapshot() : Collections.emptyNavigableMap();
   }
 
   private void load() {
