@@ -285,13 +285,13 @@ public final class Lease implements AutoCloseable {
       if (reason == null) {
         each.leaseEnded(null);
       } else { // one holder's callback may block
-        renewer.calls.execute(1, each.lost(), () -> each.leaseEnded(reason));
+        renewer.execute(1, each.lost(), () -> each.leaseEnded(reason));
       }
     }
     if (reason == null) {
       boolean ignored = lost.cancel(false);
     } else {
-      renewer.calls.execute(1, lost, () -> lost.complete(reason));
+      renewer.execute(1, lost, () -> lost.complete(reason));
     }
   }
 

@@ -26,9 +26,7 @@ public final class Observation implements AutoCloseable, WatchListener {
   private Watcher watcher;
   private boolean refreshing;
   private boolean refreshAgain;
-
-  /** Also set without the monitor: a watch may end while the client holds that of its streams. */
-  private volatile boolean closed;
+  private boolean closed;
 
   Observation(
       ClientRuntime calls,
@@ -107,7 +105,9 @@ public final class Observation implements AutoCloseable, WatchListener {
   }
 
   private void end(Throwable reason) {
-    closed = true;
+    synchronized (this) {
+      closed = true;
+    }
     if (ended.completeExceptionally(reason) && !(reason instanceof ClientClosedException)) {
       System.getLogger(Observation.class.getName())
           .log(

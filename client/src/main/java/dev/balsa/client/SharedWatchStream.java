@@ -191,7 +191,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       }
     }
     if (reached != null) {
-      reached.deliverInline();
+      reached.deliverQueued();
     }
     call.request(1);
   }

@@ -77,6 +77,27 @@ abstract class StreamOpener {
     }
   }
 
+  /**
+   * Runs a callback as {@link ClientRuntime#execute} does, but never under this monitor. A direct
+   * executor would, and the callback may need the lock of a thread that waits for the monitor.
+   */
+  final void execute(int depth, Reply<?> reply, Runnable callback) {
+    if (!Thread.holdsLock(this)) {
+      calls.execute(depth, reply, callback);
+      return;
+    }
+    calls.execute(
+        depth,
+        reply,
+        () -> {
+          if (Thread.holdsLock(this)) {
+            calls.environment().runLater(0, () -> calls.execute(depth, reply, callback));
+          } else {
+            callback.run();
+          }
+        });
+  }
+
   /** Returns the token for a new stream; null if a login is needed first. */
   String token() {
     return calls.tokens().current();

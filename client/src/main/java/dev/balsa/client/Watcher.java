@@ -37,7 +37,7 @@ public final class Watcher implements AutoCloseable {
   static final int MAX_EVENTS_WAITING = 4_096;
   static final long MAX_BYTES_WAITING = 8 << 20;
 
-  /** The depth of a listener that gets its events from {@link #deliverInline}. */
+  /** The depth of a listener that gets its events on the thread that has received them. */
   static final int INLINE = CallbackExecutor.URGENT;
 
   /** The estimated size of an event without its keys and values. */
@@ -201,7 +201,7 @@ public final class Watcher implements AutoCloseable {
       disconnected = false;
       signal(() -> listener.onResumed(next));
     }
-    streams.calls.execute(depth, started, () -> started.complete(next));
+    streams.execute(depth, started, () -> started.complete(next));
   }
 
   void lost(BalsaException cause) {
@@ -251,8 +251,8 @@ public final class Watcher implements AutoCloseable {
   }
 
   /**
-   * Delivers the events of a response. If it is a fragment, the events of its last revision are
-   * held back, because the next fragment may contain more of them.
+   * Queues the events of a response. If it is a fragment, the events of its last revision are held
+   * back, because the next fragment may contain more of them.
    */
   void events(WatchResponse response) {
     if (held.isEmpty() && !response.getFragment()) {
@@ -292,7 +292,7 @@ public final class Watcher implements AutoCloseable {
     return events.stream().mapToLong(Watcher::weight).sum();
   }
 
-  /** Delivers the events that have not been delivered before. */
+  /** Queues the events that have not been queued before. */
   private void deliver(List<Event> whole) {
     long bytes = 0;
     WatchEvent[] events = new WatchEvent[whole.size()];
@@ -311,9 +311,6 @@ public final class Watcher implements AutoCloseable {
       enqueue(() -> listener.onBatch(batch), count, bytes);
       nextRevision = revision + 1; // only now, because a batch that was not queued must come again
       pauseIfFull();
-      if (depth != INLINE) {
-        scheduleDelivery();
-      }
     }
   }
 
@@ -382,12 +379,14 @@ public final class Watcher implements AutoCloseable {
   }
 
   private void dispatch() {
-    streams.calls.execute(depth, null, deliverAll);
+    streams.execute(depth, null, deliverAll);
   }
 
   /** Called by a stream after {@link #events}, when it no longer holds the monitor. */
-  void deliverInline() {
-    if (depth == INLINE && beginDelivery()) {
+  void deliverQueued() {
+    if (depth != INLINE) {
+      scheduleDelivery();
+    } else if (beginDelivery()) {
       Recovery.guard(RequestQueue::runDelivery, deliverAll, dispatchAgain);
     }
   }
