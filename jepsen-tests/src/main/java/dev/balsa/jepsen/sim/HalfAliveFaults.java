@@ -89,7 +89,7 @@ final class HalfAliveFaults {
 
   /** Lets one voter of a healthy cluster be half alive until the others have coped with it. */
   void playAlone(long timeoutNanos) {
-    // A member that has lost a file may notice that at any time, and would be a second failure.
+    // A damaged member may notice that at any time, and would then be a second failure.
     if (!playsAlone || world.members().stream().anyMatch(Machine::isDamaged)) {
       return;
     }
