@@ -26,7 +26,9 @@ public final class Observation implements AutoCloseable, WatchListener {
   private Watcher watcher;
   private boolean refreshing;
   private boolean refreshAgain;
-  private boolean closed;
+
+  /** Also set without the monitor: a watch may end while the client holds that of its streams. */
+  private volatile boolean closed;
 
   Observation(
       ClientRuntime calls,
@@ -105,9 +107,7 @@ public final class Observation implements AutoCloseable, WatchListener {
   }
 
   private void end(Throwable reason) {
-    synchronized (this) {
-      closed = true;
-    }
+    closed = true;
     if (ended.completeExceptionally(reason) && !(reason instanceof ClientClosedException)) {
       System.getLogger(Observation.class.getName())
           .log(

@@ -260,6 +260,7 @@ class WaitingRequestsTest {
     CampaignRequest campaign =
         CampaignRequest.newBuilder().setLease(lease).setValue(RANGE.getKey()).build();
     List<Object> proposed = new ArrayList<>();
+    long before = liveBytes();
     for (int i = 0; i < requests; i++) {
       Future<?> elected = ElectionGrpc.newFutureStub(channel).campaign(campaign);
       proposed.add(proposals.take());
@@ -267,11 +268,9 @@ class WaitingRequestsTest {
     }
     await(() -> connections.userMemory().usedBytes() == 0);
 
-    long withQueue = liveBytes();
+    // Other threads may still be dropping their copies of the cancelled calls.
+    await(() -> liveBytes() - before < (copies + 0.5) * requests * KEY_BYTES);
     assertEquals(requests, proposed.size());
-    proposed.clear();
-    long held = withQueue - liveBytes();
-    assertTrue(held < (copies + 0.5) * requests * KEY_BYTES, held + " bytes");
   }
 
   private void assertTwoWaitAndTheThirdIsRefused(Supplier<Future<String>> send) throws Exception {
