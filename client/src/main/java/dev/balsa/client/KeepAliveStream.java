@@ -121,6 +121,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
         Recovery.guard(KeepAliveStream::lost, this, status, renewer.restart);
       }
     }
+    renewer.runDeferred();
   }
 
   private void lost(Status status) {

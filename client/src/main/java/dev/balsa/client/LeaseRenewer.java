@@ -87,11 +87,14 @@ final class LeaseRenewer extends StreamOpener {
   }
 
   /** Renews a lease; on another server if the current one has not responded for too long. */
-  synchronized void renew(Lease lease) {
-    if (closed || !leases.contains(lease)) {
-      return;
-    }
-    Recovery.guard(LeaseRenewer::send, this, lease, restart);
+  void renew(Lease lease) {
+    locked(
+        () -> {
+          if (closed || !leases.contains(lease)) {
+            return;
+          }
+          Recovery.guard(LeaseRenewer::send, this, lease, restart);
+        });
   }
 
   private void send(Lease lease) {

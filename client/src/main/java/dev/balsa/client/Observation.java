@@ -27,7 +27,7 @@ public final class Observation implements AutoCloseable, WatchListener {
   private boolean refreshing;
   private boolean refreshAgain;
 
-  /** Also set without the monitor: a watch may end while the client holds that of its streams. */
+  /** Also set without the monitor, so that closing the client never waits for it. */
   private volatile boolean closed;
 
   Observation(

@@ -173,6 +173,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
                 RetryDecision.Advice.FAILOVER_ERRORS, new UnavailableException(text, failure)));
       }
     }
+    streams.runDeferred();
   }
 
   private void handle(WatchResponse response) {
@@ -190,6 +191,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
         reached = onResponse(response);
       }
     }
+    streams.runDeferred();
     if (reached != null) {
       reached.deliverQueued();
     }
@@ -240,6 +242,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
         Recovery.guard(SharedWatchStream::lost, this, status, streams.restart);
       }
     }
+    streams.runDeferred();
   }
 
   private void lost(Status status) {

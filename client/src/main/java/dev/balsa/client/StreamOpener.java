@@ -3,6 +3,9 @@ package dev.balsa.client;
 import dev.balsa.client.env.Recovery;
 import io.grpc.ClientCall;
 import io.grpc.Context;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -24,11 +27,19 @@ abstract class StreamOpener {
   /** The handler for a step that has thrown: it replaces all streams. */
   final Consumer<Throwable> restart = this::restart;
 
+  private final Queue<Deferred> deferred = new ConcurrentLinkedQueue<>();
+
   private boolean opening;
   private int failures;
 
   /** The server whose stream was lost last; null for none. */
   private Endpoint failed;
+
+  private record Deferred(Thread thread, Runnable callback) {
+    boolean isOfThisThread() {
+      return thread.equals(Thread.currentThread());
+    }
+  }
 
   StreamOpener(ClientRuntime calls, Backoff backoff) {
     this.calls = calls;
@@ -56,14 +67,19 @@ abstract class StreamOpener {
     Recovery.run(restart, thrown);
   }
 
-  private synchronized void restart(Throwable thrown) {
-    discardStreams(new UnavailableException("a stream failed in the client: " + thrown, thrown));
-    calls.restores().contactLost();
-    failures++;
-    retryLater();
-    if (failures == 1) {
-      Recovery.log(getClass(), "a stream failed in the client; it will be opened again", thrown);
-    }
+  private void restart(Throwable thrown) {
+    locked(
+        () -> {
+          discardStreams(
+              new UnavailableException("a stream failed in the client: " + thrown, thrown));
+          calls.restores().contactLost();
+          failures++;
+          retryLater();
+          if (failures == 1) {
+            Recovery.log(
+                getClass(), "a stream failed in the client; it will be opened again", thrown);
+          }
+        });
   }
 
   /**
@@ -79,7 +95,8 @@ abstract class StreamOpener {
 
   /**
    * Runs a callback as {@link ClientRuntime#execute} does, but never under this monitor. A direct
-   * executor would, and the callback may need the lock of a thread that waits for the monitor.
+   * executor would, and the callback may need the lock of a thread that waits for the monitor. It
+   * then runs when this thread calls {@link #runDeferred}.
    */
   final void execute(int depth, Reply<?> reply, Runnable callback) {
     if (!Thread.holdsLock(this)) {
@@ -91,11 +108,33 @@ abstract class StreamOpener {
         reply,
         () -> {
           if (Thread.holdsLock(this)) {
-            calls.environment().runLater(0, () -> calls.execute(depth, reply, callback));
+            Runnable guarded = new CallbackExecutor.Callback(callback, depth, reply);
+            deferred.add(new Deferred(Thread.currentThread(), guarded));
           } else {
             callback.run();
           }
         });
+  }
+
+  /** Runs a step under the monitor, and then the callbacks that it has deferred. */
+  final void locked(Runnable step) {
+    try {
+      synchronized (this) {
+        step.run();
+      }
+    } finally {
+      runDeferred();
+    }
+  }
+
+  /** Follows a block that changes streams under the monitor, if it cannot use {@link #locked}. */
+  final void runDeferred() {
+    if (deferred.isEmpty() || Thread.holdsLock(this)) {
+      return;
+    }
+    List<Deferred> due = deferred.stream().filter(Deferred::isOfThisThread).toList();
+    deferred.removeIf(Deferred::isOfThisThread);
+    due.forEach(each -> each.callback().run());
   }
 
   /** Returns the token for a new stream; null if a login is needed first. */
@@ -137,9 +176,12 @@ abstract class StreamOpener {
     }
   }
 
-  private synchronized void retry() {
-    opening = false;
-    openIfNeeded();
+  private void retry() {
+    locked(
+        () -> {
+          opening = false;
+          openIfNeeded();
+        });
   }
 
   private void retryLater() {
@@ -148,15 +190,18 @@ abstract class StreamOpener {
         calls.timer().after(backoff.nanos(failures, calls.environment().random()), this::retry);
   }
 
-  private synchronized void loggedIn(Throwable refused) {
-    if (refused == null) {
-      retry();
-    } else if (abortsOnLoginFailure(refused)) {
-      opening = false;
-    } else {
-      failures++;
-      retryLater();
-    }
+  private void loggedIn(Throwable refused) {
+    locked(
+        () -> {
+          if (refused == null) {
+            retry();
+          } else if (abortsOnLoginFailure(refused)) {
+            opening = false;
+          } else {
+            failures++;
+            retryLater();
+          }
+        });
   }
 
   /** Whether a stream is being opened. The caller holds the monitor. */

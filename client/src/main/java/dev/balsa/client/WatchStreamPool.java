@@ -39,22 +39,25 @@ final class WatchStreamPool extends StreamOpener {
     super(calls, new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000)));
   }
 
-  synchronized void add(Watcher watcher) {
-    if (closed) {
-      throw new ClientClosedException("the client is closed", null);
-    }
-    UnavailableException outage = calls.permanentOutage();
-    if (outage != null) {
-      watcher.end(outage);
-    } else if (!watcher.hasEnded()) {
-      all.add(watcher);
-      assign(watcher);
-    }
+  void add(Watcher watcher) {
+    locked(
+        () -> {
+          if (closed) {
+            throw new ClientClosedException("the client is closed", null);
+          }
+          UnavailableException outage = calls.permanentOutage();
+          if (outage != null) {
+            watcher.end(outage);
+          } else if (!watcher.hasEnded()) {
+            all.add(watcher);
+            assign(watcher);
+          }
+        });
   }
 
   /** Ends all watches, because no server will answer any more. */
-  synchronized void endAll(UnavailableException reason) {
-    List.copyOf(all).forEach(each -> each.end(reason));
+  void endAll(UnavailableException reason) {
+    locked(() -> List.copyOf(all).forEach(each -> each.end(reason)));
   }
 
   void forget(Watcher watcher) {
@@ -132,33 +135,39 @@ final class WatchStreamPool extends StreamOpener {
   /**
    * Moves watches on servers in other zones to the client's zone. Their listeners do not notice it.
    */
-  synchronized void moveToOwnZone() {
-    if (closed || isOpening()) {
-      return;
-    }
-    for (SharedWatchStream each : List.copyOf(streams)) {
-      if (!each.hasEnded() && !each.endpoint().isInClientZone()) {
-        streams.remove(each);
-        each.watchers().forEach(Watcher::moved);
-        unassigned.addAll(each.watchers());
-        each.abandon("a server in the client's zone is available again");
-        avoid(null);
-      }
-    }
-    openIfNeeded();
+  void moveToOwnZone() {
+    locked(
+        () -> {
+          if (closed || isOpening()) {
+            return;
+          }
+          for (SharedWatchStream each : List.copyOf(streams)) {
+            if (!each.hasEnded() && !each.endpoint().isInClientZone()) {
+              streams.remove(each);
+              each.watchers().forEach(Watcher::moved);
+              unassigned.addAll(each.watchers());
+              each.abandon("a server in the client's zone is available again");
+              avoid(null);
+            }
+          }
+          openIfNeeded();
+        });
   }
 
   /** Ends the watches from before a restore, and starts the others on a new stream. */
-  synchronized void restored(RestoreDetector.Restore restore) {
-    epoch = Math.max(epoch, restore.epoch());
-    for (SharedWatchStream each : List.copyOf(streams)) {
-      streams.remove(each);
-      each.watchers().forEach(Watcher::moved);
-      unassigned.addAll(each.watchers());
-      each.abandon("the cluster was restored");
-    }
-    List.copyOf(all).forEach(each -> each.restored(restore));
-    openIfNeeded();
+  void restored(RestoreDetector.Restore restore) {
+    locked(
+        () -> {
+          epoch = Math.max(epoch, restore.epoch());
+          for (SharedWatchStream each : List.copyOf(streams)) {
+            streams.remove(each);
+            each.watchers().forEach(Watcher::moved);
+            unassigned.addAll(each.watchers());
+            each.abandon("the cluster was restored");
+          }
+          List.copyOf(all).forEach(each -> each.restored(restore));
+          openIfNeeded();
+        });
   }
 
   /** Handles an unexpected end of a stream. The caller holds the monitor. */
@@ -234,5 +243,6 @@ final class WatchStreamPool extends StreamOpener {
       new ArrayList<>(streams).forEach(each -> each.abandon("the client was closed"));
       streams.clear();
     }
+    runDeferred();
   }
 }

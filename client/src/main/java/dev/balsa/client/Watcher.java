@@ -142,6 +142,7 @@ public final class Watcher implements AutoCloseable {
     }
     started.completeExceptionally(new ClientClosedException("the watch was closed", null));
     ended.complete(null);
+    streams.runDeferred();
   }
 
   /** Allows more batches to be delivered. */
@@ -445,5 +446,6 @@ public final class Watcher implements AutoCloseable {
         Recovery.guard(WatchStreamPool::assign, streams, this, streams.restart);
       }
     }
+    streams.runDeferred();
   }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,17 @@ class DirectExecutorTest {
       assertNoneWasHeld();
     }
     assertNoneWasHeld();
+  }
+
+  @Test
+  void theThreadThatClosesAClientEndsItsWatches(EmbeddedBalsa balsa) {
+    CompletableFuture<Thread> ender = new CompletableFuture<>();
+    try (BalsaClient client = balsa.clientBuilder().executor(Runnable::run).build()) {
+      Watcher watcher = client.watches().listen(Watch.key("k"), batch -> {});
+      long unused = watcher.started().await();
+      var ignored = watcher.ended().handle((done, why) -> ender.complete(Thread.currentThread()));
+    }
+    assertEquals(Thread.currentThread(), ender.getNow(null));
   }
 
   @Test
