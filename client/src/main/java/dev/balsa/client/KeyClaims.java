@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -49,7 +50,7 @@ final class KeyClaims {
     return leases.write(
         List.of(new ExpiringKey(key, ttlSeconds)),
         key.size() + value.size(),
-        lease -> claim(key, value, lease.get(0), kv::commitAtOnce));
+        lease -> claim(key, value, lease.get(0), kv::commitAtOnce, () -> {}));
   }
 
   /** Creates a key that lasts. */
@@ -74,16 +75,19 @@ final class KeyClaims {
   /** The caller cannot cancel these steps, because the lease would then be left behind. */
   private void grant(ReplyChain<Boolean> outer, Bytes key, Bytes value) {
     ReplyChain<Boolean> chain = new ReplyChain<>();
+    AtomicBoolean inDoubt = new AtomicBoolean();
     var unused = chain.reply().whenComplete(outer.reply()::settle);
     chain.step(
         () -> Leases.grantUnattended(calls, LASTING),
         lease ->
             chain.step(
-                () -> claim(key, value, lease, kv::commit),
+                () -> claim(key, value, lease, kv::commit, () -> inDoubt.set(true)),
                 won -> {
                   Runnable done = () -> chain.complete(won);
                   if (won) {
                     detach(chain, key, lease, done);
+                  } else if (inDoubt.get()) {
+                    stopLateAttempt(chain, lease, done);
                   } else {
                     revoke(chain, lease, done);
                   }
@@ -109,13 +113,34 @@ final class KeyClaims {
         failure -> done.run());
   }
 
-  /** This also keeps a late attempt from taking effect. If it fails, an empty lease is left. */
+  /** An attempt that got no response can create the key for as long as its lease exists. */
+  private void stopLateAttempt(ReplyChain<Boolean> chain, long lease, Runnable done) {
+    chain.step(
+        () -> Leases.revoke(calls, lease),
+        revoked -> done.run(),
+        failure -> {
+          if (Leases.NOT_FOUND.equals(failure.getMessage())) {
+            done.run();
+          } else {
+            chain.fail(unknown(failure));
+          }
+        });
+  }
+
+  /** If this fails, an empty lease is left. */
   private void revoke(ReplyChain<Boolean> chain, long lease, Runnable done) {
     chain.step(() -> Leases.revoke(calls, lease), revoked -> done.run(), failure -> done.run());
   }
 
+  /**
+   * @param onDoubt run if the first attempt gets no response, and so may still be under way
+   */
   private Reply<Boolean> claim(
-      Bytes key, Bytes value, long lease, Function<Txn, Reply<TxnResult>> commit) {
+      Bytes key,
+      Bytes value,
+      long lease,
+      Function<Txn, Reply<TxnResult>> commit,
+      Runnable onDoubt) {
     Txn create =
         Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0))
             .then(Put.of(key, value).withLease(lease));
@@ -126,6 +151,7 @@ final class KeyClaims {
         result -> chain.complete(result.succeeded()),
         failure -> {
           if (failure instanceof OutcomeUnknownException) {
+            onDoubt.run();
             repeat(chain, create, key, lease, before);
           } else {
             chain.fail(failure);

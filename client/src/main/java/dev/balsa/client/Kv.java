@@ -145,6 +145,10 @@ public final class Kv {
    * <p>For that, the key is created under a temporary lease and then detached from it, which takes
    * four commits and leaves it at version 2. An existing key costs one read. With a time to live,
    * one commit is enough.
+   *
+   * <p>An attempt whose response was lost may still be under way, so a call that has lost revokes
+   * that lease before it returns false; if it cannot, the outcome is unknown. If the rival's key is
+   * deleted meanwhile, the attempt can create the key until the revocation deletes it.
    */
   public Reply<Boolean> putIfAbsent(Bytes key, Bytes value) {
     return claims.create(key, value);

@@ -51,6 +51,11 @@ final class Effects {
     check(write);
   }
 
+  /** Notes that the client has taken a write back, which may therefore not succeed any more. */
+  void undone(String write) {
+    happened.remove(write);
+  }
+
   /** Notes that a write which has had no effect so far may still have one. */
   void mayHappenLater(String write) {
     denied.remove(write);

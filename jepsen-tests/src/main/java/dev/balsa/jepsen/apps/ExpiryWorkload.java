@@ -6,7 +6,9 @@ import dev.balsa.client.Kv;
 import dev.balsa.jepsen.apps.StoreMirror.Stored;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Threads compete for keys with {@code putIfAbsent}, and write keys and counters that expire. Each
@@ -25,6 +27,9 @@ final class ExpiryWorkload implements Workload {
 
   /** When each write and each counter may expire; only accessed by key. */
   private final Map<String, Long> earliestEnd = new HashMap<>();
+
+  /** The claims that have returned true; only accessed by key. */
+  private final Set<String> won = new HashSet<>();
 
   private int calls;
 
@@ -81,6 +86,18 @@ final class ExpiryWorkload implements Workload {
     } else {
       effects.reported(write, outcome.failure());
     }
+    if (Boolean.TRUE.equals(outcome.value())) {
+      won.add(write);
+    }
+  }
+
+  /** As its Javadoc says, a late attempt at a lasting key can create it until it is revoked. */
+  private boolean isLateAttemptRevoked(String write, Stored deleted) {
+    return run.settings.has(AppFault.LATE)
+        && earliestEnd.get(write) == Long.MAX_VALUE
+        && !won.contains(write)
+        && deleted.lease() != 0
+        && !run.nemesis.hasRevoked(deleted.lease());
   }
 
   private void changed(Stored before, Stored after) {
@@ -90,7 +107,9 @@ final class ExpiryWorkload implements Workload {
     }
     boolean isCell = stored.key().startsWith(COUNTER);
     String owner = isCell ? stored.key().substring(0, stored.key().indexOf('#')) : stored.value();
-    if (after == null) {
+    if (after == null && isLateAttemptRevoked(owner, before)) {
+      effects.undone(owner);
+    } else if (after == null) {
       if (run.now() < earliestEnd.get(owner) && !run.nemesis.hasRevoked(before.lease())) {
         long end = earliestEnd.get(owner) / MILLI;
         run.violated(
