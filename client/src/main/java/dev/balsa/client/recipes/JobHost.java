@@ -38,6 +38,7 @@ final class JobHost implements ScheduleOffset.Follower {
   private long started;
 
   // Used only by the thread.
+  private final ClosedJobKeys closedKeys;
   private Reply<Lease> granting;
   private Lease lease;
   private long grantNanos;
@@ -53,6 +54,7 @@ final class JobHost implements ScheduleOffset.Follower {
     this.ttl = ttl;
     environment = ClientEnvironment.of(client);
     reporter = new RecipeReporter(environment, ScheduledJob.class, "every job", client::isClosed);
+    closedKeys = new ClosedJobKeys(client, jobs, reporter);
     grantNanos = environment.nanoTime();
   }
 
@@ -144,9 +146,11 @@ final class JobHost implements ScheduleOffset.Follower {
     }
     List<JobRunner> gone = current.stream().filter(JobRunner::isGone).toList();
     if (!gone.isEmpty()) {
+      closedKeys.jobLeft(lease);
       gone.forEach(job -> job.useLease(null));
       jobs.removeAll(gone);
     }
+    closedKeys.check(lease);
     for (Waiter waiter : List.copyOf(waiters)) {
       if (jobs.stream().allMatch(job -> job.isDoneUpTo(waiter.time()))) {
         waiter.caughtUp().complete(null);

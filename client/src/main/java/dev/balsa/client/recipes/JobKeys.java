@@ -38,7 +38,17 @@ record JobKeys(String name) {
   /** The key of an instance: in the queue, or among the bystanders. */
   String ofInstance(boolean enabled, long lease, long number) {
     String prefix = enabled ? queue() : bystanders();
-    return prefix + Long.toHexString(lease) + "-" + Long.toHexString(number);
+    return prefix + suffix(lease, number);
+  }
+
+  /** The end of the key of an instance. */
+  static String suffix(long lease, long number) {
+    return Long.toHexString(lease) + "-" + Long.toHexString(number);
+  }
+
+  /** Whether this is the key of an instance of any job under this lease. */
+  static boolean isOfInstance(String key, long lease) {
+    return key.contains(INFIX) && key.contains("/" + Long.toHexString(lease) + "-");
   }
 
   /** Exists while the job is paused. */

@@ -26,8 +26,9 @@ import java.util.concurrent.TimeUnit;
 final class JobRunner {
 
   /** How soon a view is repaired that a restore has left wrong without the client noticing. */
-  private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(30);
+  static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  final long number;
   final RecipeReporter reporter;
   final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final JobHost host;
@@ -35,7 +36,6 @@ final class JobRunner {
   private final ClientEnvironment environment;
   private final JobSettings job;
   private final JobKeys keys;
-  private final long number;
   private final RestoreEvidence restores;
   private final Runnable takeStep = this::takeStep;
 

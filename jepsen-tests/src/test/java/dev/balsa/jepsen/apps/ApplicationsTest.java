@@ -125,6 +125,19 @@ class ApplicationsTest {
     run(AppSettings.draw(2_859_715_984L));
   }
 
+  @Test
+  @Tag("extended")
+  void aCallThatCannotStopItsLateAttemptDoesNotSayThatItHasLost() throws InterruptedException {
+    run(AppSettings.draw(2_785_755_947L));
+  }
+
+  @Test
+  @Tag("extended")
+  void aJobRunsAlthoughAMissedRestoreBringsBackTheKeyOfAClosedInstance()
+      throws InterruptedException {
+    run(AppSettings.draw(2_785_756_205L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
