@@ -33,6 +33,12 @@ final class ExpiryWorkload implements Workload {
 
   private int calls;
 
+  /** When each claim of a lasting key began; only accessed by key. */
+  private final Map<String, Long> began = new HashMap<>();
+
+  /** When each key was last deleted; only accessed by key. */
+  private final Map<String, Long> deletedAt = new HashMap<>();
+
   ExpiryWorkload(AppRun run) {
     this.run = run;
     effects = new Effects(run);
@@ -56,6 +62,7 @@ final class ExpiryWorkload implements Workload {
       switch (actor.random.nextInt(4)) {
         case 0 -> {
           earliestEnd.put(write, Long.MAX_VALUE);
+          began.put(write, run.now());
           claimed(write, actor.call(write, () -> kv.putIfAbsent(PREFIX + round, write)));
         }
         case 1 -> {
@@ -91,11 +98,15 @@ final class ExpiryWorkload implements Workload {
     }
   }
 
-  /** As its Javadoc says, a late attempt at a lasting key can create it until it is revoked. */
+  /**
+   * As its Javadoc says, a late attempt at a lasting key can create it after a rival's key is
+   * deleted, until it is revoked.
+   */
   private boolean isLateAttemptRevoked(String write, Stored deleted) {
     return run.settings.has(AppFault.LATE)
-        && earliestEnd.get(write) == Long.MAX_VALUE
+        && began.containsKey(write)
         && !won.contains(write)
+        && deletedAt.getOrDefault(deleted.key(), -1L) >= began.get(write)
         && deleted.lease() != 0
         && !run.nemesis.hasRevoked(deleted.lease());
   }
@@ -110,6 +121,7 @@ final class ExpiryWorkload implements Workload {
     if (after == null && isLateAttemptRevoked(owner, before)) {
       effects.undone(owner);
     } else if (after == null) {
+      deletedAt.put(before.key(), run.now());
       if (run.now() < earliestEnd.get(owner) && !run.nemesis.hasRevoked(before.lease())) {
         long end = earliestEnd.get(owner) / MILLI;
         run.violated(
