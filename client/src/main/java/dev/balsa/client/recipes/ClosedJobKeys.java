@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Deletes the keys of closed jobs from a lease that other jobs keep alive. A restore that the
- * client does not notice can bring such a key back, and it would lead its queue for ever. Used only
- * by the thread of the {@link JobHost}, and never blocks it.
+ * client does not notice can bring such a key back, and it would lead its queue for ever. Called
+ * only by the thread of the {@link JobHost}, which it never blocks: responses go to callback
+ * threads.
  */
 final class ClosedJobKeys {
 
