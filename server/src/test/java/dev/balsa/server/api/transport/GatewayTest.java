@@ -19,9 +19,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -237,10 +241,13 @@ class GatewayTest {
       for (int i = 0; i < 10; i++) {
         post("/v3/kv/put", "{\"key\":\"YQ==\"" + (i % 2 == 0 ? "," + large : "") + "}");
       }
-      for (int revision = 2; revision < 12; revision++) {
+      Pattern revision = Pattern.compile("\"mod_revision\":\"(\\d+)\"");
+      List<Integer> seen = new ArrayList<>();
+      while (seen.size() < 10) { // a watcher that has to wait gets several revisions in one line
         String line = lines.readLine();
-        assertTrue(line.contains("\"mod_revision\":\"" + revision + "\""), line);
+        revision.matcher(line).results().forEach(each -> seen.add(Integer.valueOf(each.group(1))));
       }
+      assertEquals(IntStream.range(2, 12).boxed().toList(), seen);
       server.api.stop();
       assertTrue(lines.readLine().startsWith("{\"error\":"));
     }
