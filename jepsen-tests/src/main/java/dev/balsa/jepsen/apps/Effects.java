@@ -5,9 +5,8 @@ import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.UnavailableException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Compares what the client says about writes with what they did, then or at any later time. */
 final class Effects {
@@ -15,7 +14,7 @@ final class Effects {
   private final AppRun run;
 
   // Only accessed by key.
-  private final Set<String> happened = new HashSet<>();
+  private final Map<String, BooleanSupplier> happened = new HashMap<>();
   private final Map<String, String> denied = new HashMap<>();
 
   Effects(AppRun run) {
@@ -24,7 +23,7 @@ final class Effects {
 
   /** Notes that the store shows a write. */
   void happened(String write) {
-    happened.add(write);
+    happened.put(write, run.store.survives());
     check(write);
   }
 
@@ -34,7 +33,7 @@ final class Effects {
    * @param failure null if it has succeeded
    */
   void reported(String write, Throwable failure) {
-    if (failure == null && !happened.contains(write)) {
+    if (failure == null && !happened.containsKey(write)) {
       run.violated("write-lost", write + " has succeeded, but the store does not show it");
     } else if (failure instanceof UnavailableException
         || failure instanceof RetryLaterException
@@ -62,7 +61,9 @@ final class Effects {
   }
 
   private void check(String write) {
-    if (happened.contains(write) && denied.containsKey(write)) {
+    // A retry rightly finds no trace of an attempt that a restore has undone.
+    boolean hasEffect = happened.containsKey(write) && happened.get(write).getAsBoolean();
+    if (hasEffect && denied.containsKey(write)) {
       run.violated("no-effect", write + " took effect, but " + denied.get(write));
     }
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /** What the store really holds: each change appears here as soon as any member has applied it. */
 final class StoreMirror {
@@ -31,6 +32,9 @@ final class StoreMirror {
   private final List<BiConsumer<Stored, Stored>> listeners = new ArrayList<>();
   private NavigableMap<String, Stored> content = new TreeMap<>();
   private long revision = 1;
+
+  /** The revision to which the run's one restore has gone back; negative before that. */
+  private long restoredRevision = -1;
 
   StoreMirror(ApplicationCluster cluster) {
     this.cluster = cluster;
@@ -85,6 +89,13 @@ final class StoreMirror {
     listeners.forEach(each -> each.accept(before, after));
   }
 
+  /** Tells later whether the changes up to now are still there, or a restore has undone some. */
+  BooleanSupplier survives() {
+    long now = revision;
+    boolean afterRestore = restoredRevision >= 0;
+    return () -> afterRestore || restoredRevision < 0 || now <= restoredRevision;
+  }
+
   /** Returns an action that brings the mirror back to its present state, for a restore. */
   Runnable save() {
     NavigableMap<String, Stored> savedContent = new TreeMap<>(content);
@@ -92,6 +103,7 @@ final class StoreMirror {
     return () -> {
       content = savedContent;
       revision = savedRevision;
+      restoredRevision = savedRevision;
     };
   }
 }

@@ -138,6 +138,12 @@ class ApplicationsTest {
     run(AppSettings.draw(2_785_756_205L));
   }
 
+  @Test
+  @Tag("extended")
+  void aCallWhoseFirstAttemptARestoreHasUndoneMayLose() throws InterruptedException {
+    run(AppSettings.draw(1_611_954_851L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
