@@ -109,6 +109,7 @@ final class PartitionWorkload implements Workload {
     /** Since when each partition is lost whose work has not been told to stop. */
     private final Map<Integer, Long> untold = new TreeMap<>();
 
+    private final Set<Integer> starting = new TreeSet<>();
     private final Set<Integer> stopping = new TreeSet<>();
     private PartitionGroup group;
     private boolean function;
@@ -192,7 +193,12 @@ final class PartitionWorkload implements Workload {
           beliefs.computeIfAbsent(
               number + " " + partition.fence() + " " + actor.client.restoresDetected(),
               any -> holders.get(number).granted(actor.application, partition.fence(), false)));
-      behave(partition);
+      starting.add(number);
+      try {
+        behave(partition);
+      } finally {
+        starting.remove(number);
+      }
     }
 
     @Override
@@ -339,7 +345,7 @@ final class PartitionWorkload implements Workload {
     return live().stream().mapToInt(each -> each.running.size()).sum();
   }
 
-  /** A small group may look balanced before its last move has begun, or during a slow stop. */
+  /** A small group may look balanced before its last move has begun, or during a slow call. */
   private void awaitSettled(Actor actor) throws InterruptedException {
     int before;
     do {
@@ -347,7 +353,7 @@ final class PartitionWorkload implements Workload {
       actor.sleep(SECOND);
     } while (writes != before
         || unmet().isPresent()
-        || live().stream().anyMatch(each -> !each.stopping.isEmpty()));
+        || live().stream().anyMatch(each -> !each.starting.isEmpty() || !each.stopping.isEmpty()));
   }
 
   private void awaitMoves(Actor actor, int startsBefore, IntSupplier share)

@@ -144,6 +144,12 @@ class ApplicationsTest {
     run(AppSettings.draw(1_611_954_851L));
   }
 
+  @Test
+  @Tag("extended")
+  void aGroupIsNotSettledWhileASlowStartDelaysItsLastMove() throws InterruptedException {
+    run(AppSettings.draw(814_362_390L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
