@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
+import dev.balsa.client.RestoreDetector.Position;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.List;
@@ -144,7 +145,7 @@ final class KeyClaims {
     Txn create =
         Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0))
             .then(Put.of(key, value).withLease(lease));
-    long before = calls.restores().position().revision();
+    Position before = calls.restores().position();
     ReplyChain<Boolean> chain = new ReplyChain<>();
     chain.step(
         () -> commit.apply(create),
@@ -164,20 +165,25 @@ final class KeyClaims {
    * Repeats a claim whose outcome is unknown. This bypasses the request queue, whose places may all
    * be held by claims.
    *
-   * @param before a revision from before the first attempt
+   * @param before what the client had seen before the first attempt
    */
-  private void repeat(ReplyChain<Boolean> chain, Txn create, Bytes key, long lease, long before) {
+  private void repeat(
+      ReplyChain<Boolean> chain, Txn create, Bytes key, long lease, Position before) {
     chain.step(
         () -> kv.commitAtOnce(create.orElse(Get.key(key)).idempotent()),
         result -> {
           Optional<KeyValue> found = result.succeeded() ? Optional.empty() : result.get(0).first();
           if (found.isEmpty() || found.get().lease() == lease) {
             chain.complete(true);
-          } else if (found.get().createRevision() <= before) {
+          } else if (calls.restores().epoch() != before.epoch()) { // revisions prove nothing then
+            chain.fail(
+                new OutcomeUnknownException(
+                    "a response was lost, and the cluster was restored or replaced", null));
+          } else if (found.get().createRevision() <= before.revision()) {
             chain.complete(false);
           } else {
             chain.step(
-                () -> hadLease(found.get(), lease, before),
+                () -> hadLease(found.get(), lease, before.revision()),
                 chain::complete,
                 failure -> chain.fail(unknown(failure)));
           }
