@@ -62,7 +62,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
 
   void renew(Lease lease) {
     if (!ended) {
-      pending.add(new Asked(lease, Timestamp.now(renewer.calls.environment())));
+      pending.add(new Asked(lease, renewer.now()));
       call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build());
     }
   }

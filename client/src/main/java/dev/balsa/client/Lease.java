@@ -329,7 +329,7 @@ public final class Lease implements AutoCloseable {
       lose("it has expired or was revoked on the server", null);
       return;
     }
-    Timestamp now = Timestamp.now(clocks);
+    Timestamp now = renewer.now();
     long grantedNanos = TimeUnit.SECONDS.toNanos(seconds);
     long leftNanos = grantedNanos - now.nanosSince(requested);
     synchronized (this) {

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Keeps all leases of a client alive over one stream, and moves to another server when the stream
@@ -20,21 +21,34 @@ final class LeaseRenewer extends StreamOpener {
   /** After a smaller jump of the wall clock, leases are renewed at their usual time. */
   private static final long JUMP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The wall clock counts whole milliseconds. */
-  private static final long ROUNDING_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
   private final Set<Lease> leases = new LinkedHashSet<>();
+  private final AtomicReference<Timestamp> lastReading;
   private KeepAliveStream stream;
   private BalsaException lastFailure;
   private boolean closed;
 
-  /** Null while there are no leases. */
+  /** Null while there are no leases, and none can be on its way. */
   private ClientTimer.Alarm clockCheck;
+
+  private long lastRequestNanos;
 
   private volatile Timestamp lastClockCheck;
 
   LeaseRenewer(ClientRuntime calls) {
     super(calls, new Backoff(Duration.ofMillis(50), Duration.ofMillis(500)));
+    lastReading = new AtomicReference<>(Timestamp.first(calls.environment()));
+  }
+
+  Timestamp now() {
+    return lastReading.updateAndGet(last -> last.next(calls.environment()));
+  }
+
+  /** Returns the time of a request for a lease, and checks the clocks until it has timed out. */
+  synchronized Timestamp requesting() {
+    startClockCheck();
+    Timestamp now = now();
+    lastRequestNanos = now.nanos();
+    return now;
   }
 
   synchronized BalsaException lastFailure() {
@@ -44,10 +58,23 @@ final class LeaseRenewer extends StreamOpener {
   synchronized void add(Lease lease) {
     if (!closed && !lease.hasEnded()) {
       leases.add(lease);
-      if (clockCheck == null) {
-        lastClockCheck = Timestamp.now(calls.environment());
-        clockCheck = calls.timer().every(CLOCK_CHECK_NANOS, this::checkClocks);
-      }
+      startClockCheck();
+    }
+  }
+
+  private void startClockCheck() {
+    if (!closed && clockCheck == null) {
+      lastClockCheck = now();
+      clockCheck = calls.timer().every(CLOCK_CHECK_NANOS, this::checkClocks);
+    }
+  }
+
+  private synchronized void stopClockCheckIfIdle(Timestamp now) {
+    if (leases.isEmpty()
+        && clockCheck != null
+        && now.nanos() - lastRequestNanos > calls.settings().requestTimeout().toNanos()) {
+      clockCheck.cancel();
+      clockCheck = null;
     }
   }
 
@@ -55,10 +82,6 @@ final class LeaseRenewer extends StreamOpener {
     leases.remove(lease);
     if (leases.isEmpty()) {
       abandonStream("no leases left to renew");
-      if (clockCheck != null) {
-        clockCheck.cancel();
-        clockCheck = null;
-      }
     }
   }
 
@@ -71,15 +94,15 @@ final class LeaseRenewer extends StreamOpener {
 
   /** The alarms of the leases do not count the time for which the machine has slept. */
   private void checkClocks() {
-    Timestamp now = Timestamp.now(calls.environment());
-    long jumpNanos = now.jumpNanosSince(lastClockCheck);
-    if (jumpNanos < -ROUNDING_NANOS) {
+    Timestamp now = now();
+    if (now.setBackNanos() != lastClockCheck.setBackNanos()) {
       allLeases().forEach(Lease::wallClockWentBack);
     }
-    if (Math.abs(jumpNanos) > JUMP_NANOS) {
+    if (Math.abs(now.jumpNanosSince(lastClockCheck)) > JUMP_NANOS) {
       allLeases().forEach(Lease::wallClockJumped);
     }
     lastClockCheck = now;
+    stopClockCheckIfIdle(now);
   }
 
   synchronized List<Lease> allLeases() {

@@ -53,7 +53,7 @@ public final class Leases {
   public Reply<Lease> grant(Duration ttl) {
     // A grant may be retried: if its response is lost, or comes after the caller has cancelled, the
     // lease is not renewed and expires.
-    Timestamp requested = Timestamp.now(calls.environment());
+    Timestamp requested = renewer.requesting();
     return calls.unary(
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).build(),
@@ -92,7 +92,7 @@ public final class Leases {
    * {@link LeaseLostException} if there is no such lease.
    */
   public Reply<Lease> keep(long id) {
-    Timestamp requested = Timestamp.now(calls.environment());
+    Timestamp requested = renewer.requesting();
     return calls.unary(
         LeaseGrpc.getLeaseTimeToLiveMethod(),
         LeaseTimeToLiveRequest.newBuilder().setID(id).build(),

@@ -8,12 +8,24 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.FencedLock;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
+import dev.balsa.client.Reply;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.server.client.FaultInterceptor.Step;
 import dev.balsa.testkit.BalsaTest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,12 +45,13 @@ class LockClocksTest {
   private final ManualClocks clocks = new ManualClocks();
   private final FaultInterceptor faults = new FaultInterceptor();
   private final RequestTap tap = new RequestTap();
+  private final ResponseDelays delays = new ResponseDelays();
   private BalsaClient client;
   private BalsaClient other;
 
   @BeforeEach
   void connect(EmbeddedBalsa balsa) {
-    BalsaClient.Builder builder = balsa.clientBuilder().interceptors(faults, tap);
+    BalsaClient.Builder builder = balsa.clientBuilder().interceptors(faults, tap, delays);
     clocks.applyTo(builder);
     client = builder.build();
     other = balsa.client();
@@ -103,6 +116,42 @@ class LockClocksTest {
   }
 
   @Test
+  void aSleepDuringAGrantIsNoticedAfterTheWallClockWasSetBack() throws InterruptedException {
+    BlockingQueue<Runnable> response = delays.hold("LeaseGrant");
+    Reply<Lease> granted = client.leases().grant(TTL);
+    Runnable deliver = response.take();
+    faults.throwAlways("LeaseKeepAlive", Step.CREATE);
+    setBackAndSleep(TTL.dividedBy(2));
+    deliver.run();
+    response.take().run();
+    assertEquals(TTL.dividedBy(2).minusMillis(100), granted.await().remaining());
+  }
+
+  @Test
+  void aSleepDuringARenewalIsNoticedAfterTheWallClockWasSetBack() throws InterruptedException {
+    Lease lease = client.leases().grant(TTL).await();
+    BlockingQueue<Runnable> response = delays.hold("LeaseKeepAlive");
+    clocks.advance(TTL.dividedBy(3));
+    Runnable deliver = response.take();
+    setBackAndSleep(TTL.dividedBy(2));
+    deliver.run();
+    assertTrue(lease.remaining().compareTo(TTL.dividedBy(2)) < 0, lease.remaining().toString());
+  }
+
+  @Test
+  void aCorrectionOfTheWallClockJustBeforeAGrantDoesNotShortenTheLease() {
+    client.leases().grant(TTL).await();
+    clocks.jump(Duration.ofDays(-1));
+    assertEquals(TTL, client.leases().grant(TTL).await().remaining());
+  }
+
+  private void setBackAndSleep(Duration sleep) {
+    clocks.jump(Duration.ofDays(-1));
+    advanceMillis(100);
+    clocks.jump(sleep);
+  }
+
+  @Test
   void aCorrectionOfTheWallClockCostsNoLease() {
     Lease lease = client.leases().grant(TTL).await();
     clocks.jump(Duration.ofDays(-1));
@@ -153,5 +202,44 @@ class LockClocksTest {
       assertEquals(revision + 2L * i, other.kv().delete("absent").await().revision());
     }
     assertEquals(0, tap.watchesCreated() + tap.holderChecks());
+  }
+
+  /** Holds back all responses to a method. */
+  private static final class ResponseDelays implements ClientInterceptor {
+    private final BlockingQueue<Runnable> deliveries = new LinkedBlockingQueue<>();
+    private volatile String held = "";
+
+    /** The result receives the tasks that deliver each response and the end of the call. */
+    BlockingQueue<Runnable> hold(String method) {
+      held = method;
+      return deliveries;
+    }
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+      ClientCall<Q, A> call = next.newCall(method, options);
+      if (!held.equals(method.getBareMethodName())) {
+        return call;
+      }
+      return new SimpleForwardingClientCall<>(call) {
+        @Override
+        public void start(Listener<A> listener, Metadata headers) {
+          super.start(
+              new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onMessage(A message) {
+                  deliveries.add(() -> super.onMessage(message));
+                }
+
+                @Override
+                public void onClose(Status status, Metadata trailers) {
+                  deliveries.add(() -> super.onClose(status, trailers));
+                }
+              },
+              headers);
+        }
+      };
+    }
   }
 }
