@@ -17,12 +17,13 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Test;
 
-/** What the responses of a stream over the gateway count towards the limit of all connections. */
+/** The order of the responses of a stream over the gateway, and the memory that they count as. */
 class LocalCallTest {
   private final EmbeddedChannel loop = new EmbeddedChannel();
   private final Queue<Runnable> background = new ArrayDeque<>();
@@ -30,6 +31,7 @@ class LocalCallTest {
   private final WireMessage large =
       WireMessage.of(
           WatchResponse.newBuilder().setCancelReason("x".repeat(Gateway.LARGE_BYTES)).build());
+  private final List<String> written = new ArrayList<>();
   private int wakeUps;
 
   @Test
@@ -57,6 +59,17 @@ class LocalCallTest {
     runTasks();
     assertTrue(call.isReady());
     assertEquals(1, wakeUps);
+  }
+
+  @Test
+  void aSmallResponseDoesNotOvertakeALargeOneThatIsBeingConverted() {
+    LocalCall<byte[], WireMessage> call = watch();
+
+    call.sendMessage(large);
+    call.sendMessage(WireMessage.of(WatchResponse.getDefaultInstance()));
+    runTasks();
+
+    assertEquals(List.of("large", "small"), written);
   }
 
   private void runTasks() {
@@ -93,13 +106,14 @@ class LocalCallTest {
             method,
             route,
             new BackgroundQueue(background::add, 1),
-            new DiscardedReply(loop.eventLoop(), connection));
+            new RecordedReply(loop.eventLoop(), connection, written));
     call.start(new Metadata(), List.of());
     wakeUps = 0;
     return call;
   }
 
-  private record DiscardedReply(ScheduledExecutorService executor, Attributes connection)
+  private record RecordedReply(
+      ScheduledExecutorService executor, Attributes connection, List<String> written)
       implements GatewayReply {
     @Override
     public boolean isReady() {
@@ -110,10 +124,15 @@ class LocalCallTest {
     public void answer(int httpStatus, String json) {}
 
     @Override
-    public void line(int httpStatus, String json) {}
+    public void line(int httpStatus, String json) {
+      written.add("small");
+    }
 
     @Override
     public void part(byte[] json, boolean last, boolean isLine, Runnable sent) {
+      if (last) {
+        written.add("large");
+      }
       sent.run();
     }
 
