@@ -21,9 +21,9 @@ final class Effects {
     this.run = run;
   }
 
-  /** Notes that the store shows a write. */
+  /** Notes that the store shows a write. The first time decides whether a backup has it. */
   void happened(String write) {
-    happened.put(write, run.store.survives());
+    happened.merge(write, run.store.survives(), (first, now) -> first.getAsBoolean() ? first : now);
     check(write);
   }
 
