@@ -100,13 +100,14 @@ final class ExpiryWorkload implements Workload {
 
   /**
    * As its Javadoc says, a late attempt at a lasting key can create it after a rival's key is
-   * deleted, until it is revoked.
+   * deleted, until it is revoked. A restore deletes keys without an event.
    */
   private boolean isLateAttemptRevoked(String write, Stored deleted) {
     return run.settings.has(AppFault.LATE)
         && began.containsKey(write)
         && !won.contains(write)
-        && deletedAt.getOrDefault(deleted.key(), -1L) >= began.get(write)
+        && Math.max(deletedAt.getOrDefault(deleted.key(), -1L), run.nemesis.restoredNanos())
+            >= began.get(write)
         && deleted.lease() != 0
         && !run.nemesis.hasRevoked(deleted.lease());
   }
@@ -121,7 +122,6 @@ final class ExpiryWorkload implements Workload {
     if (after == null && isLateAttemptRevoked(owner, before)) {
       effects.undone(owner);
     } else if (after == null) {
-      deletedAt.put(before.key(), run.now());
       if (run.now() < earliestEnd.get(owner) && !run.nemesis.hasRevoked(before.lease())) {
         long end = earliestEnd.get(owner) / MILLI;
         run.violated(
@@ -132,6 +132,9 @@ final class ExpiryWorkload implements Workload {
     } else if (after.lease() == 0
         || run.store.under(owner + "#/").stream().anyMatch(cell -> cell.lease() != after.lease())) {
       run.violated("counter-splits", "the keys of " + owner + " do not expire together");
+    }
+    if (after == null) {
+      deletedAt.put(before.key(), run.now());
     }
   }
 }

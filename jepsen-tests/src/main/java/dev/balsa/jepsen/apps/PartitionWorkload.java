@@ -42,6 +42,7 @@ final class PartitionWorkload implements Workload {
   private final boolean functions;
 
   private int starts;
+  private int endedCalls;
   private int writes;
 
   PartitionWorkload(AppRun run) {
@@ -198,6 +199,7 @@ final class PartitionWorkload implements Workload {
         behave(partition);
       } finally {
         starting.remove(number);
+        endedCalls++;
       }
     }
 
@@ -215,6 +217,7 @@ final class PartitionWorkload implements Workload {
         running.remove(partition.number());
         stopping.remove(partition.number());
         untold.remove(partition.number());
+        endedCalls++;
       }
     }
 
@@ -349,9 +352,9 @@ final class PartitionWorkload implements Workload {
   private void awaitSettled(Actor actor) throws InterruptedException {
     int before;
     do {
-      before = writes;
+      before = writes + endedCalls; // the write that follows a call may still be under way
       actor.sleep(SECOND);
-    } while (writes != before
+    } while (writes + endedCalls != before
         || unmet().isPresent()
         || live().stream().anyMatch(each -> !each.starting.isEmpty() || !each.stopping.isEmpty()));
   }
