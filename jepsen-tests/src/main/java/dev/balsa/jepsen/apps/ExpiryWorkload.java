@@ -100,16 +100,20 @@ final class ExpiryWorkload implements Workload {
 
   /**
    * As its Javadoc says, a late attempt at a lasting key can create it after a rival's key is
-   * deleted, until it is revoked. A restore deletes keys without an event.
+   * deleted, until it is revoked.
    */
   private boolean isLateAttemptRevoked(String write, Stored deleted) {
     return run.settings.has(AppFault.LATE)
         && began.containsKey(write)
         && !won.contains(write)
-        && Math.max(deletedAt.getOrDefault(deleted.key(), -1L), run.nemesis.restoredNanos())
-            >= began.get(write)
+        && lastRemoval(deleted.key()) >= began.get(write)
         && deleted.lease() != 0
         && !run.nemesis.hasRevoked(deleted.lease());
+  }
+
+  private long lastRemoval(String key) {
+    long restored = run.store.restoreHasRemoved(key) ? run.nemesis.restoredNanos() : -1;
+    return Math.max(restored, deletedAt.getOrDefault(key, -1L));
   }
 
   private void changed(Stored before, Stored after) {

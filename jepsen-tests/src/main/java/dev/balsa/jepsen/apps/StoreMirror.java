@@ -10,7 +10,9 @@ import dev.balsa.mvcc.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
@@ -35,6 +37,8 @@ final class StoreMirror {
 
   /** The revision to which the run's one restore has gone back; negative before that. */
   private long restoredRevision = -1;
+
+  private final Set<String> removedByRestore = new TreeSet<>();
 
   StoreMirror(ApplicationCluster cluster) {
     this.cluster = cluster;
@@ -96,11 +100,18 @@ final class StoreMirror {
     return () -> afterRestore || restoredRevision < 0 || now <= restoredRevision;
   }
 
+  /** Whether the restore has removed a key, which listeners are not told. */
+  boolean restoreHasRemoved(String key) {
+    return removedByRestore.contains(key);
+  }
+
   /** Returns an action that brings the mirror back to its present state, for a restore. */
   Runnable save() {
     NavigableMap<String, Stored> savedContent = new TreeMap<>(content);
     long savedRevision = revision;
     return () -> {
+      removedByRestore.addAll(content.keySet());
+      removedByRestore.removeAll(savedContent.keySet());
       content = savedContent;
       revision = savedRevision;
       restoredRevision = savedRevision;
