@@ -312,11 +312,21 @@ public final class Lease implements AutoCloseable {
     }
     try {
       renewed(requested, remainingSeconds);
+      allowRenewal(requested.nanos() + TimeUnit.SECONDS.toNanos(remainingSeconds));
       renewer.add(this);
       schedule();
     } catch (Throwable thrown) {
       detach();
       throw thrown;
+    }
+  }
+
+  /** A lease that arrives when only the wall clock says that it is over gets the usual grace. */
+  private synchronized void allowRenewal(long monotonicEndNanos) {
+    if (remainingNanos() <= 0) {
+      long now = clocks.nanoTime();
+      endNanos = now + Math.min(GRACE_NANOS, monotonicEndNanos - now);
+      endWallMillis = Math.min(endWallMillis, clocks.wallMillis());
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 
 /**
  * Keeps all leases of a client alive over one stream, and moves to another server when the stream
@@ -22,15 +23,14 @@ final class LeaseRenewer extends StreamOpener {
   private static final long JUMP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Set<Lease> leases = new LinkedHashSet<>();
+  private final List<Request> requests = new ArrayList<>();
   private final AtomicReference<Timestamp> lastReading;
   private KeepAliveStream stream;
   private BalsaException lastFailure;
   private boolean closed;
 
-  /** Null while there are no leases, and none can be on its way. */
+  /** Null while there are no leases, and no requests for one. */
   private ClientTimer.Alarm clockCheck;
-
-  private long lastRequestNanos;
 
   private volatile Timestamp lastClockCheck;
 
@@ -43,12 +43,33 @@ final class LeaseRenewer extends StreamOpener {
     return lastReading.updateAndGet(last -> last.next(calls.environment()));
   }
 
-  /** Returns the time of a request for a lease, and checks the clocks until it has timed out. */
-  synchronized Timestamp requesting() {
-    startClockCheck();
-    Timestamp now = now();
-    lastRequestNanos = now.nanos();
-    return now;
+  /** Sends a request for a lease, and checks the clocks for as long as it is under way. */
+  Reply<Lease> request(Function<Timestamp, Reply<Lease>> send) {
+    Request request = new Request();
+    try {
+      synchronized (this) {
+        startClockCheck();
+        if (!closed) {
+          requests.add(request);
+        }
+      }
+      request.reply = send.apply(now());
+      return request.reply;
+    } finally {
+      request.sending = false;
+    }
+  }
+
+  /**
+   * Registered first, because a lack of memory after sending would leave a lease without an owner.
+   */
+  private static final class Request {
+    private volatile boolean sending = true;
+    private volatile Reply<Lease> reply;
+
+    private boolean isOver() {
+      return !sending && (reply == null || reply.isDone());
+    }
   }
 
   synchronized BalsaException lastFailure() {
@@ -69,10 +90,9 @@ final class LeaseRenewer extends StreamOpener {
     }
   }
 
-  private synchronized void stopClockCheckIfIdle(Timestamp now) {
-    if (leases.isEmpty()
-        && clockCheck != null
-        && now.nanos() - lastRequestNanos > calls.settings().requestTimeout().toNanos()) {
+  private synchronized void stopClockCheckIfIdle() {
+    requests.removeIf(Request::isOver);
+    if (leases.isEmpty() && requests.isEmpty() && clockCheck != null) {
       clockCheck.cancel();
       clockCheck = null;
     }
@@ -102,7 +122,7 @@ final class LeaseRenewer extends StreamOpener {
       allLeases().forEach(Lease::wallClockJumped);
     }
     lastClockCheck = now;
-    stopClockCheckIfIdle(now);
+    stopClockCheckIfIdle();
   }
 
   synchronized List<Lease> allLeases() {

@@ -51,9 +51,12 @@ public final class Leases {
    *     may grant more
    */
   public Reply<Lease> grant(Duration ttl) {
+    return renewer.request(requested -> grant(ttl, requested));
+  }
+
+  private Reply<Lease> grant(Duration ttl, Timestamp requested) {
     // A grant may be retried: if its response is lost, or comes after the caller has cancelled, the
     // lease is not renewed and expires.
-    Timestamp requested = renewer.requesting();
     return calls.unary(
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).build(),
@@ -92,7 +95,10 @@ public final class Leases {
    * {@link LeaseLostException} if there is no such lease.
    */
   public Reply<Lease> keep(long id) {
-    Timestamp requested = renewer.requesting();
+    return renewer.request(requested -> keep(id, requested));
+  }
+
+  private Reply<Lease> keep(long id, Timestamp requested) {
     return calls.unary(
         LeaseGrpc.getLeaseTimeToLiveMethod(),
         LeaseTimeToLiveRequest.newBuilder().setID(id).build(),

@@ -117,14 +117,9 @@ class LockClocksTest {
 
   @Test
   void aSleepDuringAGrantIsNoticedAfterTheWallClockWasSetBack() throws InterruptedException {
-    BlockingQueue<Runnable> response = delays.hold("LeaseGrant");
-    Reply<Lease> granted = client.leases().grant(TTL);
-    Runnable deliver = response.take();
     faults.throwAlways("LeaseKeepAlive", Step.CREATE);
-    setBackAndSleep(TTL.dividedBy(2));
-    deliver.run();
-    response.take().run();
-    assertEquals(TTL.dividedBy(2).minusMillis(100), granted.await().remaining());
+    Lease lease = grantWhile(() -> setBackAndSleep(TTL.dividedBy(2)));
+    assertEquals(TTL.dividedBy(2).minusMillis(100), lease.remaining());
   }
 
   @Test
@@ -143,6 +138,47 @@ class LockClocksTest {
     client.leases().grant(TTL).await();
     clocks.jump(Duration.ofDays(-1));
     assertEquals(TTL, client.leases().grant(TTL).await().remaining());
+  }
+
+  @Test
+  void aJumpOfTheWallClockDuringAGrantCostsNoLease() throws InterruptedException {
+    Lease lease = grantWhile(() -> clocks.jump(Duration.ofDays(1)));
+    advanceMillis(100);
+    awaitMoreThan(TTL.dividedBy(2), lease);
+    advanceMillis(1_000);
+    assertTrue(lease.isAlive());
+  }
+
+  @Test
+  void aSleepIsNoticedWhileAGrantWaitsLongForTheExecutor(EmbeddedBalsa balsa)
+      throws InterruptedException {
+    BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
+    BalsaClient.Builder builder =
+        balsa.clientBuilder().interceptors(faults, delays).executor(callbacks::add);
+    clocks.applyTo(builder);
+    faults.throwAlways("LeaseKeepAlive", Step.CREATE);
+    BlockingQueue<Runnable> response = delays.hold("LeaseGrant");
+    try (BalsaClient busy = builder.build()) {
+      Reply<Lease> granted = busy.leases().grant(TTL);
+      response.take().run();
+      response.take().run();
+      clocks.advance(Duration.ofMinutes(1));
+      setBackAndSleep(TTL);
+      while (!granted.isDone()) {
+        callbacks.take().run();
+      }
+      assertFalse(granted.await().isAlive());
+    }
+  }
+
+  private Lease grantWhile(Runnable meanwhile) throws InterruptedException {
+    BlockingQueue<Runnable> response = delays.hold("LeaseGrant");
+    Reply<Lease> granted = client.leases().grant(TTL);
+    Runnable deliver = response.take();
+    meanwhile.run();
+    deliver.run();
+    response.take().run();
+    return granted.await();
   }
 
   private void setBackAndSleep(Duration sleep) {
