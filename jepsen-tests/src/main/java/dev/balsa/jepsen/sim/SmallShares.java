@@ -40,7 +40,9 @@ final class SmallShares {
   private final long timeoutNanos;
   private final SimRandom random;
   private List<Machine> voters;
-  private boolean hasRetention;
+
+  /** The members that are set to keep the history. */
+  private final List<Machine> keepers = new ArrayList<>();
 
   /** Whether watchers fill a share, and the history is too small to matter. */
   private boolean isFlooded;
@@ -61,7 +63,7 @@ final class SmallShares {
     voters = currentVoters();
     compactByHand();
     long share = 4 * voters.get(0).member().heap().totalBytes() + (192 << 10);
-    hasRetention = random.nextBoolean();
+    boolean hasRetention = random.nextBoolean();
     Machine keeper = random.pick(voters);
     for (Machine machine : world.members()) {
       SpaceCompaction mode =
@@ -72,6 +74,9 @@ final class SmallShares {
         boolean keeps = hasRetention && (machine.equals(keeper) || random.nextBoolean());
         long own = random.between(share, share * 3 / 2);
         machine.flags = new SpaceFlags(own, keeps ? SpaceCompaction.NEVER : mode);
+        if (keeps) {
+          keepers.add(machine);
+        }
       }
     }
     restart(world.members());
@@ -147,7 +152,8 @@ final class SmallShares {
   private void churn(long bytes) {
     for (long written = 0; written < bytes; written += KEYS_PER_ROUND * KEY_BYTES) {
       if (call(CommandKind.TXN, puts("brief/")) == EtcdError.HEAP_SHARE_EXCEEDED) {
-        if (hasRetention) {
+        // The only member that kept the history may have been replaced by one that does not.
+        if (currentVoters().stream().anyMatch(keepers::contains)) {
           followTheWayOut();
           return;
         }
@@ -217,7 +223,7 @@ final class SmallShares {
     }
     compacted = newest;
     world.count("compactions for a share");
-    if (hasRetention) {
+    if (!keepers.isEmpty()) {
       throw BrokenPromiseException.safety(
           "retention-kept", "compacted at " + newest + ", although a voter has a retention");
     } else if (isFlooded) {

@@ -81,6 +81,18 @@ class SimulationTest {
 
   @Test
   @Tag("extended")
+  void aClusterCompactsAgainWhenTheOnlyVoterWithARetentionIsReplaced() {
+    var unused =
+        assertClean(
+            2_173_326_444L,
+            1,
+            List.of(
+                "--features=encryption,from-etcd,small-shares",
+                "--mistakes=changed-flags,last-copy"));
+  }
+
+  @Test
+  @Tag("extended")
   void aFormerLeaderWhoseDiskHangsBeforeItHasWrittenTheNewTermCountsAsUnreachable() {
     var unused = assertClean(1_928_477_019L, 1, List.of("--features=none", "--mistakes=none"));
   }
