@@ -141,7 +141,7 @@ public final class Kv {
    * Creates a key unless it exists, and returns whether this call created it. The client retries if
    * a response is lost, and the result is right even then. If the history that would tell is
    * compacted, or the client notices a restore, the call fails with {@link
-   * OutcomeUnknownException}.
+   * OutcomeUnknownException}. Across a restore that it misses, false can be wrong.
    *
    * <p>For that, the key is created under a temporary lease and then detached from it, which takes
    * four commits and leaves it at version 2. An existing key costs one read. With a time to live,
