@@ -312,7 +312,7 @@ public final class Lease implements AutoCloseable {
     }
     try {
       renewed(requested, remainingSeconds);
-      allowRenewal(requested.nanos() + TimeUnit.SECONDS.toNanos(remainingSeconds));
+      allowRenewal(requested, TimeUnit.SECONDS.toNanos(remainingSeconds));
       renewer.add(this);
       schedule();
     } catch (Throwable thrown) {
@@ -321,12 +321,14 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /** A lease that arrives when only the wall clock says that it is over gets the usual grace. */
-  private synchronized void allowRenewal(long monotonicEndNanos) {
-    if (remainingNanos() <= 0) {
-      long now = clocks.nanoTime();
-      endNanos = now + Math.min(GRACE_NANOS, monotonicEndNanos - now);
-      endWallMillis = Math.min(endWallMillis, clocks.wallMillis());
+  /** A lease that arrives when it is nearly over by the wall clock gets the usual grace. */
+  private synchronized void allowRenewal(Timestamp requested, long grantedNanos) {
+    Timestamp now = renewer.now();
+    long leftNanos = grantedNanos - now.nanosSince(requested);
+    if (leftNanos < GRACE_NANOS) {
+      endNanos =
+          now.nanos() + Math.min(GRACE_NANOS, grantedNanos - (now.nanos() - requested.nanos()));
+      endWallMillis = now.wallMillis() + TimeUnit.NANOSECONDS.toMillis(leftNanos);
     }
   }
 

@@ -171,6 +171,24 @@ class LockClocksTest {
     }
   }
 
+  @Test
+  void aJumpOfNearlyTheTtlDuringAGrantGetsTheGrace() throws InterruptedException {
+    faults.throwAlways("LeaseKeepAlive", Step.CREATE);
+    Lease lease = grantWhile(() -> clocks.jump(TTL.minusMillis(50)));
+    advanceMillis(400);
+    assertFalse(lease.isAlive());
+    clocks.jump(TTL.negated());
+    assertEquals(Duration.ofMillis(100), lease.remaining());
+  }
+
+  @Test
+  void aSmallCorrectionAfterALongSleepRevivesNoLease() throws InterruptedException {
+    faults.throwAlways("LeaseKeepAlive", Step.CREATE);
+    Lease lease = grantWhile(() -> setBackAndSleep(TTL.multipliedBy(6)));
+    clocks.jump(Duration.ofSeconds(-1));
+    assertFalse(lease.isAlive());
+  }
+
   private Lease grantWhile(Runnable meanwhile) throws InterruptedException {
     BlockingQueue<Runnable> response = delays.hold("LeaseGrant");
     Reply<Lease> granted = client.leases().grant(TTL);
