@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A restarted pod keeps its name but has a new address. Needs permission to create a network
  * namespace.
  */
-@Needs({Program.IP, Program.UNSHARE})
+@Needs({Program.IP, Program.MOUNT, Program.UNSHARE})
 class MemberMovesTest {
 
   /**

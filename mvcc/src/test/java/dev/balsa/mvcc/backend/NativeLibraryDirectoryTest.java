@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store opens wherever its process may execute a file at all, and leaves no file behind. */
-@Needs(Program.UNSHARE)
+@Needs({Program.MOUNT, Program.UNSHARE})
 class NativeLibraryDirectoryTest {
 
   /** A directory that allows execution, which {@code /tmp} may not. */

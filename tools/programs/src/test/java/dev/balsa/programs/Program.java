@@ -22,6 +22,7 @@ public enum Program {
   HELM(""),
   IP("iproute2"),
   LOGROTATE("logrotate"),
+  MOUNT("mount"),
   MVN("maven"),
   NGINX("nginx-light"),
   NSENTER("util-linux"),

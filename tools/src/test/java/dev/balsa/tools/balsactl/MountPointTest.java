@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code member rebuild} in a mount namespace in which one of the directories is a mount point. */
 @Tag("extended")
-@Needs(Program.UNSHARE)
+@Needs({Program.MOUNT, Program.UNSHARE})
 class MountPointTest {
 
   @TempDir private Path directory;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
  * Server, tools and embedded servers work when {@code /tmp} is unusable, with TLS and with their
  * native libraries.
  */
-@Needs(Program.UNSHARE)
+@Needs({Program.MOUNT, Program.UNSHARE})
 class WithoutTmpTest {
 
   /** The build creates it before these tests. */

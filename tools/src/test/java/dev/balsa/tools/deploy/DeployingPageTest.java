@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
   Program.IP,
   Program.MVN,
   Program.NSENTER,
+  Program.MOUNT,
   Program.UNSHARE
 })
 class DeployingPageTest {
