@@ -168,9 +168,21 @@ final class RecordWriter {
         int part = buffer.remaining();
         buffer.put(bytes, at, part);
         at += part;
-        flush();
+        flushWholeSectors();
       }
     }
     buffer.put(bytes, at, length - at);
+  }
+
+  /**
+   * Makes room in the middle of a record. If the process were killed after a write that ends inside
+   * a sector, the {@link TornTailDetector} would take the half-written sector for damage.
+   */
+  private void flushWholeSectors() throws IOException {
+    int end = buffer.position();
+    int whole = end - (int) (position() % file.sectorBytes());
+    buffer.position(whole);
+    flush();
+    buffer.limit(end).position(whole).compact();
   }
 }
