@@ -2,6 +2,7 @@ package dev.balsa.wal;
 
 import dev.balsa.wal.disk.DamagedBlockException;
 import dev.balsa.wal.disk.DiskFile;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -20,22 +21,34 @@ final class LogScanner {
   private final List<DiskFile> segments;
   private final long lastSequence;
   private final long recordedSequence;
+  private final boolean live;
   private final RollingCrc crc = new RollingCrc();
   private int current = -1;
   private RecordReader reader;
   private int recordsInSegment;
+  private int lastRecordCrc;
   private byte[] metadata;
   private TornTail torn;
 
   /**
-   * Scans open segments; at least one is required.
+   * Scans open, locked segments; at least one is required.
    *
    * @param recordedSequence the number of the {@link NewestSegment}
    */
   LogScanner(List<Segment> segments, long recordedSequence) {
+    this(segments, recordedSequence, false);
+  }
+
+  private LogScanner(List<Segment> segments, long recordedSequence, boolean live) {
+    this.live = live;
     this.segments = segments.stream().map(Segment::file).toList();
     this.lastSequence = segments.get(segments.size() - 1).name().sequence();
     this.recordedSequence = recordedSequence;
+  }
+
+  /** Scans segments that are not locked, so that a running member may append to the last one. */
+  static LogScanner ofLiveLog(List<Segment> segments, long recordedSequence) {
+    return new LogScanner(segments, recordedSequence, true);
   }
 
   /**
@@ -54,9 +67,10 @@ final class LogScanner {
 
   private boolean read() throws IOException {
     while (reader != null || openNext()) {
-      RecordReader.Outcome outcome = reader.next(crc);
+      RecordReader.Outcome outcome = readRecord();
       if (outcome == RecordReader.Outcome.RECORD) {
         check();
+        lastRecordCrc = reader.crc();
         recordsInSegment++;
         return true;
       }
@@ -70,6 +84,19 @@ final class LogScanner {
       reader = null;
     }
     return false;
+  }
+
+  private RecordReader.Outcome readRecord() throws IOException {
+    try {
+      return reader.next(crc);
+    } catch (EOFException e) {
+      if (!live) {
+        throw e;
+      }
+      // The member cuts the unused space off a segment when it begins the next one.
+      reader = new RecordReader(file(), reader.end());
+      return reader.next(crc);
+    }
   }
 
   private boolean openNext() throws IOException {
@@ -114,7 +141,10 @@ final class LogScanner {
   }
 
   private void endLast(String problem) throws IOException {
-    torn = TornTailDetector.examine(file(), reader.end(), problem);
+    torn =
+        live
+            ? LiveTailDetector.examine(file(), reader.end(), lastRecordCrc, problem)
+            : TornTailDetector.examine(file(), reader.end(), problem);
     if (recordsInSegment < 2) {
       throw new WalDamagedException(file().path(), reader.end(), "incomplete segment header");
     }

@@ -3,6 +3,7 @@ package dev.balsa.wal;
 import dev.balsa.wal.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,9 @@ import java.util.List;
  * Reads the records of a log one by one without changing it: it takes no lock and does not cut off
  * a torn tail. Reads any log in etcd's format. Not thread-safe.
  *
- * <p>It can read the log of a running server; the last record may then look torn because it is
- * being written.
+ * <p>It can read the log of a running server. It then returns at least the records that the log had
+ * when it was opened, also from segments that the server deletes meanwhile. The log may end in a
+ * torn record that the server is still writing.
  */
 public final class WalReader implements Closeable {
 
@@ -32,7 +34,7 @@ public final class WalReader implements Closeable {
       List<Segment> files, long recordedSequence, boolean strict, long preallocatedBytes) {
     this.files = files;
     this.preallocatedBytes = preallocatedBytes;
-    this.scanner = new LogScanner(files, recordedSequence);
+    this.scanner = LogScanner.ofLiveLog(files, recordedSequence);
     this.replay = strict ? new LogReplay(files.get(0).name().firstIndex(), entry -> false) : null;
   }
 
@@ -59,9 +61,23 @@ public final class WalReader implements Closeable {
   private static WalReader open(Disk disk, Path directory, boolean strict, long preallocatedBytes)
       throws IOException {
     long recorded = NewestSegment.read(disk, directory);
+    while (true) {
+      List<SegmentName> names = LogDirectory.segments(disk, directory);
+      try {
+        return new WalReader(openAll(disk, directory, names), recorded, strict, preallocatedBytes);
+      } catch (NoSuchFileException e) {
+        if (LogDirectory.segments(disk, directory).contains(names.get(0))) {
+          throw e; // a running server deletes the oldest segment first
+        }
+      }
+    }
+  }
+
+  private static List<Segment> openAll(Disk disk, Path directory, List<SegmentName> names)
+      throws IOException {
     List<Segment> files = new ArrayList<>();
     try {
-      for (SegmentName name : LogDirectory.segments(disk, directory)) {
+      for (SegmentName name : names) {
         Path path = directory.resolve(name.fileName());
         files.add(new Segment(name, LogDirectory.open(disk, path, Disk.Access.READ)));
       }
@@ -69,7 +85,7 @@ public final class WalReader implements Closeable {
       LogDirectory.closeAll(files);
       throw e;
     }
-    return new WalReader(files, recorded, strict, preallocatedBytes);
+    return files;
   }
 
   /** The segments, in order. */
