@@ -3,20 +3,16 @@ package dev.balsa.tools.waldump;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.Entry;
 import dev.balsa.server.state.apply.AutopilotCodec;
-import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.command.InternalRaftRequest;
-import dev.balsa.server.state.history.EntryTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -80,43 +76,51 @@ public final class EntryDecoder {
         return inner;
       }
     }
-    Decoded request = request(InternalRaftRequest.parseFrom(data));
-    long second = EntryTime.of(data);
-    if (second != 0) {
-      request.content().put("time", new Name(Instant.ofEpochSecond(second).toString()));
-    }
-    return request;
+    return request(InternalRaftRequest.parseFrom(data));
   }
 
-  private static Decoded request(InternalRaftRequest request)
-      throws InvalidProtocolBufferException {
-    Map<String, Object> content = new LinkedHashMap<>();
+  /** Shows the fields of the request first, then those of the header, then all others. */
+  private static Decoded request(InternalRaftRequest request) {
+    Map<String, Object> rest = MessageTree.of(request);
     String kind = "unknown";
-    for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
-      int number = field.getKey().getNumber();
-      if (number != ID && number != HEADER) {
-        kind = dashed(field.getKey().getName());
-        content.putAll(MessageTree.of((Message) field.getValue()));
+    Object body = null;
+    for (FieldDescriptor field : request.getAllFields().keySet()) {
+      if (field.getNumber() != ID && field.getNumber() != HEADER) {
+        kind = dashed(field.getName());
+        body = rest.remove(field.getName());
       }
     }
     CommandKind known = CommandKind.of(request);
     if (known != null && known.isOwn()) {
-      kind = dashed(known.name().toLowerCase(Locale.ROOT));
-      if (known == CommandKind.AUTOPILOT) {
-        content.putAll(MessageTree.of(AutopilotCodec.updateIn(request)));
-      } else if (known == CommandKind.RAISE_FORMAT) {
-        content.putAll(MessageTree.of(ClusterFormat.commandIn(request)));
-      }
+      kind = dashed(known.name());
+      body = rest.remove(fieldName(known));
+      // This empty command only makes older releases stop.
+      rest.remove(fieldName(CommandKind.AUTOPILOT), Map.of());
     }
-    if (kind.equals("unknown")) {
-      content.putAll(MessageTree.of(request));
-    } else if (request.hasHeader() && request.getHeader().getID() != 0) {
-      content.put("request", new Id(request.getHeader().getID()));
-      if (!request.getHeader().getUsername().isEmpty()) {
-        content.put("user", request.getHeader().getUsername());
-      }
+    if (!(body instanceof Map<?, ?> fields)) {
+      return new Decoded("unknown", MessageTree.of(request));
     }
+    Map<String, Object> content = new LinkedHashMap<>();
+    fields.forEach((name, value) -> content.put(name.toString(), value));
+    MessageTree.of(request.getHeader())
+        .forEach(
+            (name, value) -> {
+              switch (name) {
+                case "ID" -> content.put("request", new Id(request.getHeader().getID()));
+                // Some requests name the user whom they change.
+                case "username" ->
+                    content.put(fields.containsKey("user") ? "caller" : "user", value);
+                default -> content.put(name, value);
+              }
+            });
+    rest.remove("ID");
+    rest.remove("header");
+    content.putAll(rest);
     return new Decoded(kind, content);
+  }
+
+  private static String fieldName(CommandKind own) {
+    return ExtensionDecoder.name(InternalRaftRequest.getDescriptor(), own.fieldNumber());
   }
 
   private static Decoded v2(UnknownFieldSet fields) {

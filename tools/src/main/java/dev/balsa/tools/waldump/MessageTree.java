@@ -1,13 +1,14 @@
 package dev.balsa.tools.waldump;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Converts a protobuf message to a tree of its set fields. */
 final class MessageTree {
@@ -24,7 +25,7 @@ final class MessageTree {
     message
         .getAllFields()
         .forEach((field, value) -> tree.put(field.getName(), value(field, value)));
-    unknown(message.getUnknownFields(), tree);
+    extensions(message, tree);
     return tree;
   }
 
@@ -56,17 +57,21 @@ final class MessageTree {
     return value instanceof EnumValueDescriptor name ? new Name(name.getName()) : value;
   }
 
-  /** Shows unknown fields, which come from a later version, by number instead of hiding them. */
-  private static void unknown(UnknownFieldSet fields, Map<String, Object> tree) {
-    fields
+  /** Adds the fields that the message's definition lacks: Balsa's, and those of later versions. */
+  private static void extensions(Message message, Map<String, Object> tree) {
+    Descriptor type = message.getDescriptorForType();
+    message
+        .getUnknownFields()
         .asMap()
         .forEach(
             (number, field) -> {
-              String name = "field_" + number;
-              field.getVarintList().forEach(value -> tree.put(name, value));
-              field.getFixed64List().forEach(value -> tree.put(name, value));
-              field.getFixed32List().forEach(value -> tree.put(name, (long) value));
-              field.getLengthDelimitedList().forEach(value -> tree.put(name, value));
+              String name = ExtensionDecoder.name(type, number);
+              Consumer<Object> show =
+                  raw -> tree.put(name, ExtensionDecoder.value(type, number, raw));
+              field.getVarintList().forEach(show);
+              field.getFixed64List().forEach(show);
+              field.getFixed32List().forEach(value -> show.accept(Integer.toUnsignedLong(value)));
+              field.getLengthDelimitedList().forEach(show);
             });
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.tools.waldump;
 
+import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.command.InternalRaftRequest;
 import java.util.List;
 import java.util.Set;
@@ -34,6 +35,9 @@ record RecordFilter(Long from, Long to, List<String> types) {
     InternalRaftRequest.getDescriptor()
         .getFields()
         .forEach(field -> known.add(EntryDecoder.dashed(field.getName())));
+    for (CommandKind kind : CommandKind.values()) {
+      known.add(EntryDecoder.dashed(kind.name()));
+    }
     known.remove("id");
     known.remove("header");
     return known;

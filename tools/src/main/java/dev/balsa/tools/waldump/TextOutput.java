@@ -37,7 +37,9 @@ final class TextOutput implements DumpOutput {
   @Override
   public void torn(Path file, long offset, String reason) {
     out.printf("%nTORN TAIL: %s at byte %d: %s.%n", file, offset, reason);
-    out.println("The log ends there; the server truncates the rest at startup.");
+    out.println(
+        "This is no damage. A running member is still writing there; a stopped one truncates the"
+            + " rest at startup.");
   }
 
   @Override

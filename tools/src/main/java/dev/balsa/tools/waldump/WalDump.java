@@ -146,6 +146,9 @@ public final class WalDump implements Callable<Integer> {
       output.end(
           new DumpOutput.Summary(
               reader.segments().size(), records, entries, firstIndex, lastIndex, commit));
+    } catch (WalDamagedException e) { // a segment cannot even be opened
+      damaged = true;
+      output.damage(e.file(), e.offset(), e.reason());
     }
     out.flush();
     return damaged ? DAMAGED : 0;

@@ -23,6 +23,7 @@ import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -190,5 +191,13 @@ class WalDumpTest {
       file.seek(offset);
       file.write(bytes);
     }
+  }
+
+  @Test
+  void aLogWithoutItsOnlySegmentIsDamaged() throws IOException {
+    Files.delete(walDir.resolve(FIRST));
+    DumpRun run = DumpRun.of(data);
+    assertEquals(1, run.exitCode(), run.err());
+    assertTrue(run.hasLine("DAMAGED: ", "is missing"), run.out());
   }
 }
