@@ -15,9 +15,11 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -33,7 +35,11 @@ final class ArchiveVerify {
   private final Identities identities;
   private final PrintWriter err;
   private final List<OutputFlags.Row> rows = new ArrayList<>();
+  private final Set<String> checked = new HashSet<>();
   private boolean intact = true;
+
+  /** Whether a running member has merged or deleted a file since it was listed. */
+  private boolean removed;
 
   ArchiveVerify(BackupStore store, Identities identities, PrintWriter err) {
     this.directory = new ArchiveDirectory(store, identities);
@@ -46,17 +52,20 @@ final class ArchiveVerify {
       throw new UtlException(directory.store() + " contains no backups (balsa-….db)");
     }
     Map<String, String> sealed = new TreeMap<>();
-    for (LogSegmentName name : directory.segments()) {
-      note(name.text(), () -> check(name, sealed));
-    }
-    for (BackupName name : directory.backups()) {
-      note(name.text(), () -> check(name, sealed.get(name.text())));
-    }
+    do { // the files that have replaced the removed ones need a check, too
+      removed = false;
+      for (LogSegmentName name : directory.segments()) {
+        note(name.text(), () -> check(name, sealed));
+      }
+      for (BackupName name : directory.backups()) {
+        note(name.text(), () -> check(name, sealed.get(name.text())));
+      }
+    } while (removed);
     for (Archive.RestorePath restorePath : Archive.of(directory).restorePaths()) {
       if (!restorePath.obstacle().isEmpty()) {
-        note(
+        row(
             restorePath.backup().text(),
-            () -> "the log after this backup ends early: " + restorePath.obstacle());
+            "the log after this backup ends early: " + restorePath.obstacle());
         intact = false;
       }
     }
@@ -72,14 +81,23 @@ final class ArchiveVerify {
     String run() throws IOException;
   }
 
-  private void note(String file, Check check) {
-    String found;
-    try {
-      found = check.run();
-    } catch (IOException | RuntimeException e) {
-      found = e.getMessage();
-      intact = false;
+  private void note(String file, Check check) throws IOException {
+    if (!checked.add(file)) {
+      return;
     }
+    try {
+      row(file, check.run());
+    } catch (IOException | RuntimeException e) {
+      if (directory.store().list().contains(file)) {
+        row(file, e.getMessage());
+        intact = false;
+      } else {
+        removed = true;
+      }
+    }
+  }
+
+  private void row(String file, String found) {
     rows.add(new OutputFlags.Row().put("FILE", "file", file).put("FOUND", "found", found));
   }
 

@@ -37,8 +37,10 @@ import dev.balsa.wal.disk.FileDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -99,10 +101,29 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
    */
   public DirectoryLock lockToRead() throws IOException {
     DataDirectories.requireUsable(files());
-    // Files that cannot be written, as on a read-only mount, cannot be locked either.
-    return Files.exists(memberDir()) && !Files.isWritable(memberDir())
-        ? DirectoryLock.none()
-        : DirectoryLock.acquireExisting(new FileDisk(), memberDir(), walDir);
+    if (Files.exists(memberDir()) && !Files.isWritable(memberDir())) {
+      requireStopped();
+      return DirectoryLock.none();
+    }
+    return DirectoryLock.acquireExisting(new FileDisk(), memberDir(), walDir);
+  }
+
+  /**
+   * Files that cannot be written, as on a read-only mount, allow no exclusive lock. A shared one
+   * still shows a running server, whose changing files would look damaged.
+   */
+  private void requireStopped() throws IOException {
+    Optional<String> newest =
+        Directories.names(new FileDisk(), walDir).stream()
+            .filter(name -> name.endsWith(".wal"))
+            .max(Comparator.naturalOrder());
+    if (newest.isPresent()) {
+      try (FileChannel segment = FileChannel.open(walDir.resolve(newest.get()))) {
+        if (segment.tryLock(0, Long.MAX_VALUE, true) == null) {
+          throw new IOException("a server is running on " + walDir + ": stop it first");
+        }
+      }
+    }
   }
 
   /**
