@@ -74,6 +74,11 @@ class DeferredReadsTest {
         OpResult expected = Scenario.isAmbiguous(op) ? null : resultOf(naive, op);
         if (expected != null) {
           DeferredApply applied = inBatch(store, () -> store.applyDeferred(op));
+          long[] summary = ResultSummary.of(applied.result().outline());
+          DeferredResult expanded = ResultSummary.expand(summary, op).orElseThrow();
+          try (ResultReader again = store.view().read(expanded)) {
+            assertEquals(expected, again.load(Long.MAX_VALUE), "made again from its summary");
+          }
           open.add(new Open(store.view().read(applied.result()), expected));
         }
         if (scenario.oneIn(10) && naive.compactRevision() < naive.revision()) {
