@@ -26,14 +26,24 @@ import java.util.Optional;
  * </pre>
  *
  * <p>Beside etcd's protocol, there are the trailer {@link NoEffectTrailer}, the services {@code
- * balsa.History}, {@code balsa.Move}, {@code balsa.Observers} and {@code balsa.Autopilot}, and the
- * protocol between members, {@code balsa.Peer}.
+ * balsa.History}, {@code balsa.Writes}, {@code balsa.Move}, {@code balsa.Observers} and {@code
+ * balsa.Autopilot}, and the protocol between members, {@code balsa.Peer}.
  */
 public enum WireExtension {
   /** {@code uint64}: see {@link StalenessBound}. */
   MAX_STALENESS_NANOS("RangeRequest", 1_000),
   /** {@code bool}: the server picks the ID, and revokes the lease when it has no keys. */
   POOLED_LEASE("LeaseGrantRequest", 1_000),
+  /** {@code balsapb.WriteId}, also in the log: see {@link WriteId}. */
+  PUT_WRITE_ID("PutRequest", WriteId.FIELD),
+  /** {@code balsapb.WriteId}, also in the log: see {@link WriteId}. */
+  DELETE_WRITE_ID("DeleteRangeRequest", WriteId.FIELD),
+  /** {@code balsapb.WriteId}, also in the log: see {@link WriteId}. */
+  TXN_WRITE_ID("TxnRequest", WriteId.FIELD),
+  /** {@code balsapb.WriteId}, also in the log: see {@link WriteId}. */
+  GRANT_WRITE_ID("LeaseGrantRequest", WriteId.FIELD),
+  /** {@code balsapb.WriteId}, also in the log: see {@link WriteId}. */
+  REVOKE_WRITE_ID("LeaseRevokeRequest", WriteId.FIELD),
   /** {@code string}: a warning for the operator who enables authentication. */
   AUTH_WARNING("AuthEnableResponse", 1_000),
   /** {@code string}: the zone of a member that serves clients. */
@@ -58,6 +68,8 @@ public enum WireExtension {
 
   /** {@code balsapb.LeaseProgress}, in the log. */
   LEASE_PROGRESS("LeaseCheckpointRequest", 1_000),
+  /** {@code uint64}, in the log: the most heap for the values that a transaction keeps. */
+  KEPT_VALUES_LIMIT("InternalRaftRequest", 2_043),
   /** {@code balsapb.RaiseFormat}, a command in the log. */
   RAISE_FORMAT("InternalRaftRequest", 2_044),
   /** {@code balsapb.Update}, a command in the log. */

@@ -27,6 +27,7 @@ import dev.balsa.api.MoveMethods;
 import dev.balsa.api.ObserverMethods;
 import dev.balsa.api.SnapshotResponse;
 import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WriteMethods;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -124,6 +125,7 @@ record AdminSteps(Dice dice, Keys keys, StoreModel model, Setup setup) {
                             .filter(member -> !member.getName().isEmpty())
                             .count()))
         .send(Call.empty(AutopilotMethods.STATUS))
+        .send(Call.empty(WriteMethods.getTicketMethod()))
         .send(Call.empty(MoveMethods.getCheckMoveMethod()))
         .send(Call.empty(MoveMethods.getFinishMoveMethod()))
         .step();

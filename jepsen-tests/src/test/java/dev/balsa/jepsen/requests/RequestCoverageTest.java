@@ -126,7 +126,7 @@ class RequestCoverageTest {
               .findFirst()
               .orElse("dev.balsa.server.api.wire." + name);
       for (Method getter : Class.forName(type).getMethods()) {
-        if (getter.getReturnType() == MethodDescriptor.class) {
+        if (getter.getReturnType() == MethodDescriptor.class && getter.getParameterCount() == 0) {
           methods.add((MethodDescriptor<?, ?>) getter.invoke(null));
         }
       }

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.api.WriteId;
 import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.AutopilotState;
@@ -9,6 +10,7 @@ import dev.balsa.server.state.apply.Downgrade;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.List;
+import java.util.Optional;
 
 /** This member's identity and what it knows about its cluster. Thread-safe; never blocks. */
 public interface ClusterView {
@@ -42,6 +44,11 @@ public interface ClusterView {
   /** Whether a feature may be used. Once true, it stays so. */
   default boolean has(ClusterFeature feature) {
     return format() >= feature.format();
+  }
+
+  /** A ticket for exactly-once writes; empty if the cluster does not record them. */
+  default Optional<WriteId> ticket() {
+    return Optional.empty();
   }
 
   /** The label of the zone where this member runs; empty if it has none. */

@@ -167,6 +167,7 @@ final class KvStateMachine
       }
     }
     Entry last = batch.get(count - 1);
+    applier.endBatch();
     store.publishBatch(last.index(), last.term());
     publishEvents();
     long nowNanos = clock.nanoTime();

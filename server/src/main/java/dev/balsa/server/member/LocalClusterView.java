@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.api.WriteId;
 import dev.balsa.raft.node.NodeStatus;
 import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.member.health.HealthBoard;
@@ -9,6 +10,7 @@ import dev.balsa.server.state.apply.Downgrade;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.List;
+import java.util.Optional;
 
 /** The {@link ClusterView} of the running member. */
 record LocalClusterView(
@@ -64,6 +66,11 @@ record LocalClusterView(
   @Override
   public int format() {
     return state.cluster().snapshot().format();
+  }
+
+  @Override
+  public Optional<WriteId> ticket() {
+    return state.cluster().retries().ticket(node.nextRequestId());
   }
 
   @Override

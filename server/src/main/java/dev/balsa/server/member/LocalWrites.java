@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.api.WriteId;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.Entry;
@@ -9,12 +10,16 @@ import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.member.heap.HeapGuard;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.AutopilotCodec;
+import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.ConfChangeCodec;
+import dev.balsa.server.state.apply.KeptValues;
+import dev.balsa.server.state.apply.OpDecoder;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.server.state.command.AutopilotProto.Update;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -104,7 +109,7 @@ final class LocalWrites implements WriteApi {
     }
     long requestId = node.nextRequestId();
     byte[] data = cluster.etcdMode().rules().encode(requestId, kind, body, caller);
-    if (data.length > config.maxRequestBytes()) {
+    if (isTooLarge(data, body)) {
       reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_LARGE));
       return;
     }
@@ -114,10 +119,23 @@ final class LocalWrites implements WriteApi {
       reply.done(new CommandOutcome.Failed(admission.refusal()));
       return;
     }
+    if (admission.keptValuesLimit() > 0 && cluster.has(ClusterFeature.KEPT_VALUES_LIMIT)) {
+      data = KeptValues.withLimit(data, admission.keptValuesLimit());
+    }
     reply.encoded(data);
     submit(
         new Proposal(requestId, EntryType.NORMAL, data, leaderTerm, isObsolete),
         releasing(admission.release(), reply));
+  }
+
+  /** A write ID does not count, so that the limit is the same for all clients. */
+  private boolean isTooLarge(byte[] entry, byte[] request) {
+    int excess = entry.length - config.maxRequestBytes();
+    try {
+      return excess > 0 && (excess > WriteId.FIELD_BYTES || OpDecoder.writeIdIn(request) == null);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("cannot decode a validated request", e);
+    }
   }
 
   private static CommandReply releasing(Runnable release, CommandReply reply) {

@@ -12,6 +12,7 @@ import dev.balsa.api.WireExtension;
 import dev.balsa.server.state.command.AutopilotProto.Update;
 import dev.balsa.server.state.command.FormatProto.RaiseFormat;
 import dev.balsa.server.state.command.LeaseTimeProto.LeaseProgress;
+import dev.balsa.server.state.command.WriteIdProto;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,12 @@ final class ExtensionDecoder {
   private static final Map<WireExtension, Conversion<Object>> CONVERSIONS =
       Map.ofEntries(
           entry(WireExtension.MAX_STALENESS_NANOS, number(nanos -> nanos)),
+          entry(WireExtension.PUT_WRITE_ID, message(WriteIdProto.WriteId.parser())),
+          entry(WireExtension.DELETE_WRITE_ID, message(WriteIdProto.WriteId.parser())),
+          entry(WireExtension.TXN_WRITE_ID, message(WriteIdProto.WriteId.parser())),
+          entry(WireExtension.GRANT_WRITE_ID, message(WriteIdProto.WriteId.parser())),
+          entry(WireExtension.REVOKE_WRITE_ID, message(WriteIdProto.WriteId.parser())),
+          entry(WireExtension.KEPT_VALUES_LIMIT, number(bytes -> bytes)),
           entry(WireExtension.POOLED_LEASE, number(flag -> flag != 0)),
           entry(WireExtension.LEASE_PROGRESS, bytes(ExtensionDecoder::leaseProgress)),
           entry(WireExtension.RAISE_FORMAT, message(RaiseFormat.parser())),

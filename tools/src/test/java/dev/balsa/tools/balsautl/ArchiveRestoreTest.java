@@ -7,6 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import dev.balsa.api.KVGrpc;
+import dev.balsa.api.PutRequest;
+import dev.balsa.api.WriteMethods;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Maintenance.Hash;
 import dev.balsa.mvcc.KeyRange;
@@ -138,6 +144,36 @@ class ArchiveRestoreTest extends OwnDirectory {
           HeldState state = new HeldState(balsa.clientPort(), KEYS)) {
         same(then, Seen.of(state));
       }
+    }
+  }
+
+  @Test
+  void aRestoreRepeatsNoWriteAndRefusesTheRetriesOfEarlierOnes() throws Exception {
+    var method = WriteMethods.aliasOf(KVGrpc.getPutMethod());
+    PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+    PutRequest inBackup;
+    try (BalsaServer member = Balsa.start(directory.resolve("member"));
+        BalsaClient client = BalsaClient.connect(member.endpoint())) {
+      inBackup = (PutRequest) member.memberApi().cluster().ticket().orElseThrow().addTo(put);
+      client.raw().write(method, inBackup).await();
+    }
+    try (BalsaServer member = member();
+        BalsaClient client = BalsaClient.connect(member.endpoint())) {
+      var inLog = (PutRequest) member.memberApi().cluster().ticket().orElseThrow().addTo(put);
+      for (PutRequest attempt : List.of(inBackup, inLog, inLog)) {
+        client.raw().write(method, attempt).await();
+      }
+    }
+    Path restored = directory.resolve("restored");
+    UtlRun.ok("snapshot restore --backup-dir", backups, "--data-dir", restored);
+    try (BalsaServer member = Balsa.start(restored);
+        BalsaClient client = BalsaClient.connect(member.endpoint())) {
+      assertEquals(
+          WriteMethods.EXPIRED,
+          assertThrows(BalsaException.class, client.raw().write(method, inBackup)::await)
+              .getMessage());
+      assertEquals(2, client.kv().get("key").await().orElseThrow().version());
+      assertTrue(member.memberApi().cluster().ticket().isPresent());
     }
   }
 

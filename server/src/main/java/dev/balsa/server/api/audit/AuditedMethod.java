@@ -26,7 +26,7 @@ record AuditedMethod(String name, boolean writes) {
       Range RangeStream Watch ConsoleTree ConsoleChanges ConsoleTop
       LeaseKeepAlive LeaseTimeToLive LeaseLeases MemberList ClusterStatus
       AuthStatus UserGet UserList RoleGet RoleList
-      Status HealthCheck HealthWatch Hash HashKV Verify RevisionAt TimeOf CheckMove
+      Status HealthCheck HealthWatch Hash HashKV Verify RevisionAt TimeOf CheckMove Ticket
       Leader Observe""";
 
   /** All methods, by name. */

@@ -8,6 +8,7 @@ import dev.balsa.server.api.wire.WireMessage;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
+import java.util.function.UnaryOperator;
 
 /**
  * Binds methods to gRPC, each with the checks and counters that every call has. Method names are
@@ -41,13 +42,23 @@ public final class MethodBinder {
     }
 
     /** A unary method that a learner refuses. */
-    public Service unary(String name, UnaryHandler.Method method) {
+    public Service unary(String name, UnaryMethod method) {
       return unary(name, method, false);
     }
 
     /** A unary method that a learner serves, or whose handler refuses calls on a learner. */
-    public Service unaryOnLearners(String name, UnaryHandler.Method method) {
+    public Service unaryOnLearners(String name, UnaryMethod method) {
       return unary(name, method, true);
+    }
+
+    /** A unary method of another service, as which its calls are counted, traced and audited. */
+    public Service alias(
+        ServerServiceDefinition other, String name, UnaryOperator<UnaryMethod> wrapper) {
+      String original = other.getServiceDescriptor().getName() + "/" + name;
+      Object handler = other.getMethod(original).getServerCallHandler();
+      builder.addMethod(
+          describe(MethodType.UNARY, name), ((UnaryHandler) handler).wrapped(wrapper));
+      return this;
     }
 
     /** A streaming method that a learner refuses. */
@@ -80,7 +91,7 @@ public final class MethodBinder {
       return this;
     }
 
-    private Service unary(String name, UnaryHandler.Method method, boolean servedByLearner) {
+    private Service unary(String name, UnaryMethod method, boolean servedByLearner) {
       MethodDescriptor<byte[], WireMessage> descriptor = describe(MethodType.UNARY, name);
       builder.addMethod(
           descriptor,

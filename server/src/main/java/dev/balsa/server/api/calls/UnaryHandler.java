@@ -11,7 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import java.io.IOException;
+import java.util.function.UnaryOperator;
 
 /**
  * Handles unary calls from the transport: reads one request, runs the checks of every call, then
@@ -23,21 +23,13 @@ record UnaryHandler(
     CallMeter meter,
     int maxReceiveBytes,
     boolean servedByLearner,
-    Method method)
+    UnaryMethod method)
     implements ServerCallHandler<byte[], WireMessage>, RefusalListener {
 
-  /** The implementation of one unary method. */
-  @FunctionalInterface
-  public interface Method {
-
-    /**
-     * Starts serving a request and returns without blocking; the call is answered or failed once,
-     * now or later, on any thread.
-     *
-     * @param request the request's bytes
-     * @throws IOException if the request cannot be parsed
-     */
-    void serve(byte[] request, UnaryCall call) throws IOException;
+  /** The same handler, with the same metrics and audit log, around a wrapped method. */
+  UnaryHandler wrapped(UnaryOperator<UnaryMethod> wrapper) {
+    return new UnaryHandler(
+        policy, gate, meter, maxReceiveBytes, servedByLearner, wrapper.apply(method));
   }
 
   @Override
@@ -83,20 +75,10 @@ record UnaryHandler(
           call,
           () -> {
             call.noteUser();
-            serve(request, call);
+            method.serveOrFail(request, call);
           });
     } else {
-      serve(request, call);
-    }
-  }
-
-  private void serve(byte[] request, UnaryCall call) {
-    try {
-      method.serve(request, call);
-    } catch (IOException e) {
-      call.fail(StatusMapper.malformed(e));
-    } catch (RuntimeException e) {
-      call.fail(StatusMapper.of(e));
+      method.serveOrFail(request, call);
     }
   }
 

@@ -72,11 +72,14 @@ public final class ApiServices {
     this.streams = new OpenStreams(memberApi.cluster());
     MethodBinder binder = new MethodBinder(context, streams);
     ClusterService cluster = new ClusterService(context);
+    ServerServiceDefinition kv = new KvService(context).bind(binder);
+    ServerServiceDefinition leases = new LeaseService(context).bind(binder);
     this.services =
         List.of(
-            new KvService(context).bind(binder),
+            kv,
             new WatchService(context).bind(binder),
-            new LeaseService(context).bind(binder),
+            leases,
+            new WritesService(context).bind(binder, kv, leases),
             cluster.bind(binder),
             cluster.bindObservers(binder),
             new AuthService(context).bind(binder),

@@ -3,6 +3,7 @@ package dev.balsa.server.api.services;
 import dev.balsa.mvcc.Compare;
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.Op;
+import dev.balsa.server.state.apply.KeptValues;
 import dev.balsa.server.state.apply.OpDecoder;
 import dev.balsa.server.state.apply.TxnCost;
 import java.io.IOException;
@@ -34,7 +35,10 @@ final class FlatTxn {
       return OTHER; // the generated classes report the fault
     }
     int ops = Math.max(txn.compares().size(), Math.max(txn.success().size(), txn.failure().size()));
-    if (in.sorts() || ops > maxOps || (onlyReads(txn.success()) && onlyReads(txn.failure()))) {
+    if (in.sorts()
+        || KeptValues.areMany(txn)
+        || ops > maxOps
+        || (onlyReads(txn.success()) && onlyReads(txn.failure()))) {
       return OTHER;
     }
     for (Compare compare : txn.compares()) {

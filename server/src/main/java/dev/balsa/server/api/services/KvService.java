@@ -8,6 +8,7 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.StalenessBound;
 import dev.balsa.api.TxnRequest;
+import dev.balsa.api.WriteId;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.OpResult;
@@ -28,8 +29,10 @@ import dev.balsa.server.api.wire.KvResponses;
 import dev.balsa.server.api.wire.Response;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.KeptValues;
 import dev.balsa.server.state.apply.OpDecoder;
 import dev.balsa.server.state.apply.RequestParser;
 import dev.balsa.server.state.apply.TxnCost;
@@ -206,9 +209,13 @@ final class KvService {
     if (cost == FlatTxn.OTHER) {
       generalTxn(bytes, call);
     } else if (WriteCall.hasRoom(context, cost, call)) {
-      WriteCall.propose(
-          context, CommandKind.TXN, bytes, call, PermissionCheck.txn(bytes), this::executed);
+      proposeTxn(bytes, call);
     }
+  }
+
+  private void proposeTxn(byte[] bytes, UnaryCall call) {
+    WriteCall.propose(
+        context, CommandKind.TXN, bytes, call, PermissionCheck.txn(bytes), this::executed);
   }
 
   private void generalTxn(byte[] bytes, UnaryCall call) throws IOException {
@@ -218,18 +225,24 @@ final class KvService {
       return;
     }
     // The original bytes may have unknown fields that are nested too deeply for other decoders.
-    byte[] checked = request.toByteArray();
+    WriteId id = OpDecoder.writeIdIn(bytes);
+    byte[] checked = (id == null ? request : id.addTo(request)).toByteArray();
+    Op.Txn txn = (Op.Txn) OpDecoder.ofParsed(CommandKind.TXN, checked);
     if (isReadOnly(request)) {
-      Op.Txn txn = (Op.Txn) OpDecoder.ofParsed(CommandKind.TXN, checked);
       reads.run(
           isSerializable(request),
           ReadPath.isShort(txn),
           call,
           PermissionCheck.txn(request),
           (view, wholeBytes) -> read(view, txn, wholeBytes));
+    } else if (KeptValues.areMany(txn)
+        && !context.cluster().has(ClusterFeature.KEPT_VALUES_LIMIT)) {
+      // Only this member measures the values, and it may lag.
+      context
+          .authorizer()
+          .afterCatchUp(call, () -> call.continueOnLoop(() -> proposeTxn(checked, call)));
     } else {
-      WriteCall.propose(
-          context, CommandKind.TXN, checked, call, PermissionCheck.txn(checked), this::executed);
+      proposeTxn(checked, call);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.server.api.services;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.LeaseGrpc;
@@ -10,6 +11,7 @@ import dev.balsa.api.LeaseRevokeResponse;
 import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.LeaseTimeToLiveResponse;
 import dev.balsa.api.WireExtension;
+import dev.balsa.api.WriteId;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.MethodBinder;
@@ -75,14 +77,18 @@ final class LeaseService {
   }
 
   /** Chooses the ID and the time to live. */
-  private LeaseGrantRequest complete(LeaseGrantRequest request) {
+  private Message complete(LeaseGrantRequest request) {
     long id = request.getID() == 0 ? newId() : request.getID();
     long ttl = Math.max(request.getTTL(), context.leases().minLeaseTtlSeconds());
     boolean pooled =
         request.getID() == 0 && WireExtension.POOLED_LEASE.varintIn(request).orElse(0L) != 0;
-    return pooled
-        ? LeaseGrantRequest.newBuilder().setID(PooledLeases.id(id, ttl)).setTTL(ttl).build()
-        : request.toBuilder().setID(id).setTTL(PooledLeases.unmarkedTtl(id, ttl)).build();
+    if (!pooled) {
+      return request.toBuilder().setID(id).setTTL(PooledLeases.unmarkedTtl(id, ttl)).build();
+    }
+    Message grant =
+        LeaseGrantRequest.newBuilder().setID(PooledLeases.id(id, ttl)).setTTL(ttl).build();
+    WriteId writeId = WriteId.in(request);
+    return writeId == null ? grant : writeId.addTo(grant);
   }
 
   /** A positive id; 0 means "no lease" everywhere. */

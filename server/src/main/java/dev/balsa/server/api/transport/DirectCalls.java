@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.ResponseHeader;
+import dev.balsa.api.WriteMethods;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.wire.KvResponses;
@@ -64,7 +65,11 @@ final class DirectCalls {
                 KVGrpc.getRangeMethod(),
                 KVGrpc.getPutMethod(),
                 KVGrpc.getTxnMethod(),
-                KVGrpc.getDeleteRangeMethod())
+                KVGrpc.getDeleteRangeMethod(),
+                WriteMethods.aliasOf(KVGrpc.getPutMethod()),
+                WriteMethods.aliasOf(KVGrpc.getTxnMethod()),
+                WriteMethods.aliasOf(KVGrpc.getDeleteRangeMethod()),
+                WriteMethods.getTicketMethod())
             .stream()
             .map(method -> bind(method, api))
             .toArray(Method[]::new);

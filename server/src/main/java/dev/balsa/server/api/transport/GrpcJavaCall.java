@@ -1,6 +1,7 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.WriteMethods;
 import dev.balsa.server.api.wire.PieceSink;
 import dev.balsa.server.api.wire.WireMessage;
 import io.grpc.Attributes;
@@ -69,7 +70,8 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
     // end well without a message that it has seen.
     boolean inPieces =
         descriptor.getType() == MethodType.UNARY
-            && KVGrpc.SERVICE_NAME.equals(descriptor.getServiceName());
+            && (KVGrpc.SERVICE_NAME.equals(descriptor.getServiceName())
+                || WriteMethods.SERVICE_NAME.equals(descriptor.getServiceName()));
     ServerCallHandler<Q, A> handler = method.getServerCallHandler();
     return ServerMethodDefinition.create(
         inPieces ? descriptor.toBuilder().setType(MethodType.SERVER_STREAMING).build() : descriptor,

@@ -12,6 +12,7 @@ import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.MoveMethods;
 import dev.balsa.api.ObserverMethods;
 import dev.balsa.api.WatchGrpc;
+import dev.balsa.api.WriteMethods;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.health.v1.HealthGrpc;
@@ -57,6 +58,7 @@ public final class MethodCatalog {
       case HealthGrpc.SERVICE_NAME -> HealthGrpc.getServiceDescriptor().getMethods();
       case HistoryMethods.SERVICE_NAME ->
           List.of(HistoryMethods.getRevisionAtMethod(), HistoryMethods.getTimeOfMethod());
+      case WriteMethods.SERVICE_NAME -> WriteMethods.all();
       case ObserverMethods.SERVICE_NAME -> List.of(ObserverMethods.getMemberAddMethod());
       case MoveMethods.SERVICE_NAME ->
           List.of(MoveMethods.getCheckMoveMethod(), MoveMethods.getFinishMoveMethod());

@@ -6,6 +6,7 @@ import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.KeptValues;
 import dev.balsa.server.state.apply.OpDecoder;
 import dev.balsa.server.state.apply.RequestParser;
 import java.io.IOException;
@@ -21,8 +22,14 @@ import java.util.OptionalLong;
  * @param priority how much of the share that may fill
  * @param deletionBytes what its deletions and its {@link KeptValues} need while they are applied
  * @param revocationBytes the most that revoking a lease will need to which it attaches a key
+ * @param keepsValues whether it may keep several values
  */
-record HeapCost(long addedBytes, Priority priority, long deletionBytes, long revocationBytes) {
+record HeapCost(
+    long addedBytes,
+    Priority priority,
+    long deletionBytes,
+    long revocationBytes,
+    boolean keepsValues) {
 
   /** The kinds of writes, in the order in which a filling member refuses them. */
   enum Priority {
@@ -65,6 +72,10 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
   /** A lease in hex, a hyphen and another number. */
   private static final int MAX_LOCK_SUFFIX = 33;
 
+  private HeapCost(long addedBytes, Priority priority, long deletionBytes, long revocationBytes) {
+    this(addedBytes, priority, deletionBytes, revocationBytes, false);
+  }
+
   /**
    * The cost of a request that has been checked already.
    *
@@ -76,8 +87,9 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
         case PUT -> ofPuts(decode(kind, body), view).as(Priority.ORDINARY);
         case DELETE_RANGE, TXN -> {
           Op op = decode(kind, body);
-          long kept = KeptValues.areMany(op) ? KeptValues.bytes(op, view, maxDeletionBytes) : 0;
-          yield ofPuts(op, view).deleting(kept + deletionBytes(op, view, maxDeletionBytes));
+          boolean keeps = KeptValues.areMany(op);
+          long kept = keeps ? KeptValues.bytes(op, view::range, maxDeletionBytes) : 0;
+          yield ofPuts(op, view).deleting(kept + deletionBytes(op, view, maxDeletionBytes), keeps);
         }
         case LEASE_GRANT -> {
           boolean isShort =
@@ -104,15 +116,6 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
       };
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("not a request of this kind: " + kind, e);
-    }
-  }
-
-  /** Whether a request that has been checked already may keep several values. */
-  static boolean keepsValues(CommandKind kind, byte[] body) {
-    try {
-      return kind == CommandKind.TXN && KeptValues.areMany(decode(kind, body));
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("not a transaction", e);
     }
   }
 
@@ -177,8 +180,8 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
         Math.max(revocationBytes, other.revocationBytes));
   }
 
-  private HeapCost deleting(long bytes) {
-    return new HeapCost(addedBytes, priority, bytes, revocationBytes);
+  private HeapCost deleting(long bytes, boolean keeps) {
+    return new HeapCost(addedBytes, priority, bytes, revocationBytes, keeps);
   }
 
   private HeapCost as(Priority other) {

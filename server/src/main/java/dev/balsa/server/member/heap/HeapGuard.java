@@ -33,10 +33,15 @@ public final class HeapGuard {
    *
    * @param refusal null if it is admitted
    * @param release to be run once when it is applied or has failed; null if nothing is reserved
+   * @param keptValuesLimit the most heap for the values that it keeps; 0 if it needs no limit
    */
-  public record Admission(EtcdError refusal, Runnable release) {
+  public record Admission(EtcdError refusal, Runnable release, long keptValuesLimit) {
     /** Admitted without a reservation. */
     public static final Admission FREE = new Admission(null, null);
+
+    private Admission(EtcdError refusal, Runnable release) {
+      this(refusal, release, 0);
+    }
   }
 
   /** Other members admit writes at the same time; it is assumed that this many are as busy. */
@@ -76,9 +81,7 @@ public final class HeapGuard {
       return Admission.FREE;
     } else if (cost.deletionBytes() > maxDeletionBytes) {
       return new Admission(
-          HeapCost.keepsValues(kind, body)
-              ? EtcdError.KEPT_VALUES_TOO_LARGE
-              : EtcdError.DELETION_TOO_LARGE,
+          cost.keepsValues() ? EtcdError.KEPT_VALUES_TOO_LARGE : EtcdError.DELETION_TOO_LARGE,
           null);
     } else if (cost.revocationBytes() > maxRevocationBytes()) {
       return new Admission(EtcdError.LEASE_TOO_LARGE, null);
@@ -104,7 +107,7 @@ public final class HeapGuard {
     int busy = Math.min(MAX_BUSY_MEMBERS, 1 + limiting.size());
     if (fits(cost.addedBytes(), added * busy, room)
         && fits(cost.deletionBytes(), deleted, maxDeletionBytes)) {
-      return new Admission(null, release);
+      return new Admission(null, release, cost.keepsValues() ? maxDeletionBytes : 0);
     }
     release.run();
     return new Admission(EtcdError.REQUEST_TOO_MANY_REQUESTS, null);

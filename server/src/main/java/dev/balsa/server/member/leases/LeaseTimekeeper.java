@@ -107,7 +107,8 @@ public final class LeaseTimekeeper {
   public void applied(Entry entry, AppliedEntry applied, long nowNanos) throws IOException {
     if (applied.kind() == CommandKind.LEASE_CHECKPOINT) {
       clockReadNanos = clock.apply(entry.index(), entry.data()) ? nowNanos : clockReadNanos;
-    } else if (applied.outcome() instanceof CommandOutcome.LeaseGranted granted) {
+    } else if (applied.kind() == CommandKind.LEASE_GRANT
+        && applied.outcome() instanceof CommandOutcome.LeaseGranted granted) {
       if (supported.getAsBoolean()) {
         clock.granted(granted.id(), entry.index());
       }
@@ -125,7 +126,8 @@ public final class LeaseTimekeeper {
    * readers see a command and its answer is due.
    */
   public void published(AppliedEntry applied, long nowNanos) {
-    if (applied.outcome() instanceof CommandOutcome.LeaseGranted granted) {
+    if (applied.kind() == CommandKind.LEASE_GRANT
+        && applied.outcome() instanceof CommandOutcome.LeaseGranted granted) {
       Lease lease = store.leases().get(granted.id());
       if (lease != null) { // unless the same batch has revoked it
         tracker.granted(lease.id(), lease.ttlSeconds(), nowNanos);

@@ -1,5 +1,6 @@
 package dev.balsa.server.platform.errors;
 
+import dev.balsa.api.WriteMethods;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
@@ -145,6 +146,7 @@ public enum EtcdError {
       Code.INVALID_ARGUMENT,
       "etcdserver: too many values to rewrite at once with a member's Java heap; use fewer puts"
           + " with ignore_value in a transaction"),
+  WRITE_ID_EXPIRED(Code.FAILED_PRECONDITION, WriteMethods.EXPIRED),
   LEASE_TOO_LARGE(
       Code.FAILED_PRECONDITION,
       "etcdserver: the lease has as many keys as a member's Java heap can delete at once; use"

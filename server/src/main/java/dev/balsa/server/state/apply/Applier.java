@@ -19,6 +19,8 @@ import dev.balsa.server.state.auth.RequiredPermissions;
 import dev.balsa.server.state.command.ClusterMemberAttrSetRequest;
 import dev.balsa.server.state.command.DowngradeInfoSetRequest;
 import dev.balsa.server.state.command.InternalRaftRequest;
+import dev.balsa.server.state.history.EntryTime;
+import dev.balsa.server.state.retry.RetryCache;
 import java.util.List;
 
 /**
@@ -91,6 +93,47 @@ public final class Applier {
       throw new IllegalStateException(
           "cannot decode log entry; it may have been written by a newer release", e);
     }
+    RetryCache retries = cluster.retries();
+    long second = EntryTime.of(data);
+    if (second != 0) {
+      retries.advanceTo(second);
+    }
+    AppliedEntry applied =
+        command.writeId() != null && recordsWrites()
+            ? executeOnce(index, command)
+            : executeOrFail(index, command);
+    if (recordsWrites()) {
+      retries.start(command.requestId());
+    }
+    return applied;
+  }
+
+  /** Completes the store's open batch; to be called before it is published. */
+  public void endBatch() {
+    cluster.retries().save();
+  }
+
+  private boolean recordsWrites() {
+    return cluster.snapshot().has(ClusterFeature.EXACTLY_ONCE_WRITES);
+  }
+
+  private AppliedEntry executeOnce(long index, Command write) {
+    RetryCache retries = cluster.retries();
+    RetryCache.Verdict verdict = retries.judge(write.writeId(), write.caller().user());
+    if (verdict == RetryCache.Verdict.EXECUTE) {
+      AppliedEntry applied = executeOrFail(index, write);
+      RecordedOutcomes.record(retries, write, applied.outcome());
+      return applied;
+    }
+    EtcdError denied = checkPermissions(write);
+    if (denied != null || verdict == RetryCache.Verdict.REFUSE) {
+      return failed(write, denied != null ? denied : EtcdError.WRITE_ID_EXPIRED);
+    }
+    return new AppliedEntry(
+        write.requestId(), null, RecordedOutcomes.replay(retries, write), List.of(), 0);
+  }
+
+  private AppliedEntry executeOrFail(long index, Command command) {
     try {
       return execute(index, command);
     } catch (MvccException e) {
@@ -220,6 +263,9 @@ public final class Applier {
   }
 
   private AppliedEntry operate(Command command) {
+    if (command.message() != null && KeptValues.exceedLimit(command, store)) {
+      return failed(command, EtcdError.KEPT_VALUES_TOO_LARGE);
+    }
     deletions.beforeOperation(command.op());
     DeferredApply applied = store.applyDeferred(command.op());
     CommandOutcome outcome = new CommandOutcome.Executed(applied.result());

@@ -11,7 +11,9 @@ import java.util.List;
  * already, raise the constant first.
  */
 public enum ClusterFeature {
-  LEASE_CHECKPOINTS(2, "leases that keep their remaining time when the leader changes");
+  LEASE_CHECKPOINTS(2, "leases that keep their remaining time when the leader changes"),
+  EXACTLY_ONCE_WRITES(3, "exactly-once writes for the Java client"),
+  KEPT_VALUES_LIMIT(3, "an exact limit for the values that a transaction keeps");
 
   private final int format;
   private final String description;

@@ -11,6 +11,7 @@ import dev.balsa.raft.ConfChange;
 import dev.balsa.raft.Members;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.command.AutopilotProto.Update;
+import dev.balsa.server.state.retry.RetryCache;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The replicated state of the cluster itself: members, alarms, version.
+ * The replicated state of the cluster itself: members, alarms, version, retry cache.
  *
  * <p>Apply thread only; {@link #snapshot()} may be read from any thread. Every change is written in
  * the store's open batch, so it becomes durable together with its applied index.
@@ -55,6 +56,7 @@ public final class ClusterState {
   private final Store store;
   private final MemberRegistry registry = new MemberRegistry();
   private final TreeSet<Alarm> alarms = new TreeSet<>(ClusterState::compare);
+  private final RetryCache retries;
   private String version;
   private Downgrade downgrade = Downgrade.NONE;
   private boolean moveFinished;
@@ -64,6 +66,7 @@ public final class ClusterState {
 
   private ClusterState(Store store) {
     this.store = store;
+    this.retries = new RetryCache(store);
   }
 
   private static int compare(Alarm left, Alarm right) {
@@ -90,6 +93,7 @@ public final class ClusterState {
    */
   public void reload() {
     format = ClusterFormat.decode(store.getAux(Space.META, FORMAT_KEY));
+    retries.reload();
     registry.clear();
     alarms.clear();
     store.scanAux(
@@ -166,6 +170,11 @@ public final class ClusterState {
       store.putAux(Space.META, FORMAT_KEY, ClusterFormat.encode(next));
       publish();
     }
+  }
+
+  /** The outcomes of recent writes. */
+  public RetryCache retries() {
+    return retries;
   }
 
   /** The state as of the last applied command. Any thread. */

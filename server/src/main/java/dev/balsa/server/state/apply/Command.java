@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
+import dev.balsa.api.WriteId;
 import dev.balsa.mvcc.Op;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.command.InternalRaftRequest;
@@ -16,10 +17,16 @@ import java.io.IOException;
  * @param requestId identifies the request for the member that waits for its outcome
  * @param kind null if this version does not know the request
  * @param op the request if it is one of the KV service's operations, else null
- * @param message the entry if it has no {@code op}, else null
+ * @param writeId identifies a write across its attempts; null if it has none
+ * @param message the entry; null if it has only an {@code op} and a header
  */
 record Command(
-    long requestId, CommandKind kind, Caller caller, Op op, InternalRaftRequest message) {
+    long requestId,
+    CommandKind kind,
+    Caller caller,
+    Op op,
+    WriteId writeId,
+    InternalRaftRequest message) {
 
   private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
   private static final int HEADER = InternalRaftRequest.HEADER_FIELD_NUMBER << 3 | BYTES;
@@ -53,9 +60,27 @@ record Command(
     long requestId = CommandCodec.requestIdOf(message);
     Caller caller = callerOf(message.getHeader());
     return request == null
-        ? new Command(requestId, kind, caller, null, message)
+        ? new Command(requestId, kind, caller, null, writeIdIn(kind, message), message)
         : new Command(
-            requestId, kind, caller, OpDecoder.ofParsed(kind, request.toByteArray()), null);
+            requestId,
+            kind,
+            caller,
+            OpDecoder.ofParsed(kind, request.toByteArray()),
+            writeIdIn(kind, message),
+            message);
+  }
+
+  private static WriteId writeIdIn(CommandKind kind, InternalRaftRequest message) {
+    return kind == null
+        ? null
+        : switch (kind) {
+          case PUT -> WriteId.in(message.getPut());
+          case DELETE_RANGE -> WriteId.in(message.getDeleteRange());
+          case TXN -> WriteId.in(message.getTxn());
+          case LEASE_GRANT -> WriteId.in(message.getLeaseGrant());
+          case LEASE_REVOKE -> WriteId.in(message.getLeaseRevoke());
+          default -> null;
+        };
   }
 
   /**
@@ -95,7 +120,7 @@ record Command(
       in.popLimit(outer);
       // Entries with more fields, such as the time once a second, are rare.
       return in.isAtEnd()
-          ? new Command(requestId, kind, callerOf(user, authRevision), op, null)
+          ? new Command(requestId, kind, callerOf(user, authRevision), op, decoder.writeId(), null)
           : null;
     } catch (IOException e) {
       return null; // the generated parser normalizes the entry, or reports the error

@@ -3,6 +3,7 @@ package dev.balsa.server.state.apply;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import dev.balsa.api.WriteId;
 import dev.balsa.mvcc.Compare;
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.Op;
@@ -62,6 +63,9 @@ public final class OpDecoder {
   private int depth;
   private boolean sorts;
 
+  /** The ID in the request, not in one of its operations. */
+  private WriteId writeId;
+
   /** Reads one message. */
   public OpDecoder(byte[] message) {
     this(message, CodedInputStream.newInstance(message));
@@ -104,6 +108,21 @@ public final class OpDecoder {
     return sorts;
   }
 
+  /** The ID of the write that was read; null if it has none. */
+  WriteId writeId() {
+    return writeId;
+  }
+
+  /** The ID in a request of any kind, without decoding the rest; null if it has none. */
+  public static WriteId writeIdIn(byte[] request) throws IOException {
+    OpDecoder decoder = new OpDecoder(request);
+    decoder.in.setRecursionLimit(RequestParser.MAX_DEPTH);
+    for (int tag = decoder.in.readTag(); tag != 0; tag = decoder.in.readTag()) {
+      decoder.otherField(tag, true);
+    }
+    return decoder.writeId;
+  }
+
   /** Decodes a {@code PutRequest}. */
   public Op.Put put() throws IOException {
     byte[] key = NOTHING;
@@ -125,7 +144,7 @@ public final class OpDecoder {
         case 4 << 3 -> prevKv = number() != 0;
         case 5 << 3 -> ignoreValue = number() != 0;
         case 6 << 3 -> ignoreLease = number() != 0;
-        default -> skip(tag);
+        default -> otherField(tag, depth == 0);
       }
     }
     return new Op.Put(key, data, valueOffset, valueLength, lease, prevKv, ignoreValue, ignoreLease);
@@ -184,7 +203,7 @@ public final class OpDecoder {
         case 1 << 3 | BYTES -> key = in.readByteArray();
         case 2 << 3 | BYTES -> end = in.readByteArray();
         case 3 << 3 -> prevKv = number() != 0;
-        default -> skip(tag);
+        default -> otherField(tag, depth == 0);
       }
     }
     return new Op.Delete(KeyRange.of(key, end), prevKv);
@@ -200,7 +219,7 @@ public final class OpDecoder {
     List<Op> failure = List.of();
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (tag != (1 << 3 | BYTES) && tag != (2 << 3 | BYTES) && tag != (3 << 3 | BYTES)) {
-        skip(tag);
+        otherField(tag, depth == 1);
         continue;
       }
       int outer = in.pushLimit(in.readRawVarint32());
@@ -297,6 +316,14 @@ public final class OpDecoder {
       throw new InvalidProtocolBufferException("padded varint");
     }
     return number;
+  }
+
+  private void otherField(int tag, boolean outermost) throws IOException {
+    if (outermost && tag == (WriteId.FIELD << 3 | BYTES)) {
+      writeId = WriteId.decode(in.readByteArray());
+    } else {
+      skip(tag);
+    }
   }
 
   private void skip(int tag) throws IOException {

@@ -20,7 +20,7 @@ public final class RequestParser {
    * The message nesting allowed in a request: two levels for each of at most {@code max-txn-ops}
    * nested transactions, plus some room.
    */
-  private static final int MAX_DEPTH = 400;
+  static final int MAX_DEPTH = 400;
 
   private RequestParser() {}
 

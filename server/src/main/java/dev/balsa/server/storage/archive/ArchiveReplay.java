@@ -107,6 +107,7 @@ public final class ArchiveReplay {
         }
         last = next;
       }
+      applier.endBatch();
       store.commitBatch(Math.max(index, last.index()), last.term());
       removeCompacted();
     }

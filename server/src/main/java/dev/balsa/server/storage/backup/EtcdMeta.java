@@ -8,6 +8,7 @@ import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
+import dev.balsa.server.state.retry.RetryCodec;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -46,6 +47,13 @@ final class EtcdMeta {
       byte[] value = snapshot.get(Space.META, bytes(name));
       if (value != null) {
         records.put(bytes(name), value);
+      }
+    }
+    try (BackendSnapshot.Cursor cursor = snapshot.cursor(Space.META)) {
+      while (cursor.next()) {
+        if (RetryCodec.ownsKey(cursor.key())) { // the archived log may repeat a write of the backup
+          records.put(cursor.key(), cursor.value());
+        }
       }
     }
     records.put(bytes("confState"), bytes(confState(members(snapshot))));

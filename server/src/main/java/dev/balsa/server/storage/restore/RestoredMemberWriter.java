@@ -13,6 +13,7 @@ import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.state.apply.FirstEntries;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
+import dev.balsa.server.state.retry.RetryCache;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalConfig;
@@ -97,7 +98,7 @@ public record RestoredMemberWriter(
         store = check(backend, store.view().keyCount());
       }
       RestoreConfig.Membership identified = config.membership(store.revision());
-      putMembers(store, identified.members());
+      beginCluster(store, identified.members());
       store.flush();
       StoreDirectory.saveIndex(member.disk(), member.storeDirectory(), store);
       Result result =
@@ -138,8 +139,9 @@ public record RestoredMemberWriter(
     }
   }
 
-  private static void putMembers(Store store, List<MemberInfo> members) {
+  private static void beginCluster(Store store, List<MemberInfo> members) {
     store.beginBatch();
+    RetryCache.deleteFrom(store);
     for (MemberInfo member : members) {
       byte[] key = Long.toHexString(member.id()).getBytes(StandardCharsets.US_ASCII);
       store.putAux(Space.MEMBERS, key, MemberJson.encode(member));

@@ -11,6 +11,7 @@ import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterState;
+import dev.balsa.server.state.retry.RetryCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -147,6 +148,11 @@ final class StateImport {
     if (moveFinished != null) { // decides by which rules the archived log is applied
       copy(Space.META, MOVE_FINISHED, moveFinished);
     }
+    from.scan(
+        Space.META,
+        null,
+        null,
+        (key, value) -> !RetryCodec.ownsKey(key) || copy(Space.META, key, value));
     byte[] autopilot = from.get(Space.META, AUTOPILOT);
     if (autopilot != null) {
       copy(Space.META, AUTOPILOT, AutopilotCodec.restored(autopilot));

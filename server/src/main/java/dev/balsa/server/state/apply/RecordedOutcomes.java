@@ -1,0 +1,78 @@
+package dev.balsa.server.state.apply;
+
+import dev.balsa.mvcc.ResultSummary;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.retry.RetryCache;
+import dev.balsa.server.state.retry.WriteRecord;
+import java.util.List;
+
+/**
+ * Converts between the outcome of a write and its record in the {@link RetryCache}.
+ *
+ * <pre>
+ *   kind                             outcome
+ *   0                                the index of the error in FINAL_ERRORS
+ *   field of put, delete or txn      see ResultSummary
+ *   field of a grant                 ID, time to live, revision
+ *   field of a revocation            revision
+ * </pre>
+ */
+final class RecordedOutcomes {
+  private static final int ERROR = 0;
+
+  /**
+   * The errors that only the store gives. The others are also given before a write is proposed, so
+   * a client could not take them as final. The order is part of the stored format.
+   */
+  private static final List<EtcdError> FINAL_ERRORS =
+      List.of(
+          EtcdError.COMPACTED,
+          EtcdError.FUTURE_REV,
+          EtcdError.KEY_NOT_FOUND,
+          EtcdError.LEASE_NOT_FOUND,
+          EtcdError.LEASE_EXIST);
+
+  private static final CommandOutcome OTHER_REQUEST =
+      new CommandOutcome.Failed(EtcdError.WRITE_ID_EXPIRED);
+
+  private RecordedOutcomes() {}
+
+  /** Records an outcome, unless it is a refusal that another attempt may overcome. */
+  static void record(RetryCache cache, Command write, CommandOutcome outcome) {
+    int kind = write.kind().fieldNumber();
+    long[] numbers;
+    if (outcome instanceof CommandOutcome.Executed executed) {
+      numbers = ResultSummary.of(executed.result());
+    } else if (outcome instanceof CommandOutcome.LeaseGranted lease) {
+      numbers = new long[] {lease.id(), lease.ttlSeconds(), lease.revision()};
+    } else if (outcome instanceof CommandOutcome.Failed failed) {
+      if (!FINAL_ERRORS.contains(failed.error())) {
+        return;
+      }
+      kind = ERROR;
+      numbers = new long[] {FINAL_ERRORS.indexOf(failed.error())};
+    } else {
+      numbers = new long[] {((CommandOutcome.Done) outcome).revision()};
+    }
+    cache.record(write.writeId(), write.caller().user(), kind, numbers);
+  }
+
+  /** The recorded outcome for another attempt of a write. */
+  static CommandOutcome replay(RetryCache cache, Command write) {
+    WriteRecord record = cache.lastIn(write.writeId().slot());
+    long[] numbers = record.outcome();
+    if (record.kind() == ERROR) {
+      return new CommandOutcome.Failed(FINAL_ERRORS.get((int) numbers[0]));
+    } else if (record.kind() != write.kind().fieldNumber()) {
+      return OTHER_REQUEST;
+    }
+    return switch (write.kind()) {
+      case LEASE_GRANT -> new CommandOutcome.LeaseGranted(numbers[0], numbers[1], numbers[2]);
+      case LEASE_REVOKE -> new CommandOutcome.Done(numbers[0]);
+      default ->
+          ResultSummary.expand(numbers, write.op())
+              .<CommandOutcome>map(CommandOutcome.Executed::new)
+              .orElse(OTHER_REQUEST);
+    };
+  }
+}
