@@ -1,5 +1,6 @@
 package dev.balsa.jepsen.sim;
 
+import dev.balsa.api.WriteId;
 import dev.balsa.jepsen.history.HistoryRecorder;
 import dev.balsa.jepsen.history.KeyVersion;
 import dev.balsa.jepsen.history.RecordedReply;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A client that sends one request after the other, to the same member as long as that answers. It
@@ -74,6 +76,7 @@ final class Client implements RequestGenerator.Knowledge {
   private final int number;
   private final SimRandom choices;
   private final SimRandom times;
+  private final SimRandom repetitions;
   private final RequestGenerator generator;
 
   /** The leases that the client believes it holds. */
@@ -84,6 +87,7 @@ final class Client implements RequestGenerator.Knowledge {
 
   private int place;
   private Call call;
+  private WriteId lastId;
   private boolean stopped;
 
   Client(SimWorld world, int number, long seed) {
@@ -91,6 +95,7 @@ final class Client implements RequestGenerator.Knowledge {
     this.number = number;
     this.choices = SimRandom.of(seed, "client " + number + " choices");
     this.times = SimRandom.of(seed, "client " + number + " times");
+    this.repetitions = SimRandom.of(seed, "client " + number + " repetitions");
     this.generator =
         new RequestGenerator(
             SimRandom.of(seed, "client " + number + " wishes"),
@@ -145,7 +150,26 @@ final class Client implements RequestGenerator.Knowledge {
     if (asked.request instanceof Request.KeepAlive renewal) {
       world.invariants.mayRenew(renewal.id());
     }
-    machine.counter().serve(asked.request, asked);
+    // The check of the audit log looks for a write at the member that was asked first.
+    boolean repeats =
+        repetitions.oneIn(4)
+            && !world.settings.has(SimFeature.AUDIT)
+            && RepeatedWrite.fits(asked.request);
+    Optional<WriteId> ticket = repeats ? machine.api().cluster().ticket() : Optional.empty();
+    if (ticket.isPresent()) {
+      lastId = nextId(ticket.get());
+      new RepeatedWrite(world, asked.request, lastId, asked)
+          .start(machine, repetitions, () -> stopped);
+    } else {
+      machine.counter().serve(asked.request, asked);
+    }
+  }
+
+  /** Uses the last slot again or a new one. */
+  private WriteId nextId(WriteId ticket) {
+    return lastId == null || lastId.epoch() != ticket.epoch() || repetitions.oneIn(2)
+        ? ticket
+        : new WriteId(lastId.epoch(), lastId.position(), lastId.slot(), lastId.sequence() + 1);
   }
 
   private void note(Call asked, String what) {
