@@ -56,6 +56,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     calls.restores().onRestore(watchStreams::restored);
     calls.endpoints().onTransportFailure(watchStreams::recover);
     calls.endpoints().onTransportFailure(leaseRenewer::recover);
+    calls.endpoints().supervise(watchStreams);
+    calls.endpoints().supervise(leaseRenewer);
     watches = new Watches(watchStreams, keys);
     kv = new Kv(calls, keys, watches);
     leases = new Leases(calls, keys, kv, leaseRenewer);
@@ -281,8 +283,11 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     /**
      * Sets how long a server may be silent while a response is due. After that the client sends it
      * a status request; if that is not answered within the same time, the client replaces the
-     * connection. On a connection that carries only streams, the silence may last four times as
-     * long. Default: 2.5 s.
+     * connection. Default: 2.5 s.
+     *
+     * <p>The steps that fail no request come sooner, and grow with this limit. By default, new
+     * requests avoid a silent server after 0.3 s, its reads go to another one after 0.6 s, and
+     * watches are checked every 1.8 s.
      */
     public Builder silenceLimit(Duration most) {
       silenceLimit = positive(most);

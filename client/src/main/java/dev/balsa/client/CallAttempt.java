@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import com.google.protobuf.MessageLite;
+import dev.balsa.api.StatusResponse;
 import dev.balsa.client.env.Recovery;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -12,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * One attempt of a unary request on one server. It enforces the deadline, and records whether
- * anything was written to the connection.
+ * One attempt of a unary request on one connection. It enforces the deadline, records whether
+ * anything was written, and reports what the response reveals about the member and the cluster.
  *
  * @param <Q> the type of the request message
  * @param <A> the type of the response message
@@ -29,13 +31,13 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
 
   private static final int SENDING = 0;
 
-  /** The endpoint and the deadline monitor know of the attempt. */
+  /** The connection and the deadline monitor know of the attempt. */
   private static final int MONITORED = 1;
 
   private static final int ENDED = 2;
 
   private final ClientRuntime calls;
-  private final Endpoint endpoint;
+  private final Connection connection;
   private volatile long endNanos;
   private final AtomicInteger state = new AtomicInteger();
 
@@ -45,17 +47,21 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
    */
   private volatile ClientCall<Q, A> sent;
 
-  /** The thread that is in {@link #send}; else null. */
-  private Thread sender;
-
+  private final Q request;
+  private final long sentAt;
+  private final RestoreDetector.Position before;
+  private volatile boolean answering;
   private A response;
   private boolean traced;
   private volatile boolean written;
   private volatile boolean expired;
 
-  CallAttempt(ClientRuntime calls, Endpoint endpoint, long endNanos) {
+  CallAttempt(ClientRuntime calls, Connection connection, Q request, long endNanos) {
+    this.request = request;
+    sentAt = calls.endpoints().clock().now();
+    before = calls.restores().position();
     this.calls = calls;
-    this.endpoint = endpoint;
+    this.connection = connection;
     this.endNanos = endNanos;
   }
 
@@ -73,24 +79,18 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
    *
    * @param trace whether {@link #mayHaveArrived} has to be exact
    */
-  final void send(
-      MethodDescriptor<Q, A> method,
-      CallOptions options,
-      Metadata headers,
-      Q request,
-      boolean trace) {
+  final void send(MethodDescriptor<Q, A> method, Metadata headers, boolean trace) {
     traced = trace;
-    sender = Thread.currentThread();
+    CallOptions options = connection.requestOptions();
     ClientCall<Q, A> call = null;
     try {
       call =
-          endpoint.newRequest(
+          connection.newRequest(
               method, trace ? options.withStreamTracerFactory(new Tracer()) : options);
       call.start(this, headers);
       call.request(2);
       call.sendMessage(request);
       call.halfClose();
-      sender = null;
       if (state.get() == SENDING) {
         sent = call;
         monitor();
@@ -121,7 +121,7 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
 
   private void monitor() {
     calls.deadlines().add(this);
-    endpoint.requestSent();
+    connection.requestSent();
     if (!state.compareAndSet(SENDING, MONITORED)) {
       stopMonitoring();
     } else if (calls.isClosed()) {
@@ -131,18 +131,15 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
 
   private void stopMonitoring() {
     calls.deadlines().remove(this);
-    endpoint.requestDone();
+    connection.requestDone();
   }
 
   final void abort() {
-    ClientCall<Q, A> call = sent;
-    if (call != null) {
-      call.cancel("cancelled by the caller", null);
-    }
+    StreamOpener.cancel(sent, "cancelled by the caller");
   }
 
-  final Endpoint endpoint() {
-    return endpoint;
+  final Connection connection() {
+    return connection;
   }
 
   final boolean mayHaveArrived() {
@@ -176,6 +173,35 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
   }
 
   @Override
+  public final void reportWaits() {
+    connection.health().awaits(sentAt, bytesOf(request));
+  }
+
+  /**
+   * Whether the policy sends another copy of the request, after this many.
+   *
+   * @param copiedAt when the last copy was sent, which may have failed since
+   */
+  final boolean isStranded(FailoverPolicy.Work work, int copies, long copiedAt) {
+    long since = Math.max(sentAt, copiedAt);
+    return !expired
+        && connection.health().strands(work, since, copies, answering, bytesOf(request));
+  }
+
+  final boolean isPending() {
+    return state.get() != ENDED;
+  }
+
+  static int bytesOf(Object request) {
+    return request instanceof MessageLite message ? message.getSerializedSize() : 0;
+  }
+
+  @Override
+  public final void onHeaders(Metadata headers) {
+    answering = true;
+  }
+
+  @Override
   public final void onMessage(A message) {
     response = message;
   }
@@ -186,16 +212,31 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
       return;
     }
     try {
+      if (RetryDecision.hasArrived(status)) {
+        connection.health().messageArrived();
+      }
       if (status.isOk() && response != null) {
-        if (sender != Thread.currentThread()) { // else the response did not use the connection
-          endpoint.responseReceived();
-        }
+        observe();
         answered(response);
       } else {
         failed(expired && status.getCode() == Status.Code.CANCELLED ? TIMED_OUT : status, trailers);
       }
     } catch (Throwable thrown) {
       Recovery.run(this, thrown);
+    }
+  }
+
+  private void observe() {
+    ConnectionHealth health = connection.health();
+    ResponseFacts facts = ResponseFacts.of(request, response);
+    if (facts != null) {
+      calls.restores().observe(before, facts);
+      health.answeredBy(facts.header());
+      if (facts.linearizable()) {
+        health.proven(sentAt);
+      }
+    } else if (response instanceof StatusResponse status && status.getLeader() == 0) {
+      health.leaderLost();
     }
   }
 

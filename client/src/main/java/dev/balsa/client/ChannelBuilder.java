@@ -66,16 +66,21 @@ final class ChannelBuilder implements AutoCloseable {
    * Returns a channel that has not connected yet. gRPC's own retries are disabled, because only the
    * client knows which requests may be sent twice. Callbacks run on the event loop, which hands
    * them over to other threads.
+   *
+   * @param remote whether to bypass the channel factory of a server in this JVM
+   * @param firstAddress with which of a host name's addresses to begin
    */
-  ManagedChannel open(String endpoint) {
-    return settings.environment().openChannel(endpoint, () -> build(endpoint));
+  ManagedChannel open(String endpoint, boolean remote, int firstAddress) {
+    return settings
+        .environment()
+        .openChannel(endpoint, () -> build(endpoint, remote, firstAddress));
   }
 
-  private ManagedChannel build(String endpoint) {
+  private ManagedChannel build(String endpoint, boolean remote, int firstAddress) {
     // gRPC calls the interceptor that was added last first.
     List<ClientInterceptor> reversed = new ArrayList<>(settings.interceptors());
     Collections.reverse(reversed);
-    return builder(endpoint)
+    return builder(endpoint, remote, firstAddress)
         .intercept(reversed)
         .directExecutor()
         .disableRetry()
@@ -84,8 +89,9 @@ final class ChannelBuilder implements AutoCloseable {
         .build();
   }
 
-  private ManagedChannelBuilder<?> builder(String endpoint) {
-    if (settings.channels().isPresent()
+  private ManagedChannelBuilder<?> builder(String endpoint, boolean remote, int firstAddress) {
+    if (!remote
+        && settings.channels().isPresent()
         && settings.local().map(local -> local.handles(endpoint)).orElse(true)) {
       return settings.channels().get().builderFor(endpoint);
     }
@@ -98,7 +104,7 @@ final class ChannelBuilder implements AutoCloseable {
     ManagedChannelBuilder<?> builder =
         foreign
             ? GrpcCompatibility.otherTransport(address, credentials)
-            : netty(address, credentials)
+            : netty(address, credentials, firstAddress)
                 .initialFlowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .withOption(
                     ChannelOption.CONNECT_TIMEOUT_MILLIS,
@@ -107,11 +113,13 @@ final class ChannelBuilder implements AutoCloseable {
     return builder;
   }
 
-  private NettyChannelBuilder netty(Address address, ChannelCredentials credentials) {
+  private NettyChannelBuilder netty(
+      Address address, ChannelCredentials credentials, int firstAddress) {
     if (!address.isSocket()) {
       String target = new HostPort(address.host(), address.port()).target();
-      return names.into(
-          eventLoops().into(NettyChannelBuilder.forTarget(target, credentials), sockets));
+      return names
+          .startingAt(firstAddress)
+          .into(eventLoops().into(NettyChannelBuilder.forTarget(target, credentials), sockets));
     }
     String target =
         URI.create("unix://" + Path.of(address.socket()).toUri().getRawPath()).toString();

@@ -1,5 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.StatusRequest;
+import dev.balsa.api.StatusResponse;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
@@ -50,7 +53,10 @@ final class ClientRuntime {
     requestQueue = new RequestQueue(settings.refuseWhenBusy(), environment());
     tokens = new TokenCache(this, settings.user(), settings.password());
     // Any new connection may lead to a restored cluster, while the old ones still look sound.
-    endpoints = new EndpointPool(settings, timer, restores::contactLost, tokens::markSuspect);
+    endpoints =
+        new EndpointPool(
+            settings, timer, tokens::current, restores::contactLost, tokens::markSuspect);
+    endpoints.supervise(deadlines);
   }
 
   /** Sends a request to any server. */
@@ -121,6 +127,21 @@ final class ClientRuntime {
     Duration timeout = settings.requestTimeout();
     return new RetryingCall<>(
             this, method, request, RetrySafety.READ, Function.<A>identity(), timeout, target, true)
+        .begin();
+  }
+
+  /** Asks one server for its status. What depends on the reply must not block. */
+  Reply<StatusResponse> status(Endpoint target) {
+    return new RetryingCall<>(
+            this,
+            MaintenanceGrpc.getStatusMethod(),
+            StatusRequest.getDefaultInstance(),
+            RetrySafety.READ,
+            Function.<StatusResponse>identity(),
+            settings.silenceLimit(),
+            target,
+            true)
+        .completeInline()
         .begin();
   }
 

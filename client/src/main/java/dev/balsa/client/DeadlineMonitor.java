@@ -6,15 +6,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Enforces the deadlines of requests. Thread-safe.
+ * Keeps the requests in flight, and enforces their deadlines. Thread-safe.
  *
  * <p>All requests share one timer, which is set to the earliest deadline of the requests in flight
  * at that moment. Most requests are answered long before, so a client with thousands of requests
- * per second scans those in flight only once per request timeout. gRPC's own deadlines schedule and
- * cancel a timer for each call, on whichever event loop is next, and wake up that event loop for
- * it.
+ * per second sets it only once per request timeout. gRPC's own deadlines schedule and cancel a
+ * timer for each call, on whichever event loop is next, and wake up that event loop for it.
  */
-final class DeadlineMonitor {
+final class DeadlineMonitor implements WaitingWork {
 
   private final ClientTimer timer;
   private final ClientEnvironment environment;
@@ -30,7 +29,7 @@ final class DeadlineMonitor {
   }
 
   /** A call with a deadline. */
-  interface Pending {
+  interface Pending extends WaitingWork {
 
     /** The deadline, on the clock of {@link ClientEnvironment#nanoTime}. */
     long endNanos();
@@ -65,6 +64,16 @@ final class DeadlineMonitor {
 
   void remove(Pending finished) {
     pending.remove(finished);
+  }
+
+  @Override
+  public void reportWaits() {
+    pending.forEach(Pending::reportWaits);
+  }
+
+  @Override
+  public void failOver() {
+    pending.forEach(Pending::failOver);
   }
 
   /** Ends all calls; for those that closing their channel does not end. */

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.FailoverPolicy.Phase;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -12,24 +13,28 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The client's endpoints: selects the server for each request and keeps the requests that wait for
- * a connection. Thread-safe.
+ * The client's endpoints: selects the connection for each request, keeps the requests that wait for
+ * one, and applies the {@link FailoverPolicy} at each tick. Thread-safe.
  */
 final class EndpointPool {
 
   /** The maximum number of requests that wait for a connection. */
   private static final int MAX_WAITING = 10_000;
 
-  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(FailoverClock.TICK_MILLIS);
   private static final long CLOSING_MILLIS = 2_000;
 
   private final ClientSettings settings;
   private final ChannelBuilder channels;
   private final ClientTimer timer;
+  private final FailoverClock clock;
+  private final Endpoint.Shared shared;
+  private final List<WaitingWork> work = new CopyOnWriteArrayList<>();
   private final Runnable onConnect;
   private final Runnable onReconnect;
   private final AtomicInteger nextIndex;
@@ -37,7 +42,11 @@ final class EndpointPool {
   private final AtomicInteger waiting = new AtomicInteger();
   private final List<Consumer<Throwable>> transportListeners = new CopyOnWriteArrayList<>();
   private volatile Endpoint[] all = {};
-  private volatile Endpoint[] ready = {};
+
+  /** Other members, while the one in this JVM runs but is not healthy. */
+  private volatile List<Endpoint> standbys = List.of();
+
+  private volatile Connection[] ready = {};
   private volatile List<Retired> retired = List.of();
   private volatile boolean closed;
 
@@ -48,17 +57,25 @@ final class EndpointPool {
   private boolean wasConnected;
 
   /**
+   * @param token see {@link Probes}
    * @param onConnect runs when a server is connected, before any request is sent to it
    * @param onReconnect likewise, but only after all connections were lost
    */
   EndpointPool(
-      ClientSettings settings, ClientTimer timer, Runnable onConnect, Runnable onReconnect) {
+      ClientSettings settings,
+      ClientTimer timer,
+      Supplier<String> token,
+      Runnable onConnect,
+      Runnable onReconnect) {
     this.onConnect = onConnect;
     this.onReconnect = onReconnect;
     this.settings = settings;
     this.timer = timer;
     nextIndex = new AtomicInteger(settings.environment().random().nextInt());
     channels = new ChannelBuilder(settings);
+    clock = new FailoverClock(settings.silenceLimit());
+    Probes probes = new Probes(settings, clock, token);
+    shared = new Endpoint.Shared(settings, channels, timer, clock, probes, this::changed);
     try {
       replace(settings.endpoints());
     } catch (RuntimeException e) {
@@ -73,27 +90,84 @@ final class EndpointPool {
     transportListeners.add(listener);
   }
 
+  /** Adds work for the ticks to look after. */
+  void supervise(WaitingWork more) {
+    work.add(more);
+  }
+
+  FailoverClock clock() {
+    return clock;
+  }
+
+  private synchronized List<Endpoint> everyEndpoint() {
+    List<Endpoint> every = new ArrayList<>(Arrays.asList(all));
+    every.addAll(standbys);
+    retired.forEach(each -> every.add(each.endpoint()));
+    return every;
+  }
+
   private void tick() {
+    clock.tick();
+    closeRetired();
+    List<Endpoint> every = everyEndpoint();
     transportFailed |= channels.dropBrokenEventLoops();
     if (transportFailed) {
-      Arrays.stream(all).forEach(Endpoint::reconnect);
+      every.forEach(Endpoint::disconnect);
       Throwable cause = new IllegalStateException("an event loop of the client has died");
       transportListeners.forEach(each -> each.accept(cause));
       transportFailed = false;
     }
-    tickRetired();
-    Arrays.stream(all).forEach(Endpoint::tick);
+    every.forEach(Endpoint::beginTick);
+    work.forEach(WaitingWork::reportWaits);
+    every.forEach(Endpoint::review);
+    if (!standbys.isEmpty() && Arrays.stream(all).anyMatch(own -> own.connection().isHealthy())) {
+      retireStandbys();
+    }
+    changed();
+    if (hasHealthy()) {
+      work.forEach(WaitingWork::failOver);
+    } else {
+      for (Endpoint each : all) {
+        each.search(all.length, this::openStandbys);
+      }
+    }
+  }
+
+  private void openStandbys() {
+    for (String url : settings.local().orElseThrow().otherMembers()) {
+      if (standbys.stream().noneMatch(each -> each.name().equals(url))) {
+        Endpoint other;
+        synchronized (this) {
+          if (closed) {
+            return;
+          }
+          other = new Endpoint(url, true, shared);
+          standbys = Stream.concat(standbys.stream(), Stream.of(other)).toList();
+        }
+        other.connect();
+      }
+    }
+  }
+
+  private synchronized void retireStandbys() {
+    retired = retiredWith(standbys);
+    standbys = List.of();
+  }
+
+  private List<Retired> retiredWith(Iterable<Endpoint> removed) {
+    long closeNanos = settings.environment().nanoTime() + settings.requestTimeout().toNanos();
+    List<Retired> more = new ArrayList<>(retired);
+    removed.forEach(each -> more.add(new Retired(each, closeNanos)));
+    return more;
   }
 
   /** A removed server, on which requests may finish. Its streams move when it is closed. */
   private record Retired(Endpoint endpoint, long closeNanos) {}
 
-  private void tickRetired() {
+  private void closeRetired() {
     long now = settings.environment().nanoTime();
     for (Retired each : retired) {
-      if (now - each.closeNanos() < 0) {
-        each.endpoint().tick();
-      } else {
+      if (now - each.closeNanos() >= 0) {
         each.endpoint().close();
         synchronized (this) {
           retired = retired.stream().filter(other -> !other.equals(each)).toList();
@@ -126,61 +200,57 @@ final class EndpointPool {
   }
 
   /**
-   * Selects a connected server in round-robin order, preferring those without a recent failure.
+   * Selects one of the best open connections, in round-robin order.
    *
-   * @param avoid the server that failed last, selected only if there is no other; may be null
-   * @return null if none is connected
+   * @param avoid where the work has just failed or waited; may be null
+   * @return null if none is open
    */
-  Endpoint pick(Endpoint avoid) {
-    Endpoint[] candidates = ready;
+  Connection pick(Connection avoid) {
+    return best(avoid, false);
+  }
+
+  /** Like {@link #pick}, for a read or a watch, which prefer the client's zone. */
+  Connection pickForReading(Connection avoid) {
+    return best(avoid, !settings.zone().isEmpty());
+  }
+
+  private Connection best(Connection avoid, boolean nearby) {
+    Connection[] candidates = ready;
     if (candidates.length == 1) {
       return candidates[0];
     }
-    Endpoint lastResort = null;
-    int first = (nextIndex.getAndIncrement() & Integer.MAX_VALUE);
-    for (int i = 0; i < candidates.length; i++) {
-      Endpoint candidate = candidates[(first + i) % candidates.length];
-      if (candidate != avoid && !candidate.isPenalized()) {
-        return candidate;
-      }
-      if (lastResort == null || lastResort == avoid) {
-        lastResort = candidate;
-      }
-    }
-    return lastResort;
-  }
-
-  /**
-   * Selects a server for a read or a watch, preferring a healthy one in the client's zone.
-   *
-   * @param avoid as for {@link #pick}
-   * @return null if none is connected
-   */
-  Endpoint pickForReading(Endpoint avoid) {
-    if (!settings.zone().isEmpty()) {
-      Endpoint[] candidates = ready;
-      int first = nextIndex.getAndIncrement() & Integer.MAX_VALUE;
-      for (int i = 0; i < candidates.length; i++) {
-        Endpoint candidate = candidates[(first + i) % candidates.length];
-        if (candidate != avoid && isPreferred(candidate)) {
-          return candidate;
-        }
+    Connection best = null;
+    int bestRank = Integer.MAX_VALUE;
+    int first = nextIndex.getAndIncrement();
+    for (int i = 0; i < candidates.length && bestRank > 0; i++) {
+      Connection each = candidates[Math.floorMod(first + i, candidates.length)];
+      ConnectionHealth health = each.health();
+      boolean far = nearby && !each.location().isNear();
+      int rank = FailoverPolicy.rank(health.state(), health.isProbing(), each == avoid, far);
+      if (rank < bestRank) {
+        best = each;
+        bestRank = rank;
       }
     }
-    return pick(avoid);
+    return best;
   }
 
-  private static boolean isPreferred(Endpoint candidate) {
-    return candidate.isInClientZone() && !candidate.isPenalized();
+  private boolean hasHealthy() {
+    for (Connection each : ready) {
+      if (each.isHealthy()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether there is a healthy server in the client's zone. */
   boolean hasServerInClientZone() {
-    return Arrays.stream(ready).anyMatch(EndpointPool::isPreferred);
+    return Arrays.stream(ready).anyMatch(each -> each.isHealthy() && each.location().isNear());
   }
 
-  /** The connected servers. */
-  List<Endpoint> ready() {
+  /** The connections that take new work. */
+  List<Connection> ready() {
     return List.of(ready);
   }
 
@@ -219,17 +289,20 @@ final class EndpointPool {
   /** Describes the cluster if it seems to have no quorum; otherwise empty. */
   Optional<String> missingQuorum() {
     Optional<String> known = settings.local().flatMap(LocalChannelFactory::missingQuorum);
-    List<Endpoint> connected = ready();
+    List<Connection> connected = ready();
     if (known.isPresent()
         || connected.isEmpty()
-        || !connected.stream().allMatch(Endpoint::isLeaderless)) {
+        || !connected.stream().allMatch(each -> each.health().isLeaderless())) {
       return known;
     }
     return Optional.of(
         Arrays.stream(all)
             .map(
                 each ->
-                    each.name() + (connected.contains(each) ? " has no leader" : " is unreachable"))
+                    each.name()
+                        + (connected.contains(each.connection())
+                            ? " has no leader"
+                            : " is unreachable"))
             .sorted()
             .collect(Collectors.joining(", ", "no quorum: ", "")));
   }
@@ -244,6 +317,15 @@ final class EndpointPool {
    * @return false if too many requests are waiting already; then neither will run
    */
   boolean whenReady(long maxNanos, Runnable go, Runnable late) {
+    return enqueue(false, maxNanos, go, late);
+  }
+
+  /** Like {@link #whenReady}, for a healthy connection; {@code go} has to check that again. */
+  boolean whenHealthy(long maxNanos, Runnable go) {
+    return enqueue(true, maxNanos, go, go);
+  }
+
+  private boolean enqueue(boolean needsHealth, long maxNanos, Runnable go, Runnable late) {
     if (waiting.incrementAndGet() > MAX_WAITING) {
       waiting.decrementAndGet();
       return false;
@@ -259,25 +341,36 @@ final class EndpointPool {
               }
             });
     waiters.add(waiter);
-    if (ready.length > 0 || closed) {
+    if ((needsHealth ? hasHealthy() : ready.length > 0) || closed) {
       wakeAll();
     }
     return true;
   }
 
   private void changed() {
+    boolean added;
     synchronized (this) {
-      Endpoint[] now = Arrays.stream(all).filter(Endpoint::isReady).toArray(Endpoint[]::new);
-      if (!ready().containsAll(List.of(now))) {
+      List<Connection> now = new ArrayList<>();
+      for (Endpoint each : all) {
+        now.add(each.connection());
+      }
+      for (Endpoint each : standbys) {
+        if (each.connection().health().wasProven()) {
+          now.add(each.connection());
+        }
+      }
+      now.removeIf(each -> closed || each.phase() != Phase.OPEN);
+      added = !ready().containsAll(now);
+      if (added) {
         onConnect.run();
+        if (wasConnected && Collections.disjoint(ready(), now)) {
+          onReconnect.run();
+        }
+        wasConnected = true;
       }
-      if (wasConnected && ready.length == 0 && now.length > 0) {
-        onReconnect.run();
-      }
-      wasConnected |= now.length > 0;
-      ready = now;
+      ready = now.toArray(Connection[]::new);
     }
-    if (ready.length > 0) {
+    if (added || hasHealthy()) {
       wakeAll();
     }
   }
@@ -317,7 +410,7 @@ final class EndpointPool {
         for (String name : names) {
           Endpoint endpoint = old.remove(name);
           if (endpoint == null) {
-            endpoint = new Endpoint(name, channels, settings, timer, this::changed);
+            endpoint = new Endpoint(name, false, shared);
             fresh.add(endpoint);
           }
           next.add(endpoint);
@@ -328,9 +421,7 @@ final class EndpointPool {
       }
       // Clients with the same list should not all start with the same server.
       Collections.shuffle(next, settings.environment().random());
-      long closeNanos = settings.environment().nanoTime() + settings.requestTimeout().toNanos();
-      List<Retired> removed = new ArrayList<>(retired);
-      old.values().forEach(each -> removed.add(new Retired(each, closeNanos)));
+      List<Retired> removed = retiredWith(old.values());
       // Both change or neither does, even if memory runs out.
       all = next.toArray(Endpoint[]::new);
       retired = removed;
@@ -359,23 +450,19 @@ final class EndpointPool {
 
   /** Closes every connection and wakes the waiting requests, which then fail. */
   void close() {
-    Endpoint[] last;
+    List<Endpoint> last;
     synchronized (this) {
       closed = true;
-      last = all;
-      ready = new Endpoint[0];
+      last = everyEndpoint();
+      ready = new Connection[0];
     }
     for (Endpoint each : last) {
       each.close();
     }
-    retired.forEach(each -> each.endpoint().close());
     wakeAll();
     try {
       for (Endpoint each : last) {
         each.awaitClosed(CLOSING_MILLIS);
-      }
-      for (Retired each : retired) {
-        each.endpoint().awaitClosed(CLOSING_MILLIS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

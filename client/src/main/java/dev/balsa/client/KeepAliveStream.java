@@ -19,35 +19,38 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> {
 
   private final LeaseRenewer renewer;
-  private final Endpoint endpoint;
+  private final Connection connection;
+  private final FailoverClock clock;
   private final String token;
   private final RestoreDetector.Position opened;
   private final Deque<Asked> pending = new ArrayDeque<>();
   private ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
+  private long answeredAt;
   private boolean ended;
 
   /** Whether the check for a restore is running or has succeeded. */
   private final AtomicBoolean checked = new AtomicBoolean();
 
-  private record Asked(Lease lease, Timestamp time) {}
+  private record Asked(Lease lease, Timestamp time, long at) {}
 
-  KeepAliveStream(LeaseRenewer renewer, Endpoint endpoint, String token) {
+  KeepAliveStream(LeaseRenewer renewer, Connection connection, String token) {
     this.renewer = renewer;
-    this.endpoint = endpoint;
+    this.connection = connection;
     this.token = token;
+    clock = renewer.calls.endpoints().clock();
     opened = renewer.calls.restores().position();
   }
 
   void open() {
-    call = endpoint.newStream(LeaseGrpc.getLeaseKeepAliveMethod());
+    call = connection.newStream(LeaseGrpc.getLeaseKeepAliveMethod());
     Metadata headers = new Metadata();
     TokenCache.addToken(headers, token);
     call.start(this, headers);
     call.request(1);
   }
 
-  Endpoint endpoint() {
-    return endpoint;
+  Connection connection() {
+    return connection;
   }
 
   String token() {
@@ -60,9 +63,27 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     return first != null && renewer.calls.nanoTime() - first.time().nanos() >= nanos;
   }
 
+  void reportWait() {
+    if (!pending.isEmpty()) {
+      connection.health().awaits(waitingSince(), 0);
+    }
+  }
+
+  /** Whether the policy moves the stream, which is the last of this many in a row. */
+  boolean isStranded(int copies) {
+    return !pending.isEmpty()
+        && connection
+            .health()
+            .strands(FailoverPolicy.Work.STREAM, waitingSince(), copies, false, 0);
+  }
+
+  private long waitingSince() {
+    return Math.max(pending.element().at(), answeredAt);
+  }
+
   void renew(Lease lease) {
     if (!ended) {
-      pending.add(new Asked(lease, renewer.now()));
+      pending.add(new Asked(lease, renewer.now(), clock.now()));
       call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build());
     }
   }
@@ -86,11 +107,12 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
   }
 
   private void handle(LeaseKeepAliveResponse response) {
-    endpoint.responseReceived();
+    connection.health().messageArrived();
     checkForRestore(response);
     Asked first;
     synchronized (renewer) {
       first = ended ? null : pending.poll();
+      answeredAt = clock.now();
       renewer.onResponse();
     }
     if (first != null && first.lease().id() == response.getID()) {
@@ -104,9 +126,9 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     if (checked.compareAndSet(false, true)) {
       ByteString anyKey = renewer.calls.settings().namespace().plus("/").toByteString();
       RestoreDetector restores = renewer.calls.restores();
-      var verified = restores.verify(endpoint, opened, response.getHeader(), anyKey);
+      var verified = restores.verify(connection.endpoint(), opened, response.getHeader(), anyKey);
       for (Lease each : renewer.allLeases()) {
-        verified = verified.thenCompose(done -> restores.verifyKeys(endpoint, each));
+        verified = verified.thenCompose(done -> restores.verifyKeys(connection.endpoint(), each));
       }
       var unused = verified.whenComplete((done, failure) -> checked.set(failure == null));
     }
@@ -114,7 +136,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    endpoint.streamDone();
+    connection.streamDone();
     synchronized (renewer) {
       if (!ended) {
         ended = true;

@@ -29,6 +29,9 @@ final class LeaseRenewer extends StreamOpener {
   private BalsaException lastFailure;
   private boolean closed;
 
+  /** How often the policy has moved the stream since the last response. */
+  private int moves;
+
   /** Null while there are no leases, and no requests for one. */
   private ClientTimer.Alarm clockCheck;
 
@@ -142,18 +145,41 @@ final class LeaseRenewer extends StreamOpener {
 
   private void send(Lease lease) {
     if (stream != null && stream.isOverdue(lease.retryNanos())) {
-      KeepAliveStream silent = stream;
-      stream = null;
-      avoid(silent.endpoint());
-      silent.endpoint().penalize();
-      lastFailure = new UnavailableException("no response from " + silent.endpoint().name(), null);
-      silent.finish();
+      leaveSilentStream(); // a short lease cannot wait for the policy
     }
     if (stream == null) {
       openIfNeeded();
     } else {
       stream.renew(lease);
     }
+  }
+
+  private void leaveSilentStream() {
+    KeepAliveStream silent = stream;
+    stream = null;
+    avoid(silent.connection());
+    silent.connection().health().doubt();
+    lastFailure = new UnavailableException("no response from " + silent.connection().name(), null);
+    silent.finish();
+  }
+
+  @Override
+  public synchronized void reportWaits() {
+    if (stream != null) {
+      stream.reportWait();
+    }
+  }
+
+  @Override
+  public void failOver() {
+    locked(
+        () -> {
+          if (stream != null && stream.isStranded(1 + moves)) {
+            moves++;
+            Recovery.guard(LeaseRenewer::leaveSilentStream, this, restart);
+            openIfNeeded();
+          }
+        });
   }
 
   @Override
@@ -173,13 +199,13 @@ final class LeaseRenewer extends StreamOpener {
   }
 
   @Override
-  Endpoint select(Endpoint avoid) {
+  Connection select(Connection avoid) {
     return calls.endpoints().pick(avoid);
   }
 
   @Override
-  void open(Endpoint endpoint, String token) {
-    stream = new KeepAliveStream(this, endpoint, token);
+  void open(Connection connection, String token) {
+    stream = new KeepAliveStream(this, connection, token);
     stream.open();
     for (Lease each : new ArrayList<>(leases)) {
       if (stream != null) {
@@ -191,6 +217,7 @@ final class LeaseRenewer extends StreamOpener {
   /** Resets the failures after a response. */
   void onResponse() {
     succeeded();
+    moves = 0;
     lastFailure = null;
   }
 
@@ -200,14 +227,14 @@ final class LeaseRenewer extends StreamOpener {
       return;
     }
     stream = null;
-    failedOn(ended.endpoint());
+    failedOn(ended.connection());
     lastFailure = decision.failure();
     if (decision.advice() == Advice.LOGIN_ERRORS && calls.tokens().canLogIn()) {
       calls.tokens().refused(ended.token());
     } else if (decision.failure() instanceof NotAllowedException && offender != null) {
       offender.lose("permission to renew it was denied", decision.failure());
     } else {
-      ended.endpoint().penalize();
+      ended.connection().health().doubt();
     }
     reopen();
   }

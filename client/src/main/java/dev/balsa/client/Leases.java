@@ -60,7 +60,7 @@ public final class Leases {
     return calls.unary(
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).build(),
-        RetrySafety.IDEMPOTENT,
+        RetrySafety.REPEATABLE,
         granted -> kept(granted.getID(), granted.getTTL(), granted.getTTL(), requested, true),
         Lease::detach);
   }
@@ -77,7 +77,7 @@ public final class Leases {
     return calls.unary(
         LeaseGrpc.getLeaseGrantMethod(),
         request.build(),
-        RetrySafety.IDEMPOTENT,
+        RetrySafety.REPEATABLE,
         LeaseGrantResponse::getID,
         unclaimed -> {}); // it expires
   }
@@ -86,7 +86,7 @@ public final class Leases {
     return calls.unary(
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).build(),
-        RetrySafety.IDEMPOTENT,
+        RetrySafety.REPEATABLE,
         LeaseGrantResponse::getID);
   }
 

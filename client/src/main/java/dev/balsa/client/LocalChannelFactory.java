@@ -33,6 +33,14 @@ public interface LocalChannelFactory extends ChannelFactory {
     return Optional.empty();
   }
 
+  /**
+   * Returns the client URLs of the members in other processes. The client uses them while the local
+   * server runs but cannot serve it, such as without a leader. Does not block.
+   */
+  default List<String> otherMembers() {
+    return List.of();
+  }
+
   /** Whether {@link #builderFor} connects to this endpoint; if not, the client uses TCP. */
   boolean handles(String endpoint);
 

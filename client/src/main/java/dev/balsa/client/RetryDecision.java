@@ -26,6 +26,7 @@ record RetryDecision(Advice advice, BalsaException failure) {
     FINAL
   }
 
+  private static final String NO_LEADER = "etcdserver: no leader";
   private static final Set<String> LOGIN_ERRORS =
       Set.of(
           "etcdserver: invalid auth token",
@@ -34,7 +35,7 @@ record RetryDecision(Advice advice, BalsaException failure) {
           "etcdserver: user name is empty");
   private static final Set<String> FAILOVER_ERRORS =
       Set.of(
-          "etcdserver: no leader",
+          NO_LEADER,
           "etcdserver: not capable",
           "raft proposal dropped",
           "balsa: the audit log cannot be written, and without it no request is served",
@@ -57,8 +58,15 @@ record RetryDecision(Advice advice, BalsaException failure) {
   private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
   private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
-  /** gRPC's message for a request that was not sent because the connection was closing. */
-  private static final String UNSENT = "Abrupt GOAWAY closed unsent stream";
+  /**
+   * gRPC's messages for a request that was not sent, or that the peer has not processed (RFC 9113,
+   * 8.7). Like gRPC, the client trusts the last stream ID only in a GOAWAY without an error.
+   */
+  private static final Set<String> UNPROCESSED =
+      Set.of(
+          "Abrupt GOAWAY closed unsent stream",
+          "Abrupt GOAWAY closed sent stream. HTTP/2 error code: NO_ERROR",
+          "RST_STREAM closed stream. HTTP/2 error code: REFUSED_STREAM");
 
   /** The response of a TLS port to a plaintext connection. */
   private static final String WITHOUT_TLS = "Client sent an HTTP request to an HTTPS server";
@@ -83,7 +91,7 @@ record RetryDecision(Advice advice, BalsaException failure) {
   static RetryDecision of(Status status, boolean sent, String where) {
     String text = status.getDescription() == null ? "" : status.getDescription();
     Throwable cause = status.asRuntimeException();
-    if (!sent || text.startsWith(UNSENT) || text.contains(WITHOUT_TLS)) {
+    if (!sent || UNPROCESSED.stream().anyMatch(text::startsWith) || text.contains(WITHOUT_TLS)) {
       return new RetryDecision(
           Advice.FAILOVER_ERRORS, new UnavailableException(message(status, where), cause));
     }
@@ -93,7 +101,7 @@ record RetryDecision(Advice advice, BalsaException failure) {
     if (FAILOVER_ERRORS.contains(text)) {
       return new RetryDecision(Advice.FAILOVER_ERRORS, new RetryLaterException(text, cause));
     }
-    if (text.equals(TOO_MANY_REQUESTS)) {
+    if (text.startsWith(TOO_MANY_REQUESTS)) {
       return new RetryDecision(Advice.LATER, new RetryLaterException(text, cause));
     }
     if (MEMBERSHIP_REJECTIONS.contains(text)) {
@@ -110,6 +118,22 @@ record RetryDecision(Advice advice, BalsaException failure) {
       return new RetryDecision(Advice.FINAL, new NotAllowedException(text, cause));
     }
     return byCode(status, message(status, where), text, cause);
+  }
+
+  /** Whether the cause lies with the server or the way to it, and not with the request. */
+  boolean blamesServer() {
+    return advice == Advice.FAILOVER_ERRORS || advice == Advice.UNKNOWN;
+  }
+
+  static boolean isNoLeader(Status status) {
+    return NO_LEADER.equals(status.getDescription());
+  }
+
+  /** Whether a status came over the connection. One that the transport has thrown has a cause. */
+  static boolean hasArrived(Status status) {
+    return status.getCause() == null
+        && status.getCode() != Status.Code.DEADLINE_EXCEEDED
+        && status.getCode() != Status.Code.CANCELLED;
   }
 
   /** Whether the server has executed the request, and only its response was too large. */

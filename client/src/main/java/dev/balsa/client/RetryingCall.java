@@ -1,22 +1,22 @@
 package dev.balsa.client;
 
-import com.google.protobuf.MessageLite;
 import dev.balsa.api.DirectCallOption;
-import dev.balsa.api.LeaseGrantRequest;
-import dev.balsa.api.NoEffectTrailer;
 import dev.balsa.api.RangeRequest;
+import dev.balsa.client.RetryDecision.Advice;
 import dev.balsa.client.env.Recovery;
-import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A unary request with retries, as far as its {@link RetrySafety} and timeout allow them.
+ * A unary request with retries, as far as its {@link RetrySafety} and timeout allow them. If the
+ * {@link FailoverPolicy} says so, a second attempt runs beside a late one, and the first answer
+ * wins.
  *
  * @param <Q> the type of the request message
  * @param <A> the type of the response message
@@ -58,10 +58,14 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private Thread caller;
 
   private long endNanos;
-  private volatile Attempt current;
-  private Endpoint failed;
+  private final CallAttempts attempts = new CallAttempts();
+
+  /** When the timer last sent a copy, on the {@link FailoverClock}. */
+  private long copiedAt = FailoverPolicy.NEVER;
+
+  // Written by the thread that has removed the last attempt under way.
+  private Connection failed;
   private BalsaException failure;
-  private boolean outcomeUnknown;
   private int failures;
   private int logins;
 
@@ -157,7 +161,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   @Override
   public int bytes() {
-    return request instanceof MessageLite message ? message.getSerializedSize() : 0;
+    return CallAttempt.bytesOf(request);
   }
 
   @Override
@@ -167,13 +171,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   }
 
   private void prepare() {
-    reply.onCancel(
-        () -> {
-          Attempt attempt = current;
-          if (attempt != null) {
-            attempt.abort();
-          }
-        });
+    reply.onCancel(() -> attempts.end(null));
   }
 
   /**
@@ -212,8 +210,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   /** Ends the request after a step has thrown. An interceptor's exception goes to the caller. */
   private void aborted(Throwable thrown) {
-    outcomeUnknown |= current != null;
-    fail(Reply.failureOf(thrown));
+    attempts.end(null);
+    report(Reply.failureOf(thrown));
   }
 
   private void attemptInContext() {
@@ -228,21 +226,59 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     } else if (outage != null) {
       fail(outage);
     } else if (leftNanos <= 0) {
-      onTimeout();
+      fail(CallFailures.timedOut(calls.endpoints(), failure));
     } else {
-      Endpoint endpoint = target != null ? target : pick();
-      String token = withToken ? token() : "";
-      if (endpoint == null) {
-        waitForConnection(leftNanos);
-      } else if (token == null) {
-        calls.tokens().logIn(this::loggedIn, onThrow);
+      sendOrWait(leftNanos);
+    }
+  }
+
+  private void sendOrWait(long leftNanos) {
+    EndpointPool endpoints = calls.endpoints();
+    Connection connection = target != null ? target.connection() : pick(failed);
+    String token = token();
+    if (connection == null) {
+      waitIf(endpoints.whenReady(leftNanos, this::attempt, this::attempt));
+    } else if (token == null) {
+      calls.tokens().logIn(this::loggedIn, onThrow);
+    } else if (!connection.isHealthy() && delayNanos(leftNanos) > 0) {
+      waitIf(endpoints.whenHealthy(delayNanos(leftNanos), this::attempt));
+    } else {
+      Attempt attempt = new Attempt(connection, token);
+      if (attempts.add(attempt)) {
+        attempt.start();
       } else {
-        new Attempt(endpoint, token).start();
+        leaveQueue(false);
+      }
+    }
+  }
+
+  /** How much longer the request may wait for a healthy connection. */
+  private long delayNanos(long leftNanos) {
+    long millis = FailoverPolicy.writeDelay(TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
+    return safety == RetrySafety.READ || target != null
+        ? 0
+        : TimeUnit.MILLISECONDS.toNanos(millis) - (timeoutNanos - leftNanos);
+  }
+
+  /** Sends a second attempt beside a late one. If it cannot yet, the next tick tries again. */
+  private void sendCopy(Attempt late) {
+    Connection other = pick(late.connection());
+    String token = token();
+    if (token == null) {
+      calls.tokens().logIn((fresh, refused) -> {}, onThrow);
+    } else if (other != null && other.isHealthy()) {
+      Attempt copy = new Attempt(other, token);
+      if (attempts.addCopy(late, copy)) {
+        copiedAt = calls.endpoints().clock().now();
+        context.run(copy::start);
       }
     }
   }
 
   private String token() {
+    if (!withToken) {
+      return "";
+    }
     return isSerializable() ? calls.tokens().currentOrSuspect() : calls.tokens().current();
   }
 
@@ -250,14 +286,14 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     return request instanceof RangeRequest range && range.getSerializable();
   }
 
-  private Endpoint pick() {
+  private Connection pick(Connection avoid) {
     return safety == RetrySafety.READ
-        ? calls.endpoints().pickForReading(failed)
-        : calls.endpoints().pick(failed);
+        ? calls.endpoints().pickForReading(avoid)
+        : calls.endpoints().pick(avoid);
   }
 
-  private void waitForConnection(long leftNanos) {
-    if (!calls.endpoints().whenReady(leftNanos, this::attempt, this::attempt)) {
+  private void waitIf(boolean accepted) {
+    if (!accepted) {
       fail(new RetryLaterException("too many requests are waiting for a connection", failure));
     } else if (calls.permanentOutage() != null) { // began just before this request was added
       calls.endpoints().wakeAll();
@@ -272,28 +308,21 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
   }
 
-  private void onTimeout() {
-    if (failure == null) {
-      ConnectionError reason = calls.endpoints().connectionError();
-      fail(
-          new UnavailableException(
-              "request timed out; no server could be reached: " + reason.text(), reason.cause()));
-      return;
-    }
-    String text = "request timed out; the last attempt: " + withCause(failure.getMessage());
-    if (failure instanceof RetryLaterException) {
-      fail(new RetryLaterException(text, failure.reason()));
-    } else {
-      fail(new UnavailableException(text, failure.reason()));
-    }
-  }
-
-  private String withCause(String message) {
-    return calls.endpoints().missingQuorum().map(cause -> message + "; " + cause).orElse(message);
+  /** Whether this is a write of which an earlier or concurrent attempt may have been executed. */
+  private boolean mayHaveHadEffect() {
+    return safety != RetrySafety.READ && attempts.mayHaveHadEffect();
   }
 
   private void fail(RuntimeException last) {
-    RuntimeException reason = withoutFalsePromise(last);
+    if (attempts.end(null)) {
+      report(last);
+    } else {
+      leaveQueue(false);
+    }
+  }
+
+  private void report(RuntimeException last) {
+    RuntimeException reason = mayHaveHadEffect() ? CallFailures.withoutFalsePromise(last) : last;
     calls.execute(
         depth,
         reply,
@@ -303,16 +332,6 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
         });
     leaveQueue(
         !(reason instanceof UnavailableException || reason instanceof OutcomeUnknownException));
-  }
-
-  /** Keeps the last failure from promising that a write had no effect if it may have had one. */
-  private RuntimeException withoutFalsePromise(RuntimeException last) {
-    return outcomeUnknown
-            && safety != RetrySafety.READ
-            && last instanceof BalsaException known
-            && !(last instanceof OutcomeUnknownException || last instanceof ClientClosedException)
-        ? new OutcomeUnknownException(known.getMessage(), known.reason())
-        : last;
   }
 
   private void succeed(A response) {
@@ -354,56 +373,43 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       fail(new ClientClosedException("the client was closed", status.asRuntimeException()));
       return;
     }
-    RetryDecision decision =
-        RetryDecision.of(status, attempt.mayHaveArrived(), attempt.endpoint().name());
-    failure = decision.failure();
-    failed = attempt.endpoint();
-    switch (decision.advice()) {
-      case FINAL -> {
-        outcomeUnknown |= mayHaveBeenExecuted(status, trailers);
+    Connection connection = attempt.connection();
+    RetryDecision decision = RetryDecision.of(status, attempt.mayHaveArrived(), connection.name());
+    Advice advice = decision.advice();
+    boolean logsIn = advice == Advice.LOGIN_ERRORS && withToken && calls.tokens().canLogIn();
+    if (logsIn) {
+      calls.tokens().refused(attempt.token);
+    } else if (decision.blamesServer()) {
+      connection.health().doubt();
+    }
+    boolean executed = CallFailures.mayHaveBeenExecuted(request, decision, status, trailers);
+    boolean last = attempts.remove(attempt, executed);
+    if (advice == Advice.FINAL) {
+      fail(decision.failure());
+    } else if (last) {
+      failure = decision.failure();
+      failed = connection;
+      if (logsIn && ++logins <= 2) {
+        attempt();
+      } else if (advice == Advice.LOGIN_ERRORS) {
         fail(failure);
-      }
-      case LOGIN_ERRORS -> logInAgain(attempt.token);
-      case FAILOVER_ERRORS -> {
-        attempt.endpoint().penalize();
+      } else if (advice == Advice.UNKNOWN && safety == RetrySafety.ONCE) {
+        fail(CallFailures.unanswered(calls.endpoints(), failure));
+      } else {
         again();
       }
-      case LATER -> again();
-      case UNKNOWN -> {
-        outcomeUnknown = true;
-        attempt.endpoint().penalize();
-        if (safety == RetrySafety.ONCE) {
-          fail(new OutcomeUnknownException(withCause(failure.getMessage()), failure.reason()));
-        } else {
-          again();
-        }
-      }
-    }
-  }
-
-  /** A lease whose id the client has not learnt does not count: it has no keys, and expires. */
-  private boolean mayHaveBeenExecuted(Status refusal, Metadata trailers) {
-    return RetryDecision.isResponseError(refusal)
-        || (NoEffectTrailer.isMissing(refusal, trailers)
-            && !(request instanceof LeaseGrantRequest));
-  }
-
-  private void logInAgain(String refused) {
-    if (!withToken || !calls.tokens().canLogIn() || ++logins > 2) {
-      fail(failure);
-    } else {
-      calls.tokens().refused(refused);
-      attempt();
     }
   }
 
   /**
    * Whether a member without a leader should reject the request, so that another member gets it. It
-   * would otherwise keep the request for seconds and then report an unknown outcome. Only the first
-   * attempt asks for that: during an election, the next member keeps the request until it ends.
+   * would otherwise keep the request for seconds and then report an unknown outcome. If no
+   * connection is healthy, as during an election, the member may keep the request until that ends.
    */
-  private boolean canFailOver() {
-    return target == null && calls.endpoints().size() > 1 && !isSerializable();
+  private boolean requiresLeader(Connection connection) {
+    return target == null
+        && connection.isHealthy()
+        && (safety != RetrySafety.READ || (calls.endpoints().size() > 1 && !isSerializable()));
   }
 
   /** Retries immediately while there are servers that were not tried yet, then with backoff. */
@@ -428,39 +434,50 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private final class Attempt extends CallAttempt<Q, A> {
 
     private final String token;
-    private final RestoreDetector.Position before = calls.restores().position();
 
-    private Attempt(Endpoint endpoint, String token) {
-      super(calls, endpoint, endNanos);
+    private Attempt(Connection connection, String token) {
+      super(calls, connection, request, endNanos);
       this.token = token;
     }
 
     private void start() {
       Metadata headers = new Metadata();
       TokenCache.addToken(headers, token);
-      if (failures == 0 && canFailOver()) {
+      if (requiresLeader(connection())) {
         headers.put(SharedWatchStream.REQUIRE_LEADER, "true");
       }
-      current = this;
-      CallOptions options = direct ? DirectCallOption.OPTIONS : CallOptions.DEFAULT;
-      send(method, options, headers, request, safety != RetrySafety.READ);
-      if (reply.isCancelled()) { // meanwhile, when there was no call to cancel yet
+      send(method, headers, safety != RetrySafety.READ);
+      if (isPending() && !attempts.isUnderWay(this)) { // ended when there was no call to cancel yet
         abort();
       }
     }
 
     @Override
-    void answered(A response) {
-      ResponseFacts facts = ResponseFacts.of(request, response);
-      if (facts != null) {
-        calls.restores().observe(before, facts);
+    public void failOver() {
+      if (target == null
+          && attempts.isLatest(this)
+          && isStranded(safety.work(), attempts.copies(), copiedAt)) {
+        Recovery.guard(RetryingCall::sendCopy, RetryingCall.this, this, onThrow);
       }
-      succeed(response);
+    }
+
+    @Override
+    void answered(A response) {
+      if (attempts.end(this)) {
+        succeed(response);
+      } else {
+        leaveQueue(true);
+      }
     }
 
     @Override
     void failed(Status status, Metadata trailers) {
-      settle(this, status, trailers);
+      if (attempts.isUnderWay(this)) {
+        settle(this, status, trailers);
+      }
+      if (reply.isDone()) {
+        leaveQueue(false);
+      }
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.WatchCancelRequest;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
+import dev.balsa.api.WatchProgressRequest;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
 import dev.balsa.client.env.Recovery;
@@ -29,12 +30,23 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   static final Metadata.Key<String> REQUIRE_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** The id in the answer to a progress request, and in {@link #creating} that of a check. */
+  private static final long NO_WATCH = -1;
+
   private final WatchStreamPool streams;
-  private final Endpoint endpoint;
+  private final Connection connection;
   private final String token;
   private final long openedNanos;
   private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
   private final Deque<Long> creating = new ArrayDeque<>();
+
+  /**
+   * The last watch id at each unanswered progress request. An answer does not cover later watches.
+   * If the server drops a request, the next answers are taken to cover fewer watches than they do.
+   */
+  private final Deque<Long> progressRequests = new ArrayDeque<>();
+
+  private final WatchStreamCheck check;
   private final RestoreDetector restores;
   private final RestoreDetector.Position opened;
   private ClientCall<WatchRequest, WatchResponse> call;
@@ -43,17 +55,18 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   private boolean hasResponded;
   private boolean ended;
 
-  SharedWatchStream(WatchStreamPool streams, Endpoint endpoint, String token) {
+  SharedWatchStream(WatchStreamPool streams, Connection connection, String token) {
     this.streams = streams;
-    this.endpoint = endpoint;
+    this.connection = connection;
     this.token = token;
     openedNanos = streams.calls.nanoTime();
     restores = streams.calls.restores();
     opened = restores.position();
+    check = new WatchStreamCheck(streams.calls, this, connection);
   }
 
   void open(boolean requireLeader) {
-    call = endpoint.newStream(WatchGrpc.getWatchMethod());
+    call = connection.newStream(WatchGrpc.getWatchMethod());
     Metadata headers = new Metadata();
     TokenCache.addToken(headers, token);
     if (requireLeader) {
@@ -71,8 +84,8 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     return ended;
   }
 
-  Endpoint endpoint() {
-    return endpoint;
+  Connection connection() {
+    return connection;
   }
 
   String token() {
@@ -99,6 +112,49 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       firstKey = request.getKey();
     }
     call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());
+  }
+
+  WatchStreamCheck check() {
+    return check;
+  }
+
+  /** Whether the answer to a create request is due. */
+  boolean isCreating() {
+    return !creating.isEmpty();
+  }
+
+  /**
+   * Makes the server send its revision. A progress request also advances quiet watches past the
+   * next compaction, but gets no answer while a watch lags or starts in the future. A request to
+   * create a watch with an id that is in use always gets one, and has no effect.
+   *
+   * @param progress whether a progress request may be used
+   * @param reached the highest revision that the server has reported
+   */
+  void askForRevision(boolean progress, long reached) {
+    if (isCreating()) {
+      return;
+    }
+    WatchRequest.Builder request = WatchRequest.newBuilder();
+    if (progress
+        && watchers.values().stream().allMatch(each -> each.requestedRevision() <= reached)) {
+      progressRequests.add(lastId);
+      request.setProgressRequest(WatchProgressRequest.getDefaultInstance());
+    } else {
+      Map.Entry<Long, Watcher> any = watchers.entrySet().iterator().next();
+      creating.add(NO_WATCH);
+      request.setCreateRequest(any.getValue().createRequest(any.getKey()));
+    }
+    call.sendMessage(request.build());
+  }
+
+  /** Ends the stream, so that its watches resume on another one. */
+  void giveUp(String reason, Throwable cause) {
+    abandon(reason);
+    streams.lost(
+        this,
+        new RetryDecision(
+            RetryDecision.Advice.FAILOVER_ERRORS, new UnavailableException(reason, cause)));
   }
 
   /** Cancels a watch, and the stream if that was its last one. */
@@ -137,7 +193,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   }
 
   private void received(WatchResponse response) {
-    endpoint.responseReceived();
+    connection.health().messageArrived();
     boolean first;
     ByteString key;
     synchronized (streams) {
@@ -148,7 +204,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     if (first) {
       // No further response is requested meanwhile, so no event of another history is delivered.
       Recovery.whenDone(
-          restores.verify(endpoint, opened, response.getHeader(), key),
+          restores.verify(connection.endpoint(), opened, response.getHeader(), key),
           (done, failure) -> verified(response, failure),
           streams.restart);
     } else {
@@ -165,12 +221,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     }
     synchronized (streams) {
       if (!ended) {
-        String text = endpoint.name() + " has not caught up: " + failure.getMessage();
-        abandon(text);
-        streams.lost(
-            this,
-            new RetryDecision(
-                RetryDecision.Advice.FAILOVER_ERRORS, new UnavailableException(text, failure)));
+        giveUp(connection.name() + " has not caught up: " + failure.getMessage(), failure);
       }
     }
     streams.runDeferred();
@@ -183,7 +234,12 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       if (ended || epoch() != restores.epoch()) { // then the pool is about to replace this stream
         return;
       }
-      if (response.getCreated()) {
+      Long id = response.getCreated() ? creating.peek() : Long.valueOf(response.getWatchId());
+      boolean forWatch = id == null || id != NO_WATCH;
+      check.received(response, forWatch);
+      if (!forWatch) {
+        checked(response);
+      } else if (response.getCreated()) {
         created(response);
       } else if (response.getCanceled()) {
         canceled(response);
@@ -196,6 +252,24 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       reached.deliverQueued();
     }
     call.request(1);
+  }
+
+  /** Handles the answer to {@link #askForRevision}. */
+  private void checked(WatchResponse response) {
+    if (response.getCreated()) {
+      creating.remove();
+      if (!response.getCanceled() && !watchers.containsKey(response.getWatchId())) {
+        sendCancel(response.getWatchId()); // the server had just ended the watch with that id
+      }
+    } else if (!response.getCanceled() && !progressRequests.isEmpty()) {
+      long lastCovered = progressRequests.remove();
+      watchers.forEach(
+          (id, watcher) -> {
+            if (id <= lastCovered) {
+              watcher.progress(response.getHeader().getRevision());
+            }
+          });
+    }
   }
 
   private void created(WatchResponse response) {
@@ -235,7 +309,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    endpoint.streamDone();
+    connection.streamDone();
     synchronized (streams) {
       if (!ended) {
         ended = true;

@@ -22,7 +22,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   private final LongConsumer onSize;
   private final Reply<Long> done = new Reply<>();
   private final Consumer<Throwable> abort = this::abort;
-  private Endpoint endpoint;
+  private Connection connection;
   private ClientCall<SnapshotRequest, SnapshotResponse> call;
   private long bytes;
   private long size;
@@ -71,8 +71,8 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
       done.completeExceptionally(new ClientClosedException("the client is closed", null));
       return;
     }
-    endpoint = calls.endpoints().pick(null);
-    if (endpoint == null) {
+    connection = calls.endpoints().pick(null);
+    if (connection == null) {
       long maxNanos = calls.settings().requestTimeout().toNanos();
       Runnable late =
           () -> {
@@ -87,7 +87,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
       }
       return;
     }
-    call = endpoint.newStream(MaintenanceGrpc.getSnapshotMethod());
+    call = connection.newStream(MaintenanceGrpc.getSnapshotMethod());
     done.onCancel(() -> call.cancel("cancelled by the caller", null));
     logInAgain =
         () -> {
@@ -104,7 +104,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
 
   @Override
   public void onMessage(SnapshotResponse piece) {
-    endpoint.responseReceived();
+    connection.health().messageArrived();
     synchronized (this) {
       writing = true;
     }
@@ -140,7 +140,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   /** May be called while the last chunk is being written. */
   @Override
   public void onClose(Status status, Metadata trailers) {
-    endpoint.streamDone();
+    connection.streamDone();
     synchronized (this) {
       closed = status;
     }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * after each failure in a row. Its monitor guards the streams, too, and is held when the abstract
  * methods are called.
  */
-abstract class StreamOpener {
+abstract class StreamOpener implements WaitingWork {
 
   private static final Consumer<Throwable> NOT_CANCELLED =
       Recovery.logging(StreamOpener.class, "failed to cancel a stream");
@@ -33,7 +33,7 @@ abstract class StreamOpener {
   private int failures;
 
   /** The server whose stream was lost last; null for none. */
-  private Endpoint failed;
+  private Connection failed;
 
   private record Deferred(Thread thread, Runnable callback) {
     boolean isOfThisThread() {
@@ -54,10 +54,10 @@ abstract class StreamOpener {
    *
    * @param avoid the server to select only if there is no other; null for none
    */
-  abstract Endpoint select(Endpoint avoid);
+  abstract Connection select(Connection avoid);
 
   /** Opens a stream. */
-  abstract void open(Endpoint endpoint, String token);
+  abstract void open(Connection connection, String token);
 
   /** Ends all streams, whatever their state, so that their work goes to new ones. */
   abstract void discardStreams(BalsaException cause);
@@ -157,9 +157,9 @@ abstract class StreamOpener {
 
   private void openNext() {
     opening = true;
-    Endpoint endpoint = select(failed);
+    Connection connection = select(failed);
     String token = token();
-    if (endpoint == null) {
+    if (connection == null) {
       if (!calls.endpoints().whenReady(CONNECTION_WAIT_NANOS, this::retry, this::retry)) {
         retryLater();
       }
@@ -169,7 +169,7 @@ abstract class StreamOpener {
       opening = false;
       Context caller = Context.ROOT.attach(); // the stream outlasts the call that needs it first
       try {
-        open(endpoint, token);
+        open(connection, token);
       } finally {
         Context.ROOT.detach(caller);
       }
@@ -215,14 +215,14 @@ abstract class StreamOpener {
   }
 
   /** Makes other servers preferred; null to prefer none. */
-  final void avoid(Endpoint endpoint) {
-    failed = endpoint;
+  final void avoid(Connection connection) {
+    failed = connection;
   }
 
   /** Counts the loss of a stream to this server, and makes others preferred. */
-  final void failedOn(Endpoint endpoint) {
+  final void failedOn(Connection connection) {
     failures++;
-    failed = endpoint;
+    failed = connection;
     calls.restores().contactLost();
   }
 

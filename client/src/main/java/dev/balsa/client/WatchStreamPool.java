@@ -32,6 +32,9 @@ final class WatchStreamPool extends StreamOpener {
   private final Set<Watcher> all = new LinkedHashSet<>();
   private boolean closed;
 
+  /** How often the policy has moved streams in a row that never passed a check. */
+  private int moves;
+
   /** The epoch of {@link RestoreDetector} whose earlier watches and streams have been ended. */
   private long epoch;
 
@@ -104,7 +107,7 @@ final class WatchStreamPool extends StreamOpener {
   }
 
   @Override
-  Endpoint select(Endpoint avoid) {
+  Connection select(Connection avoid) {
     return calls.endpoints().pickForReading(avoid);
   }
 
@@ -119,8 +122,8 @@ final class WatchStreamPool extends StreamOpener {
   }
 
   @Override
-  void open(Endpoint endpoint, String token) {
-    SharedWatchStream stream = new SharedWatchStream(this, endpoint, token);
+  void open(Connection connection, String token) {
+    SharedWatchStream stream = new SharedWatchStream(this, connection, token);
     if (stream.epoch() != epoch) { // restored() is about to be called
       return;
     }
@@ -130,6 +133,39 @@ final class WatchStreamPool extends StreamOpener {
       stream.create(unassigned.poll());
     }
     openIfNeeded();
+  }
+
+  @Override
+  public void reportWaits() {
+    Recovery.guard(WatchStreamPool::checkStreams, this, restart);
+  }
+
+  private void checkStreams() {
+    List<WatchStreamCheck> due = new ArrayList<>();
+    locked(
+        () -> {
+          for (SharedWatchStream each : List.copyOf(streams)) {
+            if (!each.hasEnded() && each.size() > 0 && each.check().tick()) {
+              due.add(each.check());
+            }
+          }
+        });
+    due.forEach(WatchStreamCheck::askMembers);
+  }
+
+  @Override
+  public void failOver() {
+    locked(() -> Recovery.guard(WatchStreamPool::moveStranded, this, restart));
+  }
+
+  private void moveStranded() {
+    for (SharedWatchStream each : List.copyOf(streams)) {
+      int copies = each.check().hasPassed() ? 1 : 1 + moves;
+      if (!each.hasEnded() && each.check().isStranded(copies)) {
+        moves = copies;
+        each.giveUp(each.connection().name() + " does not answer or has fallen behind", null);
+      }
+    }
   }
 
   /**
@@ -142,7 +178,7 @@ final class WatchStreamPool extends StreamOpener {
             return;
           }
           for (SharedWatchStream each : List.copyOf(streams)) {
-            if (!each.hasEnded() && !each.endpoint().isInClientZone()) {
+            if (!each.hasEnded() && !each.connection().location().isNear()) {
               streams.remove(each);
               each.watchers().forEach(Watcher::moved);
               unassigned.addAll(each.watchers());
@@ -176,15 +212,15 @@ final class WatchStreamPool extends StreamOpener {
     if (stream.wasStable()) {
       succeeded();
     }
-    failedOn(stream.endpoint());
+    failedOn(stream.connection());
     if (decision.advice() == Advice.LOGIN_ERRORS && calls.tokens().canLogIn()) {
       calls.tokens().refused(stream.token());
     } else if (decision.advice() == Advice.FINAL && !isTemporary(decision)) {
       stream.watchers().forEach(each -> each.end(decision.failure()));
       return;
     }
-    if (!closed) {
-      stream.endpoint().penalize();
+    if (decision.blamesServer()) {
+      stream.connection().health().doubt();
     }
     for (Watcher each : stream.watchers()) {
       each.lost(decision.failure());

@@ -59,6 +59,7 @@ public final class Watcher implements AutoCloseable {
   private boolean terminated;
   private boolean disconnected;
   private long nextRevision;
+  private long requestedRevision;
   private long epoch;
   private final List<Event> held = new ArrayList<>();
 
@@ -169,6 +170,7 @@ public final class Watcher implements AutoCloseable {
   void assignTo(SharedWatchStream newStream, long newId) {
     stream = newStream;
     id = newId;
+    requestedRevision = nextRevision;
     held.clear();
   }
 
@@ -182,6 +184,11 @@ public final class Watcher implements AutoCloseable {
 
   boolean hasEnded() {
     return terminated;
+  }
+
+  /** The start revision of the watch on its current stream. */
+  long requestedRevision() {
+    return requestedRevision;
   }
 
   boolean isPaused() {
@@ -242,7 +249,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   void progress(long revision) {
-    if (revision < nextRevision) {
+    if (revision < nextRevision || !held.isEmpty()) {
       return;
     }
     nextRevision = revision + 1;

@@ -1,13 +1,8 @@
 package dev.balsa.client;
 
-import dev.balsa.api.MaintenanceGrpc;
-import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.api.ZoneLabel;
-import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * Finds the members that are in the client's zone and know a leader, so that reads and watches go
@@ -18,19 +13,26 @@ final class ZonePreference {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** How often a member in the zone is asked whether it knows a leader. */
-  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RECHECK_MILLIS = 1_000;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  /** What is known about the zone of a connection's member. */
+  static final class Location {
+    private volatile boolean near;
+    private volatile long nextQueryAt;
+
+    /** Whether the member is in the client's zone and able to serve reads. */
+    boolean isNear() {
+      return near;
+    }
+  }
 
   private final ClientRuntime calls;
   private final WatchStreamPool watches;
   private final String zone;
-  private final Set<Endpoint> queried;
 
   ZonePreference(ClientRuntime calls, WatchStreamPool watches) {
     this.calls = calls;
     this.watches = watches;
-    queried = calls.environment().newConcurrentSet();
     zone = calls.settings().zone();
   }
 
@@ -41,9 +43,15 @@ final class ZonePreference {
   }
 
   private void refresh() {
-    for (Endpoint each : calls.endpoints().ready()) {
-      if (each.needsLocating(RECHECK_NANOS) && queried.add(each)) {
-        queryZone(each);
+    long now = calls.endpoints().clock().now();
+    for (Connection each : calls.endpoints().ready()) {
+      Location location = each.location();
+      if (now >= location.nextQueryAt) {
+        location.nextQueryAt = now + RECHECK_MILLIS;
+        var unused =
+            calls
+                .status(each.endpoint())
+                .whenComplete((status, failure) -> locate(location, status));
       }
     }
     if (calls.endpoints().hasServerInClientZone()) {
@@ -51,36 +59,20 @@ final class ZonePreference {
     }
   }
 
-  private void queryZone(Endpoint member) {
-    var unused =
-        new RetryingCall<>(
-                calls,
-                MaintenanceGrpc.getStatusMethod(),
-                StatusRequest.getDefaultInstance(),
-                RetrySafety.READ,
-                Function.identity(),
-                TIMEOUT,
-                member,
-                true)
-            .begin()
-            .whenComplete(
-                (status, failure) -> {
-                  locate(member, status);
-                  queried.remove(member);
-                });
-  }
-
   /**
    * Evaluates the status of a member.
    *
    * @param status null if it did not respond
    */
-  private void locate(Endpoint member, StatusResponse status) {
+  private void locate(Location member, StatusResponse status) {
     String label = status == null ? "" : ZoneLabel.of(status).strip();
     boolean inZone = zone.equalsIgnoreCase(label);
     // A learner that does not serve clients reports its zone only when it is promoted.
     boolean mayReportLater = status == null || (status.getIsLearner() && label.isEmpty());
     // Linearizable reads would hang on a member that has lost its leader.
-    member.locate(inZone && status.getLeader() != 0, !inZone && !mayReportLater);
+    member.near = inZone && status.getLeader() != 0;
+    if (!inZone && !mayReportLater) {
+      member.nextQueryAt = Long.MAX_VALUE;
+    }
   }
 }

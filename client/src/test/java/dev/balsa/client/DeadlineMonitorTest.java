@@ -47,6 +47,12 @@ class DeadlineMonitorTest {
       gone.countDown();
     }
 
+    @Override
+    public void reportWaits() {}
+
+    @Override
+    public void failOver() {}
+
     private void awaitEnd() throws InterruptedException {
       assertTrue(gone.await(1, TimeUnit.MINUTES), "was not given up");
     }

@@ -286,27 +286,6 @@ class GivenUpRequestTest {
   }
 
   @Test
-  void aServerThatDoesNotAnswerAWriteIsAvoided() {
-    ClientRuntime calls = new ClientRuntime(settings(Runnable::run));
-    try {
-      GetResult connected = kvOf(calls).get(Get.key(KEY)).await();
-      assertEquals(0, connected.count());
-      PutRequest put = PutRequest.getDefaultInstance();
-      Reply<PutResponse> unanswered =
-          calls.unary(
-              KVGrpc.getPutMethod(),
-              put,
-              RetrySafety.ONCE,
-              response -> response,
-              Duration.ofMillis(500));
-      assertThrows(OutcomeUnknownException.class, unanswered::await);
-      assertTrue(calls.endpoints().ready().get(0).isPenalized());
-    } finally {
-      calls.close();
-    }
-  }
-
-  @Test
   void aSilentServerDoesNotExtendTheDeadlinesOfQueuedRequests() throws Exception {
     ClientRuntime calls = new ClientRuntime(settings(Runnable::run));
     RequestQueue line = new RequestQueue(false, ClientEnvironment.system());

@@ -361,6 +361,12 @@ public final class EmbeddedMember {
     return fallback;
   }
 
+  /** Returns the client URLs that the other members have now. */
+  List<String> otherMembers() {
+    BalsaServer running = server;
+    return running == null ? fallback : FallbackUrls.of(running.memberApi().cluster());
+  }
+
   void stopHere(Ending how) {
     cancelSupervisor();
     lifecycleLock.stopBegins();

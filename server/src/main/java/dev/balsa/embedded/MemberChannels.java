@@ -42,6 +42,11 @@ record MemberChannels(EmbeddedSettings settings, List<EmbeddedMember> members, M
   }
 
   @Override
+  public List<String> otherMembers() {
+    return settings.hasRemoteMembers() ? members.get(0).otherMembers() : List.of();
+  }
+
+  @Override
   public void addListener(Runnable listener) {
     states.addClient(listener);
   }

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,7 +46,9 @@ public final class FreshDns extends NameResolverProvider {
   private final Lookup lookup;
 
   /** Targets ({@code host:port}) whose last lookup failed. */
-  private final Set<String> lost = ConcurrentHashMap.newKeySet();
+  private final Set<String> lost;
+
+  private final int firstAddress;
 
   /** Creates a resolver that uses the operating system's. */
   public FreshDns() {
@@ -53,7 +56,24 @@ public final class FreshDns extends NameResolverProvider {
   }
 
   FreshDns(Lookup system, LongSupplier nanoTime, boolean bypassCache) {
-    this.lookup = bypassCache ? new DnsCacheBypass(system, nanoTime)::addresses : system;
+    this(
+        bypassCache ? new DnsCacheBypass(system, nanoTime)::addresses : system,
+        ConcurrentHashMap.newKeySet(),
+        0);
+  }
+
+  private FreshDns(Lookup lookup, Set<String> lost, int firstAddress) {
+    this.lookup = lookup;
+    this.lost = lost;
+    this.firstAddress = firstAddress;
+  }
+
+  /**
+   * Returns a resolver that rotates a name's addresses by this many places. A channel takes the
+   * first address that accepts it, even if the server there is of no use.
+   */
+  public FreshDns startingAt(int address) {
+    return new FreshDns(lookup, lost, address);
   }
 
   /**
@@ -168,6 +188,7 @@ public final class FreshDns extends NameResolverProvider {
         for (InetAddress each : lookup.addresses(host)) {
           found.add(new EquivalentAddressGroup(new InetSocketAddress(each, port)));
         }
+        Collections.rotate(found, -firstAddress);
         lost.remove(authority);
         ResolutionResult result = resultOf(found);
         return () -> listener.onResult(result);

@@ -1,0 +1,202 @@
+package dev.balsa.client;
+
+import static dev.balsa.client.FailoverPolicy.NEVER;
+
+import dev.balsa.api.ResponseHeader;
+import dev.balsa.client.FailoverPolicy.Health;
+import dev.balsa.client.FailoverPolicy.HealthFacts;
+import dev.balsa.client.FailoverPolicy.LifeFacts;
+import dev.balsa.client.FailoverPolicy.Load;
+import dev.balsa.client.FailoverPolicy.Wait;
+import dev.balsa.client.FailoverPolicy.Work;
+
+/**
+ * Records what happens on one connection, as facts for the {@link FailoverPolicy}. Thread-safe.
+ * Times are readings of the {@link FailoverClock}. An answer writes a field only if that changes
+ * it, so that threads which read from an embedded member do not contend.
+ */
+final class ConnectionHealth {
+
+  private final FailoverClock clock;
+  private final Runnable onHealthy;
+
+  /** Written under the monitor. */
+  private volatile Health health;
+
+  private volatile boolean leaderless;
+  private volatile boolean probing;
+  private volatile boolean midMessage;
+  private volatile long memberId;
+  private volatile long term;
+  private volatile long aliveAt;
+  private volatile long doubtedAt;
+  private volatile long provenAt = NEVER;
+  private volatile long disturbedAt = NEVER;
+  private volatile long probedAt = NEVER;
+  private volatile long pingedAt = NEVER;
+
+  // Used only by the timer.
+  private long transferAt = NEVER;
+  private long dueSince = NEVER;
+  private long oldestQuestion = NEVER;
+  private long requestBytes;
+
+  ConnectionHealth(FailoverClock clock, Health initial, Runnable onHealthy) {
+    this.clock = clock;
+    this.onHealthy = onHealthy;
+    health = initial;
+  }
+
+  Health state() {
+    return health;
+  }
+
+  boolean isProbing() {
+    return probing;
+  }
+
+  /** Whether the member knew no leader when it last told. */
+  boolean isLeaderless() {
+    return leaderless;
+  }
+
+  /** Whether a quorum has ever answered on this connection. */
+  boolean wasProven() {
+    return provenAt != NEVER;
+  }
+
+  long doubtedAt() {
+    return doubtedAt;
+  }
+
+  void connected() {
+    aliveAt = clock.now();
+    doubtedAt = clock.now();
+  }
+
+  void bytesArrived() {
+    alive(true);
+  }
+
+  void messageArrived() {
+    alive(false);
+  }
+
+  private void alive(boolean incomplete) {
+    if (midMessage != incomplete) {
+      midMessage = incomplete;
+    }
+    if (aliveAt != clock.now() || pingedAt != NEVER) {
+      aliveAt = clock.now();
+      pingedAt = NEVER;
+    }
+  }
+
+  /**
+   * Notes who has answered. Another member shows a proxy that balances each call, and another term
+   * shows an election. In both cases, this answer says nothing about the calls that still wait.
+   */
+  void answeredBy(ResponseHeader header) {
+    if (header.getMemberId() != 0
+        && (header.getMemberId() != memberId || header.getRaftTerm() > term)) {
+      if (memberId != 0) {
+        disturbedAt = clock.now();
+      }
+      memberId = header.getMemberId();
+      term = header.getRaftTerm();
+    }
+  }
+
+  /** Notes an answer that needed a quorum. */
+  void proven(long sentAt) {
+    clock.answered(sentAt);
+    if (provenAt != clock.now()) {
+      provenAt = clock.now();
+    }
+    if (health != Health.HEALTHY) {
+      synchronized (this) {
+        if (health == Health.SUSPECT) {
+          disturbedAt = clock.now();
+        }
+        health = Health.HEALTHY;
+        leaderless = false;
+      }
+      onHealthy.run();
+    }
+  }
+
+  /** Notes that a call has failed or is late. */
+  synchronized void doubt() {
+    if (health == Health.HEALTHY) {
+      doubtedAt = clock.now();
+      probedAt = NEVER;
+      health = Health.DOUBTED;
+    }
+  }
+
+  /** Confirms a doubt, unless an answer has just removed it. */
+  synchronized void suspect() {
+    if (health == Health.DOUBTED) {
+      health = Health.SUSPECT;
+    }
+  }
+
+  synchronized void leaderLost() {
+    doubt();
+    suspect();
+    leaderless = true;
+  }
+
+  void probeSent() {
+    probedAt = clock.now();
+    probing = true;
+  }
+
+  void probeEnded() {
+    probing = false;
+  }
+
+  void pingSent(boolean sent) {
+    pingedAt = sent ? clock.now() : NEVER;
+  }
+
+  // --- Called by the timer, in this order in each tick. ---
+
+  void beginTick() {
+    oldestQuestion = NEVER;
+    requestBytes = 0;
+    if (midMessage) {
+      transferAt = aliveAt;
+    }
+  }
+
+  /** Counts a call that waits for an answer. */
+  void awaits(long askedAt, long bytes) {
+    oldestQuestion = oldestQuestion == NEVER ? askedAt : Math.min(oldestQuestion, askedAt);
+    requestBytes += bytes;
+  }
+
+  synchronized HealthFacts healthFacts() {
+    long since = health == Health.HEALTHY ? oldestQuestion : doubtedAt;
+    long waited = since == NEVER ? 0 : clock.since(Math.max(since, Math.max(provenAt, transferAt)));
+    return new HealthFacts(health, waited, clock.since(doubtedAt), clock.since(probedAt), probing);
+  }
+
+  LifeFacts lifeFacts(Load load, boolean addressWorks) {
+    if (oldestQuestion == NEVER && health == Health.HEALTHY) {
+      dueSince = NEVER;
+    } else if (dueSince == NEVER) {
+      dueSince = clock.now();
+    }
+    long idle = clock.since(aliveAt);
+    long silent = dueSince == NEVER ? 0 : Math.min(idle, clock.since(dueSince));
+    return new LifeFacts(load, silent, idle, clock.since(pingedAt), requestBytes, addressWorks);
+  }
+
+  /** Whether the policy repeats work that waits on this connection; see {@link Wait}. */
+  boolean strands(Work work, long askedAt, int copies, boolean answering, long bytes) {
+    long waited = clock.since(Math.max(askedAt, transferAt));
+    boolean disturbed = health == Health.SUSPECT || disturbedAt >= askedAt;
+    return clock.policy().repeats(new Wait(work, waited, copies, disturbed, answering, bytes));
+  }
+}

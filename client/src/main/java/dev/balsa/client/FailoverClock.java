@@ -1,0 +1,51 @@
+package dev.balsa.client;
+
+import java.time.Duration;
+
+/**
+ * The time by which the client judges servers, and the policy that fits their latency. It counts
+ * the timer's ticks, so a pause of this process is one tick long and makes no server look late.
+ * Only the timer advances it; any thread may use it.
+ */
+final class FailoverClock {
+
+  static final long TICK_MILLIS = 100;
+
+  private volatile long now;
+  private volatile FailoverPolicy policy;
+
+  /** A race may lose a sample, which only makes the estimate a little coarser. */
+  private volatile long quickest = FailoverPolicy.NEVER;
+
+  FailoverClock(Duration silenceLimit) {
+    policy = new FailoverPolicy(silenceLimit.toMillis(), 0);
+  }
+
+  long now() {
+    return now;
+  }
+
+  /** Returns the time since a reading of this clock; NEVER for NEVER. */
+  long since(long reading) {
+    return reading == FailoverPolicy.NEVER ? FailoverPolicy.NEVER : now - reading;
+  }
+
+  FailoverPolicy policy() {
+    return policy;
+  }
+
+  /** Notes the latency of an answer that needed a quorum. */
+  void answered(long sentAt) {
+    long latency = now - sentAt;
+    if (quickest == FailoverPolicy.NEVER || latency < quickest) {
+      quickest = latency;
+    }
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // written only by the timer
+  void tick() {
+    now = now + TICK_MILLIS;
+    policy = policy.after(quickest);
+    quickest = FailoverPolicy.NEVER;
+  }
+}

@@ -1,0 +1,135 @@
+package dev.balsa.client;
+
+import dev.balsa.api.ClusterGrpc;
+import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.MemberListRequest;
+import dev.balsa.api.StatusRequest;
+import dev.balsa.client.env.Recovery;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The requests with which the client tests a connection. They are ordinary calls: a proxy would
+ * answer an HTTP/2 ping itself, and etcd disconnects clients that send many.
+ *
+ * @param token returns the auth token, or null; a probe never waits for a login
+ */
+record Probes(ClientSettings settings, FailoverClock clock, Supplier<String> token) {
+
+  private static final Consumer<Throwable> FAILED =
+      Recovery.logging(Probes.class, "failed to probe a connection");
+
+  /** Tests the health with a linearizable read that needs no permission for any key. */
+  void probe(Connection connection) {
+    ConnectionHealth health = connection.health();
+    long sentAt = clock.now();
+    Metadata headers = headers();
+    headers.put(SharedWatchStream.REQUIRE_LEADER, "true");
+    health.probeSent();
+    send(
+        connection,
+        ClusterGrpc.getMemberListMethod(),
+        MemberListRequest.newBuilder().setLinearizable(true).build(),
+        headers,
+        (status, response) -> {
+          health.probeEnded();
+          if (response != null) {
+            health.answeredBy(response.getHeader());
+          }
+          if (status.isOk() || !RetryDecision.of(status, true).blamesServer()) {
+            health.proven(sentAt); // a member checks for its leader before it checks the user
+          } else if (RetryDecision.isNoLeader(status)) {
+            health.leaderLost();
+          } else {
+            health.suspect();
+          }
+        });
+  }
+
+  /** Asks for a sign of life, which a member gives also while its disk or its cluster stalls. */
+  void ping(Connection connection) {
+    connection.health().pingSent(true);
+    if (!requestStatus(connection, status -> {})) {
+      connection.health().pingSent(false);
+    }
+  }
+
+  /** Gets the reason why connecting has failed, which gRPC reports only to calls. */
+  void fetchError(Connection connection, Consumer<Status> then) {
+    requestStatus(connection, then);
+  }
+
+  /** Sends no token, because a member that lags waits for the login's entry in its log. */
+  private boolean requestStatus(Connection connection, Consumer<Status> then) {
+    return send(
+        connection,
+        MaintenanceGrpc.getStatusMethod(),
+        StatusRequest.getDefaultInstance(),
+        new Metadata(),
+        (status, response) -> then.accept(status));
+  }
+
+  private Metadata headers() {
+    Metadata headers = new Metadata();
+    String current = token.get();
+    TokenCache.addToken(headers, current == null ? "" : current);
+    return headers;
+  }
+
+  /**
+   * @param then receives the status and the response, which is null after an error
+   * @return false if sending has thrown, as the application's interceptors may
+   */
+  private <Q, A> boolean send(
+      Connection connection,
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Metadata headers,
+      BiConsumer<Status, A> then) {
+    try {
+      long nanos = Math.max(settings.requestTimeout().toNanos(), settings.silenceLimit().toNanos());
+      ClientCall<Q, A> call =
+          connection.newRequest(
+              method,
+              CallOptions.DEFAULT.withDeadline(settings.environment().deadlineAfter(nanos)));
+      call.start(new ProbeListener<>(connection.health(), then), headers);
+      call.request(2);
+      call.sendMessage(request);
+      call.halfClose();
+      return true;
+    } catch (RuntimeException | Error notSent) {
+      FAILED.accept(notSent);
+      return false;
+    }
+  }
+
+  private static final class ProbeListener<A> extends ClientCall.Listener<A> {
+    private final ConnectionHealth health;
+    private final BiConsumer<Status, A> then;
+    private A response;
+
+    private ProbeListener(ConnectionHealth health, BiConsumer<Status, A> then) {
+      this.health = health;
+      this.then = then;
+    }
+
+    @Override
+    public void onMessage(A message) {
+      response = message;
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      if (RetryDecision.hasArrived(status)) {
+        health.messageArrived();
+      }
+      Recovery.guard(then, status, response, FAILED);
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package dev.balsa.client;
+
+import static dev.balsa.client.FailoverPolicy.NEVER;
+
+import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WatchResponse;
+import dev.balsa.client.FailoverPolicy.Health;
+import dev.balsa.client.FailoverPolicy.Phase;
+import dev.balsa.client.FailoverPolicy.Work;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Tells a quiet watch stream from a deaf one. Guarded by the monitor of {@link WatchStreamPool}.
+ *
+ * <p>Each check asks the stream for its revision, and another member for its status. The stream
+ * then owes an answer with at least that member's revision: a frozen member gives none, and one
+ * that is cut off from its peers stays behind. Members answer both questions by themselves, so idle
+ * clients cause no work for the leader.
+ */
+final class WatchStreamCheck {
+
+  private static final Pattern VERSION = Pattern.compile("3\\.([0-5])\\.(\\d{1,4}).*");
+
+  private final ClientRuntime calls;
+  private final FailoverClock clock;
+  private final SharedWatchStream stream;
+  private final Connection connection;
+  private long checkedAt;
+  private long waitingSince = NEVER;
+  private long reached;
+  private boolean asked;
+  private boolean passed;
+
+  // Written by the threads that receive a status.
+  private final AtomicLong expected = new AtomicLong();
+  private volatile String version;
+  private volatile boolean statusRefused;
+
+  WatchStreamCheck(ClientRuntime calls, SharedWatchStream stream, Connection connection) {
+    this.calls = calls;
+    this.stream = stream;
+    this.connection = connection;
+    clock = calls.endpoints().clock();
+    checkedAt = clock.now();
+  }
+
+  /** Whether the stream has answered a check. */
+  boolean hasPassed() {
+    return passed;
+  }
+
+  /**
+   * Notes a response.
+   *
+   * @param forWatch whether it is for a watch, as opposed to the answer to a check
+   */
+  void received(WatchResponse response, boolean forWatch) {
+    long revision = response.getHeader().getRevision();
+    if (forWatch || revision > reached) {
+      waitingSince = NEVER;
+    }
+    reached = Math.max(reached, revision);
+    passed |= !forWatch;
+    asked = false;
+  }
+
+  /** Asks what is due, and reports a wait. Returns whether {@link #askMembers} has to follow. */
+  boolean tick() {
+    boolean owed = asked || reached < expected.get();
+    if (!owed && !stream.isCreating() && !isLeftBehind()) {
+      waitingSince = NEVER;
+    }
+    boolean due = clock.since(checkedAt) >= clock.policy().streamCheckInterval();
+    if (due) {
+      checkedAt = clock.now();
+    }
+    if (due || (owed && connection.health().state() != Health.SUSPECT)) {
+      // A server may leave a progress request unanswered, so the second question is another one.
+      boolean progress = !asked && due && hasReliableProgress(version);
+      asked = true;
+      stream.askForRevision(progress, reached);
+    }
+    if (due || owed || stream.isCreating() || isLeftBehind()) {
+      waitingSince = waitingSince == NEVER ? clock.now() : waitingSince;
+      connection.health().awaits(waitingSince, 0);
+    }
+    return due && !statusRefused;
+  }
+
+  /** Whether the client has given the stream's connection up for a better one. */
+  private boolean isLeftBehind() {
+    return calls.settings().requireLeader()
+        && connection.phase() == Phase.REPLACED
+        && connection.health().state() == Health.SUSPECT;
+  }
+
+  /** Whether the policy moves the stream, which is the last of this many in a row. */
+  boolean isStranded(int copies) {
+    return waitingSince != NEVER
+        && (asked || stream.isCreating() || reached < expected.get() || isLeftBehind())
+        && connection.health().strands(Work.STREAM, waitingSince, copies, false, 0);
+  }
+
+  /** Sends the status requests of a check. The caller does not hold the monitor. */
+  void askMembers() {
+    Connection other = calls.settings().requireLeader() ? calls.endpoints().pick(connection) : null;
+    if (other != null) {
+      askForStatus(other.endpoint());
+    }
+    if (version == null && (other == null || other.endpoint() != connection.endpoint())) {
+      askForStatus(connection.endpoint());
+    }
+  }
+
+  private void askForStatus(Endpoint member) {
+    var unused =
+        calls.status(member).whenComplete((status, failure) -> learn(member, status, failure));
+  }
+
+  private void learn(Endpoint member, StatusResponse status, Throwable failure) {
+    if (status == null) {
+      statusRefused = failure instanceof NotAllowedException;
+      return;
+    }
+    if (member == connection.endpoint()) {
+      version = status.getVersion();
+    }
+    if (calls.settings().requireLeader()) {
+      expected.accumulateAndGet(status.getHeader().getRevision(), Math::max);
+    }
+  }
+
+  /**
+   * Whether a server's answer to a progress request cannot overtake events, which would be lost.
+   *
+   * @param version null if unknown
+   */
+  static boolean hasReliableProgress(String version) {
+    if (version == null || version.isEmpty()) {
+      return false;
+    }
+    Matcher old = VERSION.matcher(version);
+    return !old.matches()
+        || (old.group(1).equals("5") && Integer.parseInt(old.group(2)) >= 13)
+        || (old.group(1).equals("4") && Integer.parseInt(old.group(2)) >= 31);
+  }
+}

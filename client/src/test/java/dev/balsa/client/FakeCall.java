@@ -1,0 +1,234 @@
+package dev.balsa.client;
+
+import dev.balsa.api.Event;
+import dev.balsa.api.KeyValue;
+import dev.balsa.api.LeaseGrantRequest;
+import dev.balsa.api.LeaseGrantResponse;
+import dev.balsa.api.LeaseKeepAliveRequest;
+import dev.balsa.api.LeaseKeepAliveResponse;
+import dev.balsa.api.MemberListResponse;
+import dev.balsa.api.PutRequest;
+import dev.balsa.api.PutResponse;
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.RangeResponse;
+import dev.balsa.api.StatusRequest;
+import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WatchCreateRequest;
+import dev.balsa.api.WatchRequest;
+import dev.balsa.api.WatchResponse;
+import dev.balsa.client.FakeCluster.Fault;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** A call to a member of a {@link FakeCluster}, and that member's answers. */
+final class FakeCall<Q, A> extends ClientCall<Q, A> {
+
+  private static final long TTL_SECONDS = 5;
+  private static final long FRAME_MILLIS = 65;
+
+  final FakeChannel channel;
+  final FakeCluster.Member member;
+  private final FakeCluster cluster;
+  private final MethodDescriptor<Q, A> method;
+  private final CallOptions options;
+  private final Queue<Q> unanswered = new ArrayDeque<>();
+
+  /** The next revision of each watch. */
+  private final Map<Long, Long> watches = new TreeMap<>();
+
+  private long latestStart;
+  private List<ClientStreamTracer> tracers;
+  private Listener<A> listener;
+
+  /** Whether the network drops all of this call. */
+  boolean forgotten;
+
+  FakeCall(
+      FakeCluster cluster,
+      FakeChannel channel,
+      FakeCluster.Member member,
+      MethodDescriptor<Q, A> method,
+      CallOptions options) {
+    this.cluster = cluster;
+    this.channel = channel;
+    this.member = member;
+    this.method = method;
+    this.options = options;
+  }
+
+  boolean is(String name) {
+    return name.equals(method.getBareMethodName());
+  }
+
+  @Override
+  public void start(Listener<A> responses, Metadata headers) {
+    listener = responses;
+    cluster.calls.add(this);
+    tracers =
+        options.getStreamTracerFactories().stream()
+            .map(each -> each.newClientStreamTracer(null, headers))
+            .toList();
+    tracers.forEach(ClientStreamTracer::outboundHeaders);
+    if (options.getDeadline() != null) {
+      later(
+          options.getDeadline().timeRemaining(TimeUnit.MILLISECONDS),
+          () -> end(Status.DEADLINE_EXCEEDED));
+    }
+    if (member.fault == Fault.BAD_GATEWAY) {
+      end(Status.UNAVAILABLE.withDescription("HTTP status code 502"));
+    } else if (member.fault == Fault.CUT_OFF
+        && !member.knowsLeader()
+        && headers.containsKey(SharedWatchStream.REQUIRE_LEADER)) {
+      end(Status.UNAVAILABLE.withDescription("etcdserver: no leader"));
+    }
+  }
+
+  @Override
+  public void sendMessage(Q message) {
+    cluster.requests.add(message);
+    unanswered.add(message);
+    later(1, this::serve);
+  }
+
+  /** Sends what the member can send in its state. */
+  void serve() {
+    boolean local = is("Status") || is("Watch");
+    if (!forgotten && (member.fault == Fault.NONE || (member.fault == Fault.CUT_OFF && local))) {
+      sendEvents();
+      while (!unanswered.isEmpty()) {
+        answer(unanswered.remove());
+        sendEvents();
+      }
+    }
+  }
+
+  private void answer(Q request) {
+    if (request instanceof WatchRequest watch) {
+      if (watch.hasCreateRequest()) {
+        create(watch.getCreateRequest());
+      } else if (watch.hasProgressRequest() && latestStart <= member.revision()) {
+        respond(about(-1).build());
+      }
+    } else if (request instanceof StatusRequest) {
+      respond(
+          StatusResponse.newBuilder()
+              .setHeader(member.header())
+              .setVersion(cluster.version)
+              .setLeader(member.knowsLeader() ? 1 : 0)
+              .build());
+    } else if (request instanceof RangeRequest) {
+      later(cluster.quorumMillis + cluster.rangeMillis, this::sendRange);
+    } else {
+      later(cluster.quorumMillis, () -> respond(execute(request)));
+    }
+  }
+
+  private Object execute(Q request) {
+    if (request instanceof PutRequest) {
+      cluster.revision++;
+      return PutResponse.newBuilder().setHeader(member.header()).build();
+    } else if (request instanceof LeaseGrantRequest) {
+      return LeaseGrantResponse.newBuilder().setID(1).setTTL(TTL_SECONDS).build();
+    } else if (request instanceof LeaseKeepAliveRequest) {
+      return LeaseKeepAliveResponse.newBuilder().setID(1).setTTL(TTL_SECONDS).build();
+    }
+    return MemberListResponse.newBuilder().setHeader(member.header()).build();
+  }
+
+  private void sendRange() {
+    listener.onHeaders(new Metadata());
+    channel.busyUntil = cluster.time.now() + cluster.transferMillis;
+    for (long at = 0; at < cluster.transferMillis; at += FRAME_MILLIS) {
+      later(at, () -> tracers.forEach(each -> each.inboundWireSize(16 << 10)));
+    }
+    respond(RangeResponse.newBuilder().setHeader(member.header()).build());
+  }
+
+  private void create(WatchCreateRequest create) {
+    long id = create.getWatchId();
+    long start = create.getStartRevision();
+    if (watches.containsKey(id)) {
+      respond(about(-1).setCreated(true).setCanceled(true).build());
+      return;
+    }
+    respond(about(id).setCreated(true).build());
+    if (start > 0 && start < cluster.compacted) {
+      respond(about(id).setCanceled(true).setCompactRevision(cluster.compacted).build());
+    } else {
+      latestStart = Math.max(latestStart, start);
+      watches.put(id, start == 0 ? member.revision() + 1 : start);
+    }
+  }
+
+  private void sendEvents() {
+    for (Map.Entry<Long, Long> watch : watches.entrySet()) {
+      for (long revision : cluster.events) {
+        if (revision >= watch.getValue() && revision <= member.revision()) {
+          watch.setValue(revision + 1);
+          respond(
+              about(watch.getKey())
+                  .addEvents(
+                      Event.newBuilder().setKv(KeyValue.newBuilder().setModRevision(revision)))
+                  .build());
+        }
+      }
+    }
+  }
+
+  WatchResponse.Builder about(long watchId) {
+    return WatchResponse.newBuilder().setHeader(member.header()).setWatchId(watchId);
+  }
+
+  @SuppressWarnings("unchecked") // each request gets its type of response
+  void respond(Object response) {
+    later(
+        Math.max(0, channel.busyUntil - cluster.time.now()),
+        () -> {
+          listener.onMessage((A) response);
+          if (method.getType().serverSendsOneMessage()) {
+            end(Status.OK);
+          }
+        });
+  }
+
+  private void later(long millis, Runnable step) {
+    cluster.time.in(
+        millis,
+        () -> {
+          if (cluster.calls.contains(this)) {
+            step.run();
+          }
+        });
+  }
+
+  void end(Status status) {
+    if (cluster.calls.remove(this)) {
+      cluster.time.in(1, () -> listener.onClose(status, new Metadata()));
+    }
+  }
+
+  @Override
+  public void cancel(String message, Throwable cause) {
+    end(Status.CANCELLED);
+  }
+
+  @Override
+  public void request(int messages) {}
+
+  @Override
+  public void halfClose() {
+    if (is("LeaseKeepAlive") && member.fault == Fault.CUT_OFF) {
+      later(7_000, () -> end(Status.UNAVAILABLE.withDescription("etcdserver: no leader")));
+    }
+  }
+}

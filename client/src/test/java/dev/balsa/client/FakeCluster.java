@@ -1,0 +1,109 @@
+package dev.balsa.client;
+
+import dev.balsa.api.ResponseHeader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** Three members that store only a revision, and the network that leads to them. */
+final class FakeCluster {
+
+  static final String[] URLS = {"http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:3"};
+
+  /** How long a member that is cut off believes in its leader, at worst. */
+  private static final long ELECTION_MILLIS = 2_000;
+
+  enum Fault {
+    NONE,
+    FROZEN,
+    /** Clients reach the member, but its peers do not. */
+    CUT_OFF,
+    /** The member is down, and its proxy answers. */
+    BAD_GATEWAY
+  }
+
+  final class Member {
+    private final int id;
+    private long faultAt;
+    private long lastRevision;
+    Fault fault = Fault.NONE;
+
+    private Member(int id) {
+      this.id = id;
+    }
+
+    void suffer(Fault next) {
+      lastRevision = revision();
+      fault = next;
+      faultAt = time.now();
+      List.copyOf(calls).forEach(FakeCall::serve);
+    }
+
+    boolean knowsLeader() {
+      return fault == Fault.NONE || time.now() - faultAt < ELECTION_MILLIS;
+    }
+
+    long revision() {
+      return fault == Fault.NONE ? revision : lastRevision;
+    }
+
+    ResponseHeader header() {
+      return ResponseHeader.newBuilder().setMemberId(id).setRevision(revision()).build();
+    }
+  }
+
+  final VirtualTime time = new VirtualTime(url -> new FakeChannel(this, url));
+  final List<Member> members = List.of(new Member(1), new Member(2), new Member(3));
+  final List<FakeChannel> connections = new ArrayList<>();
+  final List<FakeCall<?, ?>> calls = new ArrayList<>();
+  final List<Object> requests = new ArrayList<>();
+
+  /** The revisions that every watch reports. */
+  final List<Long> events = new ArrayList<>();
+
+  /** Where a new connection leads. */
+  Function<String, Member> route = url -> members.get(List.of(URLS).indexOf(url));
+
+  /** Whether a proxy routes each call by itself. */
+  boolean routesCalls;
+
+  String version = "3.6.0";
+  long revision = 1;
+  long compacted;
+  long quorumMillis;
+
+  /** How long a member works on a range request, and how long its response is in transit. */
+  long rangeMillis;
+
+  long transferMillis;
+
+  BalsaClient.Builder client(String... urls) {
+    BalsaClient.Builder builder = BalsaClient.builder().endpoints(urls).executor(Runnable::run);
+    time.applyTo(builder);
+    return builder;
+  }
+
+  /** Routes like a Kubernetes Service, which leaves out the members that are not ready. */
+  void routeToHealthy() {
+    route =
+        url ->
+            members.stream()
+                .filter(each -> each.fault == Fault.NONE)
+                .findFirst()
+                .orElse(members.get(0));
+  }
+
+  void publishEvent() {
+    events.add(++revision);
+    List.copyOf(calls).forEach(FakeCall::serve);
+  }
+
+  /** Returns the latest open call of a method, such as {@code Watch}. */
+  FakeCall<?, ?> call(String method) {
+    return calls.stream().filter(each -> each.is(method)).reduce((a, b) -> b).orElseThrow();
+  }
+
+  long count(Class<?> type) {
+    return requests.stream().filter(type::isInstance).count();
+  }
+}
