@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.PutRequest;
 import dev.balsa.client.Auth;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
@@ -254,13 +256,21 @@ class DirectCallsTest {
         assertAnsweredAtOnce(client.kv(), Get.key("a").serializable());
         assertAnsweredAtOnce(client.kv(), Get.key("a").maxStaleness(Duration.ofHours(1)));
 
-        Reply<PutResult> closed = closing.kv().put("a", "2");
-        Reply<PutResult> stopped = client.kv().put("a", "3");
+        Reply<?> closed = putWithoutFailover(closing);
+        Reply<?> stopped = putWithoutFailover(client);
         closing.close();
         assertThrows(ClientClosedException.class, closed::await);
         member.stopWithCluster();
         assertThrows(OutcomeUnknownException.class, stopped::await);
       }
     }
+  }
+
+  /** An ordinary write would wait in the client for a member with a leader. */
+  private static Reply<?> putWithoutFailover(BalsaClient client) {
+    PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+    return client
+        .raw()
+        .writeAt(client.endpoints().get(0), KVGrpc.getPutMethod(), put, Duration.ofMinutes(1));
   }
 }
