@@ -1,6 +1,8 @@
 package dev.balsa.jepsen.apps;
 
+import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Set;
 
 /** The kinds of faults that applications meet. */
 enum AppFault {
@@ -41,7 +43,32 @@ enum AppFault {
   /** An operator compacts the history. */
   COMPACT,
   /** The cluster is restored from a backup. */
-  RESTORE;
+  RESTORE,
+  /** An application has one address, and each connection to it may reach another member. */
+  BALANCER,
+  /** Connections end at a gRPC proxy: that of a member, or with a balancer one for all members. */
+  PROXY,
+  /** Servers send a GOAWAY after some calls, or at any time. */
+  GOAWAY,
+  /** Idle connections are reset, and proxies end idle streams. */
+  IDLE,
+  /** An application's link has little bandwidth. */
+  SLOW,
+  /** A NAT forgets one connection, whose packets then get lost. */
+  NAT,
+  /** One member is killed. */
+  CRASH,
+  /** One member stands still. */
+  FREEZE,
+  /** All packets from and to one member get lost. */
+  BLACKHOLE,
+  /** One member is cut off from its peers, but not from clients. */
+  ISOLATE;
+
+  /** The faults that a failover run can have, or those of any other run. */
+  static Set<AppFault> possible(boolean failover) {
+    return failover ? EnumSet.range(BALANCER, ISOLATE) : EnumSet.range(CLUSTER, NAT);
+  }
 
   /** The name on the command line. */
   @Override

@@ -74,6 +74,11 @@ final class AppNemesis {
     add(AppFault.DELETE, any -> deleteKey());
     add(AppFault.REVOKE, any -> revokeLease());
     add(AppFault.COMPACT, any -> compact());
+    add(AppFault.GOAWAY, Application::receiveGoAway);
+    if (!run.settings.isFailover()) {
+      add(AppFault.SLOW, this::slowDown);
+      add(AppFault.NAT, this::forgetConnection);
+    }
     run.store.listen(this::changed);
   }
 
@@ -170,6 +175,18 @@ final class AppNemesis {
     disconnect(victim, nanos);
   }
 
+  private void slowDown(Application victim) {
+    long nanos = span();
+    victim.downlink.limit(random.logBetween(500, 50_000));
+    run.after(nanos, () -> victim.downlink.limit(0));
+    disconnect(victim, nanos);
+  }
+
+  private void forgetConnection(Application victim) {
+    victim.forgetConnection();
+    disconnect(victim, 0);
+  }
+
   private void onRoutes(Application victim, BiConsumer<Route, Long> setOneIn) {
     long nanos = span();
     long oneIn = random.logBetween(2, 16);
@@ -182,7 +199,7 @@ final class AppNemesis {
   }
 
   private List<Route> someRoutes(Application victim) {
-    List<Route> all = run.cluster.urls().stream().map(victim::route).toList();
+    List<Route> all = victim.addresses().stream().map(victim::route).toList();
     return random.nextBoolean() ? all : List.of(random.pick(all));
   }
 

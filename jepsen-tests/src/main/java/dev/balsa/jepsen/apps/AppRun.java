@@ -4,6 +4,7 @@ import dev.balsa.jepsen.apps.Workload.Unmet;
 import dev.balsa.jepsen.sim.ApplicationCluster;
 import dev.balsa.jepsen.sim.BrokenPromiseException;
 import dev.balsa.jepsen.sim.BrokenPromiseException.Promise;
+import dev.balsa.jepsen.sim.MemberProcess;
 import dev.balsa.jepsen.sim.SeedResult;
 import dev.balsa.jepsen.sim.SimRandom;
 import java.io.PrintWriter;
@@ -11,7 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -45,6 +48,7 @@ final class AppRun {
   final ApplicationCluster cluster;
   final StoreMirror store;
   final AppNemesis nemesis;
+  final Outages outages;
   final SchedulerThread scheduler = new SchedulerThread(this, this::play);
 
   /** The time to live of locks and elections. */
@@ -61,6 +65,7 @@ final class AppRun {
   private final List<Workload> workloads = new ArrayList<>();
   private final List<Application> applications = new ArrayList<>();
   private Phase phase = Phase.FAULTS;
+  private Set<String> ignored = Set.of();
   private int started;
   private BrokenPromiseException broken;
   private SeedResult result;
@@ -76,15 +81,32 @@ final class AppRun {
     random = SimRandom.of(seed, "applications");
     var needs =
         new ApplicationCluster.Needs(
-            settings.has(AppFault.CLUSTER), settings.has(AppFault.RESTORE), random.oneIn(8));
+            settings.has(AppFault.CLUSTER),
+            settings.has(AppFault.RESTORE),
+            random.oneIn(8),
+            settings.isFailover());
     cluster = new ApplicationCluster(seed, needs, trace);
     store = new StoreMirror(cluster);
     cluster.beforeStoreCloses(store::update);
+    outages = new Outages(this);
     nemesis = new AppNemesis(this);
     ttl = Duration.ofSeconds(random.between(4, 8));
     thinkMillis = random.logBetween(500, 4_000);
     threads = (int) random.between(1, 2);
     settings.workloads().forEach(kind -> workloads.add(kind.factory.apply(this)));
+    if (settings.isFailover()) {
+      workloads.add(new FailoverWorkload(this));
+    }
+  }
+
+  /** Makes a failover run only count the violations of these checks. */
+  AppRun ignoring(Set<String> checks) {
+    ignored = checks;
+    return this;
+  }
+
+  boolean ignores(String check) {
+    return ignored.contains(check);
   }
 
   SeedResult run() throws InterruptedException {
@@ -106,8 +128,13 @@ final class AppRun {
   }
 
   private void workUnderFaults() {
-    for (long i = random.between(2, 4); i > 0; i--) {
-      startApplication(0);
+    if (settings.isFailover()) {
+      FailoverWorkload.roles(this).forEach(this::start);
+      outages.start();
+    } else {
+      for (long i = random.between(2, 4); i > 0; i--) {
+        startApplication(0);
+      }
     }
     long nanos = random.between(10, 30) * SECOND;
     nemesis.start(nanos);
@@ -122,7 +149,7 @@ final class AppRun {
     nemesis.end();
     await(
         () ->
-            nemesis.hasEnded() && cluster.isHealthy()
+            nemesis.hasEnded() && outages.hasEnded() && cluster.isHealthy()
                 ? Optional.empty()
                 : Optional.of(new Unmet("convergence", "the cluster has no leader")));
     pass(random.between(0, 3) * SECOND);
@@ -227,14 +254,25 @@ final class AppRun {
   }
 
   void startApplication(long afterNanos) {
-    after(
-        afterNanos,
-        () -> {
-          applications.removeIf(each -> each.process.hasEnded());
-          Application application = new Application(this, "a" + ++started);
-          applications.add(application);
-          workloads.forEach(each -> each.start(application));
-        });
+    after(afterNanos, () -> start("a" + ++started));
+  }
+
+  private void start(String name) {
+    applications.removeIf(each -> each.process.hasEnded());
+    Application application = new Application(this, name);
+    applications.add(application);
+    workloads.forEach(each -> each.start(application));
+  }
+
+  /**
+   * The members that a balancer uses. It knows of {@link Outages}, but of no other silent fault.
+   */
+  List<MemberProcess> healthyMembers() {
+    return cluster.urls().stream()
+        .filter(url -> !outages.affects(url))
+        .map(cluster::processAt)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   List<Application> activeApplications() {

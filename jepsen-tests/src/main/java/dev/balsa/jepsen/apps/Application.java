@@ -25,6 +25,12 @@ final class Application {
   final AppProcess process;
   final BalsaClient client;
   final LeaseClaims claims;
+  final Downlink downlink;
+
+  /** Whether the client has only the address of a balancer. */
+  final boolean balanced;
+
+  private final boolean proxied;
 
   /** Runs the callbacks of gRPC. */
   final AppProcess.Lane eventLoop;
@@ -39,6 +45,7 @@ final class Application {
   private final List<SimConnection> connections = new ArrayList<>();
   private final List<Expected> expected = new ArrayList<>();
   private List<String> endpoints;
+  private int unforcedConnections;
   private boolean closing;
 
   private record Expected(String what, CompletableFuture<?> reply) {}
@@ -50,8 +57,13 @@ final class Application {
     process = new AppProcess(run, name);
     claims = new LeaseClaims(process);
     eventLoop = process.new Lane();
-    endpoints = run.cluster.urls();
-    home = random.oneIn(3) ? new EmbeddedHome(this, random.pick(endpoints), random) : null;
+    downlink = new Downlink(run);
+    boolean failover = run.settings.isFailover();
+    boolean embedded = failover ? name.equals(FailoverWorkload.EMBEDDED) : random.oneIn(3);
+    home = embedded ? new EmbeddedHome(this, random.pick(run.cluster.urls()), random) : null;
+    balanced = !embedded && isBehind(AppFault.BALANCER);
+    proxied = !embedded && isBehind(AppFault.PROXY);
+    endpoints = addresses();
     Executor callbacks =
         callback -> {
           process.allocate("a callback");
@@ -63,7 +75,9 @@ final class Application {
     } else {
       builder.endpoints(home.url).channels(home);
     }
-    if (random.nextBoolean()) {
+    if (name.equals(FailoverWorkload.LISTER)) {
+      builder.requestTimeout(FailoverWorkload.LIST_TIMEOUT);
+    } else if (!failover && random.nextBoolean()) {
       builder.requestTimeout(Duration.ofMillis(random.logBetween(1_000, 10_000)));
     }
     List<String> login = run.cluster.login();
@@ -75,14 +89,47 @@ final class Application {
     client = builder.build();
   }
 
+  private boolean isBehind(AppFault middlebox) {
+    return run.settings.has(middlebox) && (run.settings.isFailover() || random.nextBoolean());
+  }
+
+  /** The addresses at which the application can reach the cluster now. */
+  List<String> addresses() {
+    return balanced ? List.of(Route.BALANCER_URL) : run.cluster.urls();
+  }
+
   Route route(String url) {
     return routes.computeIfAbsent(
-        url, any -> new Route(run, name, url, home != null && home.url.equals(url)));
+        url, any -> new Route(run, name, url, home != null && home.url.equals(url), proxied));
   }
 
   void add(SimConnection connection) {
     connections.removeIf(SimConnection::isClosed);
     connections.add(connection);
+    unforcedConnections++;
+    process.note("connects to " + connection);
+  }
+
+  void connectionEndedByServer() {
+    unforcedConnections--;
+  }
+
+  /** The connections that the client has opened, less those that it had to replace. */
+  int unforcedConnections() {
+    return unforcedConnections;
+  }
+
+  void receiveGoAway() {
+    anyConnection().ifPresent(connection -> connection.toServer(connection::goAway));
+  }
+
+  void forgetConnection() {
+    anyConnection().ifPresent(SimConnection::forget);
+  }
+
+  private Optional<SimConnection> anyConnection() {
+    List<SimConnection> open = connections.stream().filter(each -> !each.isClosed()).toList();
+    return open.isEmpty() ? Optional.empty() : Optional.of(random.pick(open));
   }
 
   /** Starts a thread. */
@@ -133,7 +180,7 @@ final class Application {
 
   /** Gives a remote client the current members, as an operator does after a replacement. */
   void updateEndpoints() {
-    List<String> urls = run.cluster.urls();
+    List<String> urls = addresses();
     if (home == null && !urls.equals(endpoints)) {
       endpoints = urls;
       spawn("configuration", actor -> actor.persist(() -> client.setEndpoints(urls)));

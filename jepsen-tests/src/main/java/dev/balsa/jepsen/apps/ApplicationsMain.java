@@ -2,13 +2,13 @@ package dev.balsa.jepsen.apps;
 
 import dev.balsa.jepsen.sim.SeedResult;
 import java.io.PrintWriter;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
@@ -70,6 +70,20 @@ public final class ApplicationsMain implements Callable<Integer> {
       description = "Faults that no seed has.")
   private List<String> without = List.of();
 
+  @Option(
+      names = "--failover",
+      description =
+          "Only runs in which one member fails at a time, and delays are checked"
+              + " (default: every tenth seed, unless workloads or faults are named).")
+  private boolean failover;
+
+  @Option(
+      names = "--ignore",
+      split = ",",
+      paramLabel = "CHECK",
+      description = "Checks of failover runs whose violations are only counted.")
+  private Set<String> ignored = Set.of();
+
   @Option(names = "--trace", description = "Print faults, calls and changes of the store.")
   private boolean trace;
 
@@ -93,7 +107,8 @@ public final class ApplicationsMain implements Callable<Integer> {
     int exitCode = 0;
     while (runs < limit && (minutes <= 0 || System.nanoTime() - startNanos < minutes * 60e9)) {
       AppSettings settings = settings(seed + runs++);
-      SeedResult result = new AppRun(settings, new Plant(), trace ? out : null).run();
+      SeedResult result =
+          new AppRun(settings, new Plant(), trace ? out : null).ignoring(ignored).run();
       result.counts().forEach((what, times) -> counts.merge(what, times, Long::sum));
       counts.merge("virtual seconds", result.virtualNanos() / AppRun.SECOND, Long::sum);
       if (!result.isClean()) {
@@ -122,23 +137,30 @@ public final class ApplicationsMain implements Callable<Integer> {
   }
 
   private AppSettings settings(long of) {
-    AppSettings drawn = AppSettings.draw(of);
-    Set<AppFault> chosen = faults.isEmpty() ? drawn.faults() : named(faults, AppFault.class);
-    chosen.removeAll(named(without, AppFault.class));
-    return new AppSettings(
-        of, workloads.isEmpty() ? drawn.workloads() : named(workloads, WorkloadKind.class), chosen);
+    boolean timed = failover || (of % 10 == 0 && workloads.isEmpty() && faults.isEmpty());
+    AppSettings drawn = timed ? AppSettings.drawFailover(of) : AppSettings.draw(of);
+    Set<AppFault> chosen =
+        faults.isEmpty() ? drawn.faults() : named(faults, AppFault.possible(timed));
+    chosen.removeAll(named(without, EnumSet.allOf(AppFault.class)));
+    Set<WorkloadKind> work =
+        workloads.isEmpty()
+            ? drawn.workloads()
+            : named(workloads, EnumSet.allOf(WorkloadKind.class));
+    if (work.isEmpty() != timed) {
+      throw new ParameterException(spec.commandLine(), "use either some workloads or --failover");
+    }
+    return new AppSettings(of, work, chosen);
   }
 
-  private <T extends Enum<T>> Set<T> named(List<String> names, Class<T> type) {
-    Set<T> chosen = EnumSet.noneOf(type);
+  private <T extends Enum<T>> Set<T> named(List<String> names, Set<T> possible) {
+    Set<T> chosen = new TreeSet<>();
     for (String name : names) {
       List<T> matching =
-          Arrays.stream(type.getEnumConstants())
+          possible.stream()
               .filter(each -> name.equals("all") || name.equals(each.toString()))
               .toList();
       if (matching.isEmpty() && !name.equals("none")) {
-        throw new ParameterException(
-            spec.commandLine(), name + " is not one of " + EnumSet.allOf(type));
+        throw new ParameterException(spec.commandLine(), name + " is not one of " + possible);
       }
       chosen.addAll(matching);
     }

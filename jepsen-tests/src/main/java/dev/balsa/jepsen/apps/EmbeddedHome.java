@@ -37,7 +37,10 @@ final class EmbeddedHome implements LocalChannelFactory {
     if (member == null || !member.isAlive()) {
       member = application.run.cluster.processAt(url);
     }
-    if (before != null && member != before && random.nextBoolean()) {
+    if (before != null
+        && member != before
+        && !application.run.settings.isFailover()
+        && random.nextBoolean()) {
       application.kill();
     }
     if (member != before) {

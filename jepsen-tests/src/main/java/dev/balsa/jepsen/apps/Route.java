@@ -1,18 +1,33 @@
 package dev.balsa.jepsen.apps;
 
 import static dev.balsa.jepsen.apps.AppRun.MILLI;
+import static dev.balsa.jepsen.apps.AppRun.SECOND;
 
+import dev.balsa.jepsen.sim.MemberProcess;
 import dev.balsa.jepsen.sim.SimRandom;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
-/** The network between an application and one member, with its faults. */
+/** The network between an application and one address, with its faults. */
 final class Route {
 
   static final long MAX_LATE_MILLIS = 8_000;
+  static final String BALANCER_URL = "http://balancer:2379";
 
   final String url;
 
   /** Whether the member runs in the application's process. */
   final boolean local;
+
+  /** Whether a gRPC proxy has the address. */
+  final boolean proxied;
+
+  /** The number of calls after which the server ends a connection; 0 for no limit. */
+  final long callsUntilGoAway;
+
+  /** For how long a connection, or a call through a proxy, may be idle; 0 for no limit. */
+  private final long idleNanos;
 
   private final AppRun run;
   private final SimRandom random;
@@ -22,18 +37,45 @@ final class Route {
   private long lostOneIn;
   private long lateOneIn;
 
-  Route(AppRun run, String application, String url, boolean local) {
+  Route(AppRun run, String application, String url, boolean local, boolean proxied) {
+    this.proxied = proxied;
     this.run = run;
     this.url = url;
     this.local = local;
     random = SimRandom.of(run.seed, "route " + application + url);
     latencyNanos = local ? 1_000 : random.logBetween(50_000, 3 * MILLI);
+    callsUntilGoAway = run.settings.has(AppFault.GOAWAY) ? random.logBetween(50, 1_000) : 0;
+    idleNanos = !local && run.settings.has(AppFault.IDLE) ? random.between(5, 20) * SECOND : 0;
   }
 
-  /** The time until something that is sent now arrives. */
-  long delay(boolean toMember) {
+  /** The member that a new connection, or a proxy's next call, reaches; null if there is none. */
+  MemberProcess selectMember() {
+    if (!url.equals(BALANCER_URL)) {
+      return run.cluster.processAt(url);
+    }
+    List<MemberProcess> members = run.healthyMembers();
+    return members.isEmpty() ? null : random.pick(members);
+  }
+
+  /** Cuts a connection or call once its last activity is too long ago, until the faults end. */
+  void cutWhenIdle(LongSupplier activeNanos, BooleanSupplier hasEnded, Runnable cut) {
+    if (idleNanos == 0 || hasEnded.getAsBoolean() || run.isStopping()) {
+      return;
+    }
+    long leftNanos = activeNanos.getAsLong() + idleNanos - run.now();
+    if (leftNanos > 0) {
+      run.after(leftNanos, () -> cutWhenIdle(activeNanos, hasEnded, cut));
+    } else {
+      run.cluster.count("fault " + AppFault.IDLE);
+      cut.run();
+    }
+  }
+
+  /** The time until something that is sent now arrives; the member is null for a proxy. */
+  long delay(boolean toMember, MemberProcess member) {
     long held = (toMember ? requestsHeldUntil : responsesHeldUntil) - run.now();
-    return Math.max(0, held) + random.between(latencyNanos, 2 * latencyNanos);
+    return Math.max(run.outages.unreachableNanos(member), held)
+        + random.between(latencyNanos, 2 * latencyNanos);
   }
 
   /** Holds up all traffic in one direction, which then arrives in order, as with TCP. */

@@ -1,5 +1,6 @@
 package dev.balsa.jepsen.apps;
 
+import com.google.protobuf.MessageLite;
 import dev.balsa.api.DirectCallOption;
 import dev.balsa.jepsen.sim.MemberProcess;
 import io.grpc.CallOptions;
@@ -9,16 +10,23 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A gRPC call on a simulated connection, with flow control, deadline and cancellation. */
 final class SimCall<Q, A> extends ClientCall<Q, A> {
 
   private final Application application;
+  private final SimChannel channel;
 
-  /** Null if the channel was not connected. */
-  private final SimConnection connection;
+  /** Null until the channel is connected. */
+  private SimConnection connection;
 
+  /** What the client has sent before that. */
+  private final List<Runnable> unsent = new ArrayList<>();
+
+  private final List<ClientStreamTracer> tracers = new ArrayList<>();
   private final MethodDescriptor<Q, A> method;
   private final CallOptions options;
   private final ArrayDeque<A> received = new ArrayDeque<>();
@@ -28,7 +36,9 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
 
   private Listener<A> listener;
   private Metadata headers;
+  private Metadata trailers = new Metadata();
   private Q request;
+  private int responses;
   private long demand;
 
   /** How the call ends, once the received messages are delivered; null until that is known. */
@@ -41,17 +51,19 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
   /** Whether an embedded member serves the call on the caller's thread just now. */
   private boolean inline;
 
-  // The member's side.
+  // The server's side. The hop is null without a proxy.
+  private boolean accepted;
+  private ProxyHop hop;
   private MemberProcess.ServedCall<Q> served;
   private boolean over;
 
   SimCall(
       Application application,
-      SimConnection connection,
+      SimChannel channel,
       MethodDescriptor<Q, A> method,
       CallOptions options) {
     this.application = application;
-    this.connection = connection;
+    this.channel = channel;
     this.method = method;
     this.options = options;
   }
@@ -64,17 +76,78 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
   public void start(Listener<A> listener, Metadata headers) {
     this.listener = listener;
     this.headers = headers;
-    if (connection == null || connection.isClosed()) {
-      abort(Status.UNAVAILABLE.withDescription("connection refused"));
-      return;
+    var info = ClientStreamTracer.StreamInfo.newBuilder().setCallOptions(options).build();
+    for (ClientStreamTracer.Factory factory : options.getStreamTracerFactories()) {
+      tracers.add(factory.newClientStreamTracer(info, headers));
     }
-    connection.add(this);
     if (options.getDeadline() != null) {
       long nanos = options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS);
       cancelDeadline = application.eventLoop.after(nanos, () -> abort(Status.DEADLINE_EXCEEDED));
     }
+    channel.assign(this);
     if (!isUnary()) {
-      connection.request(this::open);
+      whenConnected(() -> begin(this::open));
+    }
+  }
+
+  /** Puts the call on a connection; null if the channel has failed to connect. */
+  void attach(SimConnection to) {
+    if (to == null || to.isClosed()) {
+      abort(Status.UNAVAILABLE.withDescription("connection refused"));
+    } else if (status == null) {
+      connection = to;
+      connection.add(this);
+      unsent.forEach(Runnable::run);
+    }
+  }
+
+  private void whenConnected(Runnable send) {
+    if (connection == null) {
+      unsent.add(send);
+    } else {
+      send.run();
+    }
+  }
+
+  /** Sends the headers, which the server may refuse. */
+  private void begin(Runnable arrival) {
+    tracers.forEach(ClientStreamTracer::outboundHeaders);
+    connection.request(
+        () -> {
+          accepted = connection.accept();
+          if (accepted && connection.route.proxied) {
+            hop = new ProxyHop(application.run, connection.route, this::endAtProxy);
+          }
+          forward(arrival);
+        });
+  }
+
+  private void send(Runnable event) {
+    whenConnected(() -> connection.request(() -> forward(() -> atMember(event))));
+  }
+
+  /** Passes on to the member what has reached the other end of the connection. */
+  private void forward(Runnable arrival) {
+    if (hop != null) {
+      hop.toMember(arrival);
+    } else if (accepted) {
+      arrival.run();
+    }
+  }
+
+  private void endAtProxy(Status reason) {
+    toClient(0, () -> status = reason);
+    cancelAtMember();
+  }
+
+  boolean isAccepted() {
+    return accepted;
+  }
+
+  /** Lets a proxy notice the end of the member's process. */
+  void watchMember() {
+    if (hop != null) {
+      hop.watchMember();
     }
   }
 
@@ -88,7 +161,7 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
     if (isUnary()) {
       request = message;
     } else if (status == null) {
-      connection.request(() -> atMember(() -> served.onMessage(message)));
+      send(() -> served.onMessage(message));
     }
   }
 
@@ -99,35 +172,79 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
     } else if (status != null || application.process.hasEnded()) {
       return;
     } else if (!isUnary()) {
-      connection.request(() -> atMember(() -> served.onHalfClose()));
-      return;
+      send(() -> served.onHalfClose());
+    } else {
+      whenConnected(this::sendRequest);
     }
-    var info = ClientStreamTracer.StreamInfo.newBuilder().setCallOptions(options).build();
-    for (ClientStreamTracer.Factory tracers : options.getStreamTracerFactories()) {
-      tracers.newClientStreamTracer(info, headers).outboundHeaders();
-    }
+  }
+
+  private void sendRequest() {
     if (connection.route.local
         && DirectCallOption.isSet(options)
         && connection.member.isRunning()) {
+      tracers.forEach(ClientStreamTracer::outboundHeaders);
+      accepted = true;
       inline = true;
       serve();
       inline = false;
       deliver();
     } else {
-      connection.request(this::serve);
+      begin(this::serve);
+      tracers.forEach(tracer -> tracer.outboundMessageSent(0, sizeOf(request), sizeOf(request)));
     }
   }
 
+  private static int sizeOf(Object message) {
+    return message instanceof MessageLite proto ? proto.getSerializedSize() : 0;
+  }
+
   private void open() {
+    MemberProcess member = hop == null ? connection.member : hop.member;
     served =
-        connection.member.call(
-            method,
-            headers,
-            response -> respond(() -> receive(response)),
-            ended -> {
-              over = true;
-              respond(() -> status = ended);
-            });
+        member.call(method, headers, this::sendHeaders, this::sendResponse, this::sendTrailers);
+  }
+
+  private void sendHeaders(Metadata sent) {
+    respond(
+        0,
+        () -> {
+          tracers.forEach(tracer -> tracer.inboundHeaders(sent));
+          listener.onHeaders(sent);
+        });
+  }
+
+  private void sendResponse(A response) {
+    int size = sizeOf(response);
+    for (int offset = 0; offset <= size; offset += Downlink.PACKET_BYTES) {
+      int bytes = Math.min(Downlink.PACKET_BYTES, size - offset);
+      boolean first = offset == 0;
+      respond(
+          bytes,
+          () -> {
+            if (first) {
+              tracers.forEach(tracer -> tracer.inboundMessage(responses));
+              responses++;
+            }
+            tracers.forEach(tracer -> tracer.inboundWireSize(bytes));
+            if (bytes < Downlink.PACKET_BYTES) {
+              receive(response);
+            }
+          });
+    }
+  }
+
+  private void sendTrailers(Status ended, Metadata sent) {
+    over = true;
+    respond(
+        0,
+        () -> {
+          tracers.forEach(tracer -> tracer.inboundTrailers(sent));
+          trailers = sent;
+          status = connection.route.local ? ended : ended.withCause(null);
+        });
+    if (hop != null) {
+      hop.toProxy(hop::end);
+    }
   }
 
   private void receive(A response) {
@@ -149,12 +266,19 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
     }
   }
 
-  private void respond(Runnable arrival) {
+  private void respond(int bytes, Runnable arrival) {
     if (inline) {
       arrival.run();
-      return;
+    } else if (hop != null) {
+      hop.toProxy(() -> toClient(bytes, arrival));
+    } else {
+      toClient(bytes, arrival);
     }
+  }
+
+  private void toClient(int bytes, Runnable arrival) {
     connection.respond(
+        bytes,
         () -> {
           if (status == null) {
             arrival.run();
@@ -187,7 +311,8 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
       if (connection != null) {
         connection.remove(this);
       }
-      listener.onClose(status, new Metadata());
+      tracers.forEach(tracer -> tracer.streamClosed(status));
+      listener.onClose(status, trailers);
     }
   }
 
@@ -208,11 +333,18 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
     received.clear();
     application.eventLoop.execute(this::deliver);
     if (connection != null) {
-      connection.toMember(
-          () -> {
-            atMember(() -> served.onCancel());
-            over = true;
-          });
+      connection.toServer(this::cancelAtMember);
     }
+  }
+
+  private void cancelAtMember() {
+    if (hop != null) {
+      hop.end();
+    }
+    forward(
+        () -> {
+          atMember(() -> served.onCancel());
+          over = true;
+        });
   }
 }

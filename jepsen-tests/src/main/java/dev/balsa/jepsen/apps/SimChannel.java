@@ -11,14 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A gRPC channel to a simulated member, with the connectivity states of a real one. */
+/** A gRPC channel to a simulated address, with the connectivity states of a real one. */
 final class SimChannel extends ManagedChannel {
 
   private final Application application;
   private final Route route;
   private final List<Runnable> stateListeners = new ArrayList<>();
   private ConnectivityState state = ConnectivityState.IDLE;
+
+  /** The connection for new calls. */
   private SimConnection connection;
+
+  /** Includes those that only finish their calls after a GOAWAY. */
+  private final List<SimConnection> connections = new ArrayList<>();
+
+  private final List<SimCall<?, ?>> waiting = new ArrayList<>();
 
   SimChannel(Application application, Route route) {
     this.application = application;
@@ -28,22 +35,36 @@ final class SimChannel extends ManagedChannel {
   @Override
   public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
     application.process.allocate("a call");
-    SimConnection ready = state == ConnectivityState.READY ? connection : null;
     return application.run.plant.call(
-        application.run, new SimCall<>(application, ready, method, options));
+        application.run, new SimCall<>(application, this, method, options));
+  }
+
+  /** Gives a call its connection, for which it may have to wait. */
+  void assign(SimCall<?, ?> call) {
+    switch (getState(true)) {
+      case READY -> call.attach(connection);
+      case CONNECTING -> waiting.add(call);
+      default -> call.attach(null);
+    }
+  }
+
+  private void attachWaiting(SimConnection to) {
+    List<SimCall<?, ?>> calls = List.copyOf(waiting);
+    waiting.clear();
+    calls.forEach(call -> call.attach(to));
   }
 
   @Override
   public ConnectivityState getState(boolean connect) {
     if (connect && state == ConnectivityState.IDLE) {
       enter(ConnectivityState.CONNECTING);
-      application.run.after(route.delay(true), this::reachMember);
+      application.run.after(route.delay(true, null), this::reachServer);
     }
     return state;
   }
 
-  private void reachMember() {
-    MemberProcess member = application.run.cluster.processAt(route.url);
+  private void reachServer() {
+    MemberProcess member = route.proxied ? null : route.selectMember();
     if (member == null) {
       answer(null);
     } else {
@@ -52,17 +73,31 @@ final class SimChannel extends ManagedChannel {
   }
 
   private void answer(MemberProcess member) {
-    Runnable unused = application.eventLoop.after(route.delay(false), () -> connected(member));
+    Runnable unused =
+        application.eventLoop.after(route.delay(false, member), () -> connected(member));
   }
 
   private void connected(MemberProcess member) {
-    if (member == null) {
+    if (member == null && !route.proxied) {
       enter(ConnectivityState.TRANSIENT_FAILURE);
-    } else if (state == ConnectivityState.CONNECTING) {
-      connection =
-          new SimConnection(application, route, member, () -> enter(ConnectivityState.IDLE));
+      attachWaiting(null);
+    } else if (state == ConnectivityState.CONNECTING || !waiting.isEmpty()) {
+      connection = new SimConnection(application, route, member, this::ended);
+      connections.removeIf(SimConnection::isClosed);
+      connections.add(connection);
       application.add(connection);
       enter(ConnectivityState.READY);
+      attachWaiting(connection);
+      if (isShutdown()) {
+        connection.drain();
+      }
+    }
+  }
+
+  private void ended(SimConnection ended) {
+    if (ended == connection) {
+      connection = null;
+      enter(ConnectivityState.IDLE);
     }
   }
 
@@ -86,14 +121,16 @@ final class SimChannel extends ManagedChannel {
   @Override
   public ManagedChannel shutdown() {
     enter(ConnectivityState.SHUTDOWN);
+    connections.forEach(SimConnection::drain);
     return this;
   }
 
   @Override
   public ManagedChannel shutdownNow() {
     shutdown();
-    if (connection != null) {
-      connection.close(Status.UNAVAILABLE.withDescription("Channel shutdownNow invoked"));
+    attachWaiting(null);
+    for (SimConnection each : connections) {
+      each.close(Status.UNAVAILABLE.withDescription("Channel shutdownNow invoked"));
     }
     return this;
   }
@@ -105,7 +142,9 @@ final class SimChannel extends ManagedChannel {
 
   @Override
   public boolean isTerminated() {
-    return isShutdown() && (connection == null || connection.isClosed());
+    return isShutdown()
+        && waiting.isEmpty()
+        && connections.stream().allMatch(SimConnection::isClosed);
   }
 
   @Override

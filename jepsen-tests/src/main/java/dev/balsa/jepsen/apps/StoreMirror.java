@@ -23,7 +23,7 @@ final class StoreMirror {
   private static final int PAGE_BYTES = 1 << 20;
 
   /** A key with its value. */
-  record Stored(String key, String value, long createRevision, long lease) {
+  record Stored(String key, String value, long createRevision, long revision, long lease) {
     @Override
     public String toString() {
       return key + "@" + createRevision;
@@ -86,7 +86,12 @@ final class StoreMirror {
     Stored after =
         event.type() == Event.Type.DELETE
             ? null
-            : new Stored(key, new String(kv.value(), UTF_8), kv.createRevision(), kv.lease());
+            : new Stored(
+                key,
+                new String(kv.value(), UTF_8),
+                kv.createRevision(),
+                event.revision(),
+                kv.lease());
 
     Stored before = after == null ? content.remove(key) : content.put(key, after);
     cluster.note("store at " + event.revision() + (after == null ? " deletes " : " puts ") + key);

@@ -16,7 +16,8 @@ enum WorkloadKind {
   CACHE(CacheWorkload::new),
   REGISTRATION(RegistrationWorkload::new),
   JOB(JobWorkload::new),
-  PARTITIONS(PartitionWorkload::new);
+  PARTITIONS(PartitionWorkload::new),
+  WRITES(WriteWorkload::new);
 
   @SuppressWarnings("ImmutableEnumChecker") // stateless
   final Function<AppRun, Workload> factory;

@@ -8,6 +8,7 @@
  *     Application       a client in an AppProcess, with ProcessEnvironment and SimChannel
  *       Actor           one of its threads, which runs the code of a Workload
  *     AppNemesis        starts and ends the faults of AppFault
+ *     Outages           in a failover run, fails one member at a time; Delays has the limits
  *     StoreMirror       what the store really holds
  *     Holders           who believes that it holds which lock
  * </pre>

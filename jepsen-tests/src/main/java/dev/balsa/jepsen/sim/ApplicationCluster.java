@@ -43,8 +43,9 @@ public final class ApplicationCluster {
    * @param faults whether the cluster has the faults that the seed selects
    * @param restorable whether it keeps its first members, so that a backup fits
    * @param users whether clients must log in
+   * @param standard whether it has three voters with default settings on good hardware
    */
-  public record Needs(boolean faults, boolean restorable, boolean users) {}
+  public record Needs(boolean faults, boolean restorable, boolean users, boolean standard) {}
 
   /**
    * Creates a cluster that has not started.
@@ -72,6 +73,10 @@ public final class ApplicationCluster {
       faults.removeAll(Set.of(Fault.REPLACE, Fault.ROT_IN_LOG, Fault.LOST_FILE));
     }
     Set<SimFeature> features = needs.users() ? Set.of(SimFeature.USERS) : Set.of();
+    if (needs.standard()) {
+      return new SimSettings(
+          seed, faults, 0, 0, 0, new SimDeployment(features, Set.of(), false, 3), true);
+    }
     long faultMillis = candidates.logBetween(1_000, 10_000);
     while (true) {
       SimSettings settings =
@@ -122,9 +127,18 @@ public final class ApplicationCluster {
 
   /** Whether all members run and follow one leader, and no replacement is under way. */
   public boolean isHealthy() {
-    List<Machine> members = world.members();
-    return world.operator.isSettled()
-        && members.stream().allMatch(Machine::serves)
+    return world.operator.isSettled() && followOneLeader(world.members());
+  }
+
+  /** Whether all members but the one with this client URL follow a leader among themselves. */
+  public boolean hasLeaderWithout(String url) {
+    List<Machine> others =
+        world.members().stream().filter(each -> !MemberProcess.urlOf(each).equals(url)).toList();
+    return followOneLeader(others);
+  }
+
+  private static boolean followOneLeader(List<Machine> members) {
+    return members.stream().allMatch(Machine::serves)
         && members.stream().anyMatch(Machine::leads)
         && members.stream().map(each -> each.api().cluster().status().leaderId()).distinct().count()
             == 1;

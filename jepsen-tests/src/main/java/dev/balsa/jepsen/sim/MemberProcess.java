@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.io.InputStream;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** One process of a simulated member, from its start to its end, as its clients see it. */
@@ -23,7 +24,8 @@ public final class MemberProcess {
     return "http://" + machine.name() + ":2379";
   }
 
-  String url() {
+  /** The client URL of the member. */
+  public String url() {
     return urlOf(machine);
   }
 
@@ -48,10 +50,23 @@ public final class MemberProcess {
   public <Q, A> ServedCall<Q> call(
       MethodDescriptor<Q, A> method,
       Metadata headers,
+      Consumer<Metadata> responseHeaders,
       Consumer<A> responses,
-      Consumer<Status> end) {
+      BiConsumer<Status, Metadata> end) {
     var caller =
         new MemberServices.Caller<A>() {
+          private Metadata trailers;
+
+          @Override
+          public void onHeaders(Metadata sent) {
+            responseHeaders.accept(sent);
+          }
+
+          @Override
+          public void onTrailers(Metadata sent) {
+            trailers = sent;
+          }
+
           @Override
           public void onResponse(A message) {
             responses.accept(message);
@@ -59,7 +74,7 @@ public final class MemberProcess {
 
           @Override
           public void ended(Status status) {
-            end.accept(status);
+            end.accept(status, trailers);
           }
         };
     return new ServedCall<>(method, machine.counter().call(method, headers, caller));
@@ -74,6 +89,28 @@ public final class MemberProcess {
           services.loggedIn(
               () -> services.unary(method, request, response -> {}, failure -> {}), failure -> {});
         });
+  }
+
+  /** Kills the process, and returns an action that starts its successor. */
+  public Runnable kill() {
+    machine.kill();
+    return machine::boot;
+  }
+
+  /** Pauses the process, and returns an action that resumes it. */
+  public Runnable freeze() {
+    machine.pause();
+    return machine::resume;
+  }
+
+  /** Cuts the member off from its peers, and returns an action that heals the network. */
+  public Runnable isolate() {
+    SimNetwork network = machine.world.network;
+    for (Machine peer : machine.world.members()) {
+      network.wire(machine.place, peer.place).cut = true;
+      network.wire(peer.place, machine.place).cut = true;
+    }
+    return network::heal;
   }
 
   /** The ID of the member. */

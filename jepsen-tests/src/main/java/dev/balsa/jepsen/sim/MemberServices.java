@@ -79,6 +79,12 @@ class MemberServices {
 
     void ended(Status status);
 
+    /** Precedes the first response. */
+    default void onHeaders(Metadata headers) {}
+
+    /** Precedes {@link #ended}. */
+    default void onTrailers(Metadata trailers) {}
+
     /** Whether the caller can receive more messages. */
     default boolean isReady() {
       return true;
@@ -108,6 +114,7 @@ class MemberServices {
 
           @Override
           public void close(Status status, Metadata trailers) {
+            caller.onTrailers(trailers);
             caller.ended(status);
           }
 
@@ -123,7 +130,7 @@ class MemberServices {
 
           @Override
           public void sendHeaders(Metadata headers) {
-            // headers are not used
+            caller.onHeaders(headers);
           }
 
           @Override

@@ -125,6 +125,20 @@ final class SimSettings {
       int etcds,
       int observers,
       SimDeployment deployment) {
+    this(seed, faults, faultMillis, etcds, observers, deployment, false);
+  }
+
+  /**
+   * @param standard whether timeouts and limits are the server's defaults, and disks are fast
+   */
+  SimSettings(
+      long seed,
+      Set<Fault> faults,
+      long faultMillis,
+      int etcds,
+      int observers,
+      SimDeployment deployment,
+      boolean standard) {
     this.deployment = deployment;
     SimRandom random = SimRandom.of(seed, "settings");
     this.faults = faults;
@@ -135,18 +149,18 @@ final class SimSettings {
     members = deployment.voters() == 0 ? usual : deployment.voters();
     // A self-managing cluster spends its time on changes of the membership, not on clients.
     boolean light = deployment.selfManaging();
-    heartbeatMillis = light ? random.between(60, 140) : random.between(20, 200);
-    electionTicks = (int) random.between(8, 12);
+    heartbeatMillis = standard ? 100 : light ? random.between(60, 140) : random.between(20, 200);
+    electionTicks = standard ? 10 : (int) random.between(8, 12);
     latencyNanos = random.logBetween(20_000, 5 * MILLI);
     jitterNanos = random.logBetween(1_000, 10 * MILLI);
     bulkBytes = (int) random.logBetween(1, 1 << 16);
-    syncNanos = random.logBetween(20_000, 20 * MILLI);
+    syncNanos = random.logBetween(20_000, (standard ? 5 : 20) * MILLI);
     // With a tiny log, the archive would lose its place all the time and ask for a new backup.
     segmentBytes =
         Math.max(
             random.logBetween(4_096, light ? 1 << 14 : 1 << 18),
             has(SimFeature.BACKUPS) ? 1 << 17 : 0);
-    watch = watchLimits(random);
+    watch = standard ? WatchConfig.DEFAULT : watchLimits(random);
     clients = (int) random.between(2, light ? 3 : 10);
     subscribers = (int) random.between(0, light ? 1 : 4);
     load =
@@ -164,7 +178,7 @@ final class SimSettings {
     long snapshotCount = random.logBetween(5, light ? 200 : 2_000);
     long catchupEntries = random.logBetween(1, light ? 200 : 2_000);
     long quotaBytes = !light && random.oneIn(4) ? random.between(400_000, 800_000) : 0;
-    node = node(snapshotCount, catchupEntries, quotaBytes);
+    node = standard ? node(10_000, 5_000, 0) : node(snapshotCount, catchupEntries, quotaBytes);
     managed = light ? ManagedSettings.draw(seed, electionNanos()) : null;
   }
 

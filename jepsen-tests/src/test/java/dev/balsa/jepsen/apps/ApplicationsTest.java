@@ -28,8 +28,7 @@ class ApplicationsTest {
   @Test
   @Tag("extended")
   void allWorkloadsTogetherKeepTheirPromisesUnderAllFaults() throws InterruptedException {
-    assertRepeats(
-        new AppSettings(1, EnumSet.allOf(WorkloadKind.class), EnumSet.allOf(AppFault.class)));
+    assertRepeats(new AppSettings(1, EnumSet.allOf(WorkloadKind.class), AppFault.possible(false)));
   }
 
   @Test
