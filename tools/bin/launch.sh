@@ -31,6 +31,7 @@ case ${needs:-} in
     ;;
   bench-tests)
     name=benchmark
+    [ "$bench_home" != "$home" ] || fail "this benchmark runs only in a checkout of the sources"
     [ -r "$bench_home/benchmark.classpath" ] || fail "not built: run mvn -q -Dmaven.test.skip.exec package first"
     classpath=$bench_home/test-classes:$bench_home/classes:$(cat "$bench_home/benchmark.classpath")
     ;;

@@ -19,6 +19,7 @@ public enum Program {
   ETCDCTL("etcd-client"),
   GCC("gcc"),
   GIT("git"),
+  HAPROXY("haproxy"),
   HELM(""),
   IP("iproute2"),
   LOGROTATE("logrotate"),

@@ -5,6 +5,7 @@ import dev.balsa.tools.bench.compare.CeilingCommand;
 import dev.balsa.tools.bench.compare.ColdCommand;
 import dev.balsa.tools.bench.compare.CompareCommand;
 import dev.balsa.tools.bench.compare.DisasterCommand;
+import dev.balsa.tools.bench.compare.IdleClientsCommand;
 import dev.balsa.tools.bench.compare.ObserversCommand;
 import dev.balsa.tools.bench.compare.PodsCommand;
 import dev.balsa.tools.bench.compare.ReplicaCommand;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Command;
       CompareCommand.class,
       ColdCommand.class,
       DisasterCommand.class,
+      IdleClientsCommand.class,
       ObserversCommand.class,
       PodsCommand.class,
       ReplicaCommand.class,
@@ -72,6 +74,7 @@ import picocli.CommandLine.Command;
       "  bench watch --watchers 1000 --streams 10         events per second",
       "  bench watch --rate 50                            event latency",
       "  bench echo-server & bench echo                   what gRPC alone can do here",
+      "  bench failover                                   waits when a member fails; in a checkout",
       "",
       "How to read it:",
       "  The rate describes the whole machine, generator included. When both share the cores, the",

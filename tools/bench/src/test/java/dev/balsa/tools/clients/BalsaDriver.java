@@ -26,6 +26,11 @@ final class BalsaDriver implements Driver {
   }
 
   @Override
+  public void keepAlive(String key, Duration ttl) {
+    client.leases().grant(ttl).await().put(key, "").await();
+  }
+
+  @Override
   public CompletableFuture<?> get(String key) {
     return client.kv().get(key);
   }

@@ -11,6 +11,9 @@ interface Driver extends AutoCloseable {
 
   CompletableFuture<?> put(String key, String value, Duration ttl);
 
+  /** Puts a key with a lease that the client keeps alive; returns when it is stored. */
+  void keepAlive(String key, Duration ttl);
+
   /** Reads one key, linearizably. */
   CompletableFuture<?> get(String key);
 

@@ -6,7 +6,9 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.support.Observers;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +21,9 @@ final class JetcdDriver implements Driver {
 
   private final Client client;
 
-  JetcdDriver(String endpoint) {
-    client = Client.builder().endpoints("http://" + endpoint).build();
+  JetcdDriver(String endpoints) {
+    var urls = Arrays.stream(endpoints.split(",", -1)).map(each -> "http://" + each);
+    client = Client.builder().endpoints(urls.toArray(String[]::new)).build();
   }
 
   private static ByteSequence bytes(String text) {
@@ -45,6 +48,16 @@ final class JetcdDriver implements Driver {
                         bytes(key),
                         bytes(value),
                         PutOption.builder().withLeaseId(lease.getID()).build()));
+  }
+
+  @Override
+  public void keepAlive(String key, Duration ttl) {
+    long lease = client.getLeaseClient().grant(ttl.toSeconds()).join().getID();
+    client.getLeaseClient().keepAlive(lease, Observers.observer(renewed -> {}));
+    client
+        .getKVClient()
+        .put(bytes(key), bytes(""), PutOption.builder().withLeaseId(lease).build())
+        .join();
   }
 
   @Override

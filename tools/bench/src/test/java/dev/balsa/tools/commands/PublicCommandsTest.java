@@ -6,6 +6,7 @@ import dev.balsa.tools.balsactl.BalsaCtlRun;
 import dev.balsa.tools.balsautl.BalsaUtl;
 import dev.balsa.tools.bench.Bench;
 import dev.balsa.tools.clients.ClientBench;
+import dev.balsa.tools.clients.FailoverBench;
 import dev.balsa.tools.localcluster.LocalCluster;
 import dev.balsa.tools.waldump.WalDump;
 import dev.balsa.wal.disk.FileDisk;
@@ -50,6 +51,7 @@ class PublicCommandsTest {
             BalsaUtl.commandLine(),
             WalDump.commandLine(new FileDisk()),
             Bench.command(),
+            FailoverBench.command(),
             new CommandLine(new ClientBench()),
             LocalCluster.commandLine(InputStream.nullInputStream()))
         .forEach(tool -> add(tool.getCommandName(), tool, names));
