@@ -119,13 +119,18 @@ public record TlsFiles(Path directory) {
    * @param isCertified whether its certificate names the user {@link #CERTIFIED}
    */
   public BalsaClient.Builder client(String endpoint, boolean isCertified) {
-    String identity = isCertified ? CERTIFIED : CLIENT;
     return BalsaClient.builder()
         .endpoints(endpoint)
         .connectTimeout(TIMEOUT)
         .silenceLimit(TIMEOUT)
         .requestTimeout(TIMEOUT.multipliedBy(2))
-        .tls(Tls.trusting(certificate(SERVER)).identity(certificate(identity), key(identity)));
+        .tls(clientTls(isCertified));
+  }
+
+  /** Only the TLS settings of {@link #client}. */
+  public Tls clientTls(boolean isCertified) {
+    String identity = isCertified ? CERTIFIED : CLIENT;
+    return Tls.trusting(certificate(SERVER)).identity(certificate(identity), key(identity));
   }
 
   private void make(String name, String subject) throws IOException, InterruptedException {
