@@ -31,11 +31,21 @@ record RangeReader(IndexSnapshot index, long revision, long compactRevision, Val
    * @param headerRevision the revision in the result
    */
   OpResult.RangeResult range(RangeRead read, long headerRevision, long maxBytes) {
+    if (!read.isInKeyOrder() && hasMoreKeys(read, 1 + maxBytes / RangeCursor.VERSION_BYTES)) {
+      return null; // spares a sort whose result would be dropped
+    }
     RangeCursor cursor = new RangeCursor(read, maxBytes);
     List<KeyValue> kvs = cursor.versions(this, Long.MAX_VALUE, maxBytes);
     return cursor.isDone()
         ? new OpResult.RangeResult(kvs, cursor.more(), cursor.count(this), headerRevision)
         : null;
+  }
+
+  private boolean hasMoreKeys(RangeRead read, long keys) {
+    return !read.op().countOnly()
+        && !read.op().hasRevisionFilters()
+        && read.limit() > keys
+        && read.count(index) > keys;
   }
 
   void checkReadable(long at) {

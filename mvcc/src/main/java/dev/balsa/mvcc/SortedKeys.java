@@ -1,20 +1,38 @@
 package dev.balsa.mvcc;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 
 /**
  * The keys of a range in the order of a revision, the version or the value; equal ones in key
  * order. Only a window of them is in memory: each pass over the range selects the smallest keys
- * after the previous window. Not thread-safe.
+ * that no earlier window had. Not thread-safe.
+ *
+ * <p>Values may be too large to keep, so each is represented by where it leaves a pivot value, and
+ * by a snippet from there on (offset-value coding). With the pivot {@code user-50} and two bytes:
+ *
+ * <pre>
+ *   admin      below the pivot from offset 0   "ad"
+ *   user-42    below the pivot from offset 5   "42"
+ *   user-731   above the pivot from offset 5   "73"
+ *   user-735   above the pivot from offset 5   "73"
+ * </pre>
+ *
+ * <p>These codes sort like their values. The last two are tied, and are read once more with one of
+ * them as the pivot. No comparison reads the store, and what values have in common takes no memory.
  */
 final class SortedKeys {
 
   /** The heap of a {@link Hit} without the contents of its arrays. */
   private static final int HIT_BYTES = 88;
 
-  private static final int MIN_PREFIX_BYTES = 32;
+  /** The heap of a key in the window without its bytes. */
+  private static final int KEY_BYTES = 24;
+
+  private static final int MIN_SNIPPET_BYTES = 16;
 
   /** A small limit lets at least this many keys gather between two sorts. */
   private static final int MIN_UNSORTED = 64;
@@ -22,19 +40,55 @@ final class SortedKeys {
   /**
    * A key with what it is sorted by.
    *
-   * @param number the revision or version; for values, their length
-   * @param prefix the beginning of the value; null for other sorts
+   * @param ordinal its position in key order
+   * @param number the revision or version; for values, the side and offset of their code
+   * @param snippet null if the number says everything
    */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Hit(byte[] key, long main, int sub, long number, byte[] prefix) {
+  private record Hit(byte[] key, int ordinal, long main, int sub, long number, byte[] snippet) {
     long bytes() {
-      return (long) HIT_BYTES + key.length + (prefix == null ? 0 : prefix.length);
+      return (long) HIT_BYTES + key.length + (snippet == null ? 0 : snippet.length);
+    }
+
+    Hit withCode(long otherNumber, byte[] otherSnippet) {
+      return new Hit(key, ordinal, main, sub, otherNumber, otherSnippet);
+    }
+
+    Hit coded(KeyValue kv, KeyValue pivot, int snippetBytes) {
+      int from = kv.valueOffset();
+      int to = from + kv.valueLength();
+      int pivotFrom = pivot.valueOffset();
+      int offset =
+          Arrays.mismatch(
+              kv.wire(), from, to, pivot.wire(), pivotFrom, pivotFrom + pivot.valueLength());
+      if (offset < 0) {
+        return withCode(0, null);
+      }
+      long distance = Long.MAX_VALUE - offset;
+      int length = Math.min(kv.valueLength() - offset, snippetBytes);
+      return withCode(
+          kv.compareValue(pivot) < 0 ? -distance : distance,
+          Arrays.copyOfRange(kv.wire(), from + offset, from + offset + length));
+    }
+
+    /** Whether the codes are equal, although the values may differ beyond their snippets. */
+    boolean isTied(Hit other, int snippetBytes) {
+      return snippet != null
+          && snippet.length == snippetBytes
+          && number == other.number
+          && Arrays.equals(snippet, other.snippet);
     }
   }
 
+  /** The positions of tied keys in a sorted list. */
+  private record Tie(int from, int to) {}
+
   private final RangeRead read;
   private final long maxBytes;
-  private List<Hit> window = List.of();
+  private List<byte[]> window = List.of();
+
+  /** The ordinals of the keys in all windows so far, whose values need not be read again. */
+  private final BitSet taken = new BitSet();
 
   /** The position of the window's first key in the whole order. */
   private long start;
@@ -61,45 +115,48 @@ final class SortedKeys {
    */
   byte[] keyAt(long position, RangeReader state) {
     if (!knows(position)) {
-      Pass pass =
-          new Pass(state, position, window.isEmpty() ? null : window.get(window.size() - 1));
+      Pass pass = new Pass(state, position);
       read.visit(state.index(), read.op().range(), false, pass::offer);
-      pass.cut();
-      window = pass.hits;
+      pass.cut(true);
+      window = pass.hits.stream().map(Hit::key).toList();
+      pass.hits.forEach(hit -> taken.set(hit.ordinal));
       start = position;
       isLastWindow = pass.bound == null;
     }
-    return position < start + window.size() ? window.get((int) (position - start)).key : null;
+    return position < start + window.size() ? window.get((int) (position - start)) : null;
   }
 
   /** The selection of one window. */
   private final class Pass {
     private final RangeReader state;
-    private final Hit after;
 
     /** One more than the limit leaves, which shows whether there are more. */
     private final long wanted;
 
-    private final int prefixBytes;
+    private final int snippetBytes;
     private final List<Hit> hits = new ArrayList<>();
     private long bytes;
-    private long visited;
+    private int visited;
 
     /** The last key that is known to fit into the window; null while all do. */
     private Hit bound;
 
-    /** The two values that were compared last: a sort compares one key with several others. */
-    private final Hit[] loadedHits = new Hit[2];
+    /** Null until it is needed. */
+    private KeyValue boundValue;
 
-    private final KeyValue[] loaded = new KeyValue[2];
+    /** The first value of the pass. */
+    private KeyValue pivot;
 
-    Pass(RangeReader state, long position, Hit after) {
+    Pass(RangeReader state, long position) {
       this.state = state;
-      this.after = after;
       this.wanted = Math.min(read.limit() - position, Integer.MAX_VALUE) + 1;
       long keys = read.op().target() == SortTarget.VALUE ? read.count(state.index()) : 0;
-      long share = maxBytes / Math.max(1, Math.min(keys, wanted)) - 2L * HIT_BYTES;
-      this.prefixBytes = (int) Math.max(MIN_PREFIX_BYTES, Math.min(share, Integer.MAX_VALUE));
+      this.snippetBytes = snippetBytes(maxBytes, Math.min(keys, wanted));
+    }
+
+    private static int snippetBytes(long room, long keys) {
+      long share = room / Math.max(1, keys) - 2L * HIT_BYTES;
+      return (int) Math.max(MIN_SNIPPET_BYTES, Math.min(share, Integer.MAX_VALUE));
     }
 
     boolean offer(IndexEntry entry) {
@@ -107,80 +164,129 @@ final class SortedKeys {
       if (position < 0) {
         return true;
       }
-      Hit hit = hit(entry, position);
-      if ((after == null || compare(hit, after) > 0)
-          && (bound == null || compare(hit, bound) < 0)) {
-        hits.add(hit);
-        bytes += hit.bytes();
-        if (bytes / 2 > maxBytes || hits.size() > 2 * wanted + MIN_UNSORTED) {
-          cut();
-        }
+      if (!taken.get(visited)) {
+        add(entry, position);
       }
+      visited++;
       // A peculiarity of etcd that clients can observe: without a sort order and without filters,
       // it sorts only the first keys, one more than the limit.
       return read.op().order() != SortOrder.NONE
           || read.op().hasRevisionFilters()
-          || ++visited <= read.limit();
+          || visited <= read.limit();
     }
 
-    private Hit hit(IndexEntry entry, int position) {
+    private void add(IndexEntry entry, int position) {
       KeyHistory history = entry.history();
       long main = history.main(position);
-      int sub = history.sub(position);
-      if (read.op().target() == SortTarget.VALUE) {
-        KeyValue kv = state.values().value(entry, position);
-        int end = kv.valueOffset() + Math.min(kv.valueLength(), prefixBytes);
-        byte[] prefix = Arrays.copyOfRange(kv.wire(), kv.valueOffset(), end);
-        return new Hit(entry.key(), main, sub, kv.valueLength(), prefix);
-      }
       long number =
           switch (read.op().target()) {
             case VERSION -> history.version(position);
             case CREATE -> history.createRevision(position);
             default -> main;
           };
-      return new Hit(entry.key(), main, sub, number, null);
+      Hit hit = new Hit(entry.key(), visited, main, history.sub(position), number, null);
+      KeyValue kv = null;
+      if (read.op().target() == SortTarget.VALUE) {
+        kv = state.values().value(entry, position);
+        pivot = pivot == null ? kv : pivot;
+        hit = hit.coded(kv, pivot, snippetBytes);
+      }
+      if (bound == null || compareWithBound(hit, kv) < 0) {
+        hits.add(hit);
+        bytes += hit.bytes();
+        if (bytes / 2 > maxBytes || hits.size() > 2 * wanted + MIN_UNSORTED) {
+          cut(false);
+        }
+      }
     }
 
-    /** Sorts the keys, and drops those beyond the window. */
-    void cut() {
+    private int compareWithBound(Hit hit, KeyValue kv) {
+      if (!hit.isTied(bound, snippetBytes)) {
+        return compare(hit, bound);
+      }
+      boundValue = boundValue == null ? load(bound) : boundValue;
+      return inOrder(kv.compareValue(boundValue), hit, bound);
+    }
+
+    /** Sorts the keys, and drops those beyond the window. Only the last cut breaks every tie. */
+    void cut(boolean isLast) {
       hits.sort(this::compare);
-      int kept = 0;
-      for (bytes = 0; kept < hits.size() && kept < wanted && (kept == 0 || bytes < maxBytes); ) {
-        bytes += hits.get(kept++).bytes();
+      int kept = fitting(isLast);
+      for (Tie tie : ties(0, hits.size(), snippetBytes)) {
+        if (tie.from < kept && (isLast || tie.to >= kept)) {
+          breakTie(tie, isLast ? 0 : kept - 1, kept);
+        }
       }
       if (kept < hits.size()) {
         hits.subList(kept, hits.size()).clear();
         bound = hits.get(kept - 1);
+        boundValue = null;
+        bytes = hits.stream().mapToLong(Hit::bytes).sum();
+        if (fitting(isLast) < kept - kept / 8) {
+          cut(isLast); // longer keys have won the tie
+        }
+      }
+    }
+
+    /** How many keys fit into a window and, until the pass ends, leave a quarter of its memory. */
+    private int fitting(boolean isLast) {
+      int count = 0;
+      long keyBytes = 0;
+      long hitBytes = 0;
+      while (count < Math.min(hits.size(), wanted)
+          && (count == 0 || (keyBytes < maxBytes && (isLast || hitBytes / 3 * 2 < maxBytes)))) {
+        Hit hit = hits.get(count++);
+        keyBytes += KEY_BYTES + hit.key.length;
+        hitBytes += hit.bytes();
+      }
+      return count;
+    }
+
+    private List<Tie> ties(int from, int to, int codedBytes) {
+      List<Tie> ties = new ArrayList<>();
+      for (int first = from, next = from + 1; next <= to; next++) {
+        if (next == to || !hits.get(first).isTied(hits.get(next), codedBytes)) {
+          if (next - first > 1) {
+            ties.add(new Tie(first, next));
+          }
+          first = next;
+        }
+      }
+      return ties;
+    }
+
+    /** Orders tied keys until those between two positions are in their final places. */
+    private void breakTie(Tie whole, int from, int to) {
+      Hit shared = hits.get(whole.from);
+      ArrayDeque<Tie> open = new ArrayDeque<>(List.of(whole));
+      while (!open.isEmpty()) {
+        Tie tie = open.remove();
+        if (tie.from < to && tie.to > from) {
+          List<Hit> tied = hits.subList(tie.from, tie.to);
+          KeyValue middle = load(tied.get(tied.size() / 2));
+          int codedBytes = snippetBytes(maxBytes / 4, tied.size());
+          tied.replaceAll(hit -> hit.coded(load(hit), middle, codedBytes));
+          tied.sort(this::compare);
+          open.addAll(ties(tie.from, tie.to, codedBytes));
+          tied.replaceAll(hit -> hit.withCode(shared.number, shared.snippet));
+        }
       }
     }
 
     private int compare(Hit a, Hit b) {
-      int order = a.prefix == null ? Long.compare(a.number, b.number) : compareValues(a, b);
-      if (order == 0) {
-        return Arrays.compareUnsigned(a.key, b.key);
-      }
-      return read.op().order() == SortOrder.DESCEND ? -Integer.signum(order) : order;
+      int order = Long.compare(a.number, b.number);
+      return inOrder(order != 0 ? order : Arrays.compareUnsigned(a.snippet, b.snippet), a, b);
     }
 
-    private int compareValues(Hit a, Hit b) {
-      int common = Math.min(a.prefix.length, b.prefix.length);
-      int order = Arrays.compareUnsigned(a.prefix, 0, common, b.prefix, 0, common);
-      if (order != 0) {
-        return order;
+    private int inOrder(int ascending, Hit a, Hit b) {
+      if (ascending == 0) {
+        return Integer.compare(a.ordinal, b.ordinal);
       }
-      return common == Math.min(a.number, b.number)
-          ? Long.compare(a.number, b.number)
-          : load(a, 0).compareValue(load(b, 1));
+      return read.op().order() == SortOrder.DESCEND ? -Integer.signum(ascending) : ascending;
     }
 
-    @SuppressWarnings("ReferenceEquality") // a cache
-    private KeyValue load(Hit hit, int slot) {
-      if (loadedHits[slot] != hit) {
-        loaded[slot] = state.values().value(hit.key, hit.main, hit.sub);
-        loadedHits[slot] = hit;
-      }
-      return loaded[slot];
+    private KeyValue load(Hit hit) {
+      return state.values().value(hit.key, hit.main, hit.sub);
     }
   }
 }

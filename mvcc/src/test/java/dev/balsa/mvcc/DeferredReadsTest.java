@@ -110,7 +110,7 @@ class DeferredReadsTest {
       txn.results().forEach(inner -> results.add(inPages(reader, inner, scenario)));
       return new TxnResult(txn.succeeded(), results, txn.revision());
     }
-    RangeCursor cursor = reader.cursor(part, scenario.below(400));
+    RangeCursor cursor = reader.cursor(part, scenario.below(scenario.oneIn(3) ? 8_000 : 400));
     if (cursor == null) {
       return part;
     }
@@ -147,12 +147,13 @@ class DeferredReadsTest {
   }
 
   @Property(tries = 5, shrinking = ShrinkingMode.OFF)
-  void valuesThatDifferOnlyAtTheirEndsAreSortedInLittleMemory(@ForAll long seed) {
+  void valuesThatDifferInFewPlacesAreSortedInLittleMemory(@ForAll long seed) {
     Scenario scenario = new Scenario(seed);
     NaiveStore naive = new NaiveStore();
     try (Store store = Store.open(new MemoryBackend(), SMALL)) {
       for (int i = 0; i < 150; i++) {
-        byte[] value = new byte[30 + scenario.below(8)];
+        byte[] value = new byte[60 + scenario.below(8)];
+        value[20 * scenario.below(3)] = (byte) (scenario.below(3) - 1);
         value[value.length - 1] = (byte) scenario.below(3);
         var unused = naive.apply(Op.Put.of(bytes("k" + i), value));
         put(store, "k" + i, value);
