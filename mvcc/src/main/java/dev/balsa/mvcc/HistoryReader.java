@@ -24,6 +24,9 @@ final class HistoryReader {
    */
   private static final int SCANNED_PER_RETURNED = 16;
 
+  /** The heap of a {@link Change} and its event, without the key. */
+  private static final int CHANGE_BYTES = 256;
+
   private final IndexSnapshot index;
   private final Backend backend;
   private final ValueSource values;
@@ -55,7 +58,8 @@ final class HistoryReader {
   }
 
   HistoryPage read() {
-    List<Change> changes = indexedChanges();
+    boolean isOneBounded = from == to && maxRevisions == 1 && maxRevisionBytes < Long.MAX_VALUE;
+    List<Change> changes = isOneBounded ? changesOfOneRevision() : indexedChanges();
     return changes != null ? fetched(changes) : scanned();
   }
 
@@ -69,6 +73,26 @@ final class HistoryReader {
     int sub() {
       return history.sub(position);
     }
+  }
+
+  /**
+   * The changes of a revision that may be far larger than its part in the range, so that a scan for
+   * each range would add up; null if the changed keys exceed the memory for a revision.
+   */
+  private List<Change> changesOfOneRevision() {
+    List<Change> changes = new ArrayList<>();
+    long[] room = {maxRevisionBytes};
+    index.ascendChanged(
+        range,
+        from,
+        entry -> {
+          byte[] key = entry.key();
+          addChanges(key, entry.history(), changes);
+          room[0] -= CHANGE_BYTES + key.length;
+          return room[0] >= 0;
+        });
+    changes.sort(Comparator.comparingInt(Change::sub));
+    return room[0] < 0 ? null : changes;
   }
 
   /** The changes for one page in revision order; null if too many keys changed. */

@@ -16,17 +16,23 @@ public final class EventBatch {
   /** An empty batch, for control and progress messages. */
   public static final EventBatch EMPTY = new EventBatch(new Event[0], null);
 
+  /** Null if the batch was made from its wire format. */
   private final Event[] events;
 
   /** Parallel to {@code events}; null if previous values were not requested. */
   private final KeyValue[] prevKvs;
 
+  private final int size;
+  private final boolean hasPrevKvs;
   private final int wireBytes;
   private volatile byte[] wire;
+  private volatile EventBatch decoded;
 
   EventBatch(Event[] events, KeyValue[] prevKvs) {
     this.events = events;
     this.prevKvs = prevKvs;
+    this.size = events.length;
+    this.hasPrevKvs = prevKvs != null;
     int bytes = 0;
     for (int i = 0; i < events.length; i++) {
       bytes += EventWire.fieldBytes(events[i], prevKv(i));
@@ -34,9 +40,26 @@ public final class EventBatch {
     this.wireBytes = bytes;
   }
 
+  /** A batch that is decoded only if someone asks for its events, which a transport need not. */
+  EventBatch(byte[] wire, int size, boolean hasPrevKvs) {
+    this.events = null;
+    this.prevKvs = null;
+    this.size = size;
+    this.hasPrevKvs = hasPrevKvs;
+    this.wireBytes = wire.length;
+    this.wire = wire;
+  }
+
+  private EventBatch decoded() {
+    if (events == null && decoded == null) {
+      decoded = EventWire.read(wire, size, hasPrevKvs);
+    }
+    return events == null ? decoded : this;
+  }
+
   /** The events in the order they happened. Not modifiable. */
   public List<Event> events() {
-    return Collections.unmodifiableList(Arrays.asList(events));
+    return Collections.unmodifiableList(Arrays.asList(decoded().events));
   }
 
   /**
@@ -44,17 +67,17 @@ public final class EventBatch {
    * none or it has been compacted; null if previous values were not requested. Not modifiable.
    */
   public List<KeyValue> prevKvs() {
-    return prevKvs == null ? null : Collections.unmodifiableList(Arrays.asList(prevKvs));
+    return hasPrevKvs ? Collections.unmodifiableList(Arrays.asList(decoded().prevKvs)) : null;
   }
 
   /** Number of events. */
   public int size() {
-    return events.length;
+    return size;
   }
 
   /** Whether there are no events. */
   public boolean isEmpty() {
-    return events.length == 0;
+    return size == 0;
   }
 
   /** Length of {@link #wire} in bytes, known without encoding it. */
@@ -83,13 +106,13 @@ public final class EventBatch {
   /** Returns the events from {@code from}, inclusive, to {@code to}, exclusive, as a new batch. */
   EventBatch slice(int from, int to) {
     return new EventBatch(
-        Arrays.copyOfRange(events, from, to),
-        prevKvs == null ? null : Arrays.copyOfRange(prevKvs, from, to));
+        Arrays.copyOfRange(decoded().events, from, to),
+        hasPrevKvs ? Arrays.copyOfRange(decoded().prevKvs, from, to) : null);
   }
 
   /** Bytes that event {@code i} takes in {@link #wire}. */
   int wireBytes(int i) {
-    return EventWire.fieldBytes(events[i], prevKv(i));
+    return EventWire.fieldBytes(decoded().events[i], decoded().prevKv(i));
   }
 
   private KeyValue prevKv(int i) {
@@ -98,6 +121,6 @@ public final class EventBatch {
 
   @Override
   public String toString() {
-    return "EventBatch[" + events.length + " events, " + wireBytes + " bytes]";
+    return "EventBatch[" + size + " events, " + wireBytes + " bytes]";
   }
 }

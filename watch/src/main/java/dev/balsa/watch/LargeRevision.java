@@ -1,19 +1,17 @@
 package dev.balsa.watch;
 
-import dev.balsa.mvcc.Event;
-import dev.balsa.mvcc.KeyRange;
-import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.MvccException;
-import dev.balsa.mvcc.RevisionReader;
-import java.util.ArrayDeque;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
  * The events of one revision for one watcher, which are too large to keep in memory. They make one
  * message, or several if the watcher allows fragments, or none if it filters all of them out. Each
- * message is read from the store twice: to measure it, and then in pieces.
+ * message is read twice: to measure it, and then in pieces. Both reads go through a cache that all
+ * watchers share.
  *
  * <p>For any one thread at a time. Reads may wait for the disk, and throw {@link MvccException}.
  */
@@ -23,12 +21,10 @@ public final class LargeRevision implements AutoCloseable {
 
   private static final int MEASURED_AT_ONCE_BYTES = 2 << 20;
 
-  private final WatchHistory.Parts parts;
+  private final ChunkReader reader;
+  private final ChunkCache cache;
   private final long headerRevision;
   private final long watchId;
-  private final KeyRange range;
-  private final int wants;
-  private final boolean readsPrevious;
   private final long maxMessageBytes;
   private final IntConsumer sent;
   private final Cursor measuring = new Cursor();
@@ -41,22 +37,19 @@ public final class LargeRevision implements AutoCloseable {
   private boolean fragment;
 
   /**
-   * @param readsPrevious false if the previous values are compacted or not wanted
    * @param sent receives the number of events in each piece
    */
   LargeRevision(
-      WatchHistory.Parts parts,
+      ChunkReader reader,
+      ChunkCache cache,
       long headerRevision,
       Watcher watcher,
-      boolean readsPrevious,
       int fragmentBytes,
       IntConsumer sent) {
-    this.parts = parts;
+    this.reader = reader;
+    this.cache = cache;
     this.headerRevision = headerRevision;
     this.watchId = watcher.id;
-    this.range = watcher.group.range();
-    this.wants = watcher.wants;
-    this.readsPrevious = readsPrevious;
     this.maxMessageBytes =
         watcher.fragment ? fragmentBytes - StreamOutbox.HEAD_BYTES : Long.MAX_VALUE;
     this.sent = sent;
@@ -74,25 +67,44 @@ public final class LargeRevision implements AutoCloseable {
    * @return the {@link EventBatch#wireBytes} of all its events, or {@link #UNMEASURED}
    */
   public long measure(long maxBytes) {
+    return measure(maxBytes, null);
+  }
+
+  /**
+   * The same, for a caller that also measures another encoding.
+   *
+   * @param observer receives the measured events in batches; may be null
+   */
+  public long measure(long maxBytes, Consumer<EventBatch> observer) {
     if (measured) {
       measured = false;
       messageBytes = 0;
     }
     long pauseAt = messageBytes + MEASURED_AT_ONCE_BYTES;
-    while (messageBytes <= maxBytes && measuring.hasEvent()) {
-      if (unsentEvents > 0 && messageBytes + measuring.bytes >= maxMessageBytes) {
-        break;
-      } else if (messageBytes >= pauseAt) {
+    EventChunk chunk = measuring.chunk();
+    for (; chunk != null && fits(chunk, measuring.event, maxBytes); chunk = measuring.chunk()) {
+      int from = measuring.event;
+      int to = from;
+      for (; to < chunk.size() && fits(chunk, to, maxBytes); to++) {
+        messageBytes += chunk.wireBytes(to);
+        unsentEvents++;
+      }
+      ByteBuffer slice = measuring.take(chunk, to);
+      if (observer != null) {
+        observer.accept(batch(List.of(slice), to - from));
+      }
+      if (messageBytes >= pauseAt && measuring.position != null) {
         return UNMEASURED;
       }
-      messageBytes += measuring.bytes;
-      unsentEvents++;
-      measuring.event = null;
     }
     measured = true;
-    fragment = measuring.hasEvent();
-    measuring.previous = null; // its size is enough
+    fragment = chunk != null;
     return messageBytes;
+  }
+
+  private boolean fits(EventChunk chunk, int event, long maxBytes) {
+    return messageBytes <= maxBytes
+        && (unsentEvents == 0 || messageBytes + chunk.wireBytes(event) < maxMessageBytes);
   }
 
   /** The number of events in the measured message that have not been read. */
@@ -112,58 +124,65 @@ public final class LargeRevision implements AutoCloseable {
 
   /** Reads the next events of the measured message, up to the one that reaches this size. */
   public EventBatch read(long maxBytes) {
-    List<Event> events = new ArrayList<>();
-    List<KeyValue> prevKvs = new ArrayList<>();
-    for (long bytes = 0; bytes < maxBytes && unsentEvents > 0; unsentEvents--) {
-      if (!sending.hasEvent()) {
+    List<ByteBuffer> slices = new ArrayList<>();
+    int events = 0;
+    for (long bytes = 0; bytes < maxBytes && events < unsentEvents; ) {
+      EventChunk chunk = sending.chunk();
+      if (chunk == null) {
         throw new IllegalStateException("a revision has fewer events than were measured");
       }
-      events.add(sending.event);
-      prevKvs.add(sending.previous);
-      bytes += sending.bytes;
-      sending.event = null;
-      sending.previous = null;
+      int to = sending.event;
+      for (; to < chunk.size() && bytes < maxBytes && events < unsentEvents; events++) {
+        bytes += chunk.wireBytes(to++);
+      }
+      slices.add(sending.take(chunk, to));
     }
-    sent.accept(events.size());
-    return new EventBatch(
-        events.toArray(new Event[0]),
-        EventFilter.isDeferred(wants) ? prevKvs.toArray(new KeyValue[0]) : null);
+    unsentEvents -= events;
+    sent.accept(events);
+    return batch(slices, events);
+  }
+
+  private EventBatch batch(List<ByteBuffer> slices, int events) {
+    ByteBuffer wire = ByteBuffer.allocate(slices.stream().mapToInt(ByteBuffer::remaining).sum());
+    slices.forEach(wire::put);
+    return new EventBatch(wire.array(), events, EventFilter.isDeferred(reader.selection.wants()));
   }
 
   /** Lets the store remove the revision. Idempotent. */
   @Override
   public void close() {
-    parts.close();
+    reader.close();
   }
 
-  /** A position in the watcher's events. */
+  /** A position in the watcher's events. It keeps no chunk, so a stalled client keeps none. */
   private final class Cursor {
-    private final ArrayDeque<Event> ahead = new ArrayDeque<>();
-    private long next;
+    /** Of the chunk; null at the end. */
+    EventChunk.Position position = EventChunk.Position.FIRST;
 
-    /** The event at the position; null once it has been taken. */
-    Event event;
+    /** The index of the next event in that chunk. */
+    int event;
 
-    KeyValue previous;
-    int bytes;
-
-    /** Moves to the next event if the last one has been taken; false at the end. */
-    boolean hasEvent() {
-      while (event == null) {
-        Event candidate = ahead.poll();
-        if (candidate == null && next == RevisionReader.END) {
-          return false;
-        } else if (candidate == null) {
-          RevisionReader.Part part = parts.events(range, next);
-          ahead.addAll(part.events());
-          next = part.next();
-        } else if (EventFilter.event(wants, candidate)) {
-          previous = readsPrevious && !candidate.isCreate() ? parts.previous(candidate) : null;
-          bytes = EventWire.fieldBytes(candidate, previous);
-          event = candidate;
+    /** The chunk with the next event; null at the end. */
+    EventChunk chunk() {
+      while (position != null) {
+        EventChunk chunk = cache.get(reader, position);
+        if (chunk.size() > 0) {
+          return chunk;
         }
+        position = chunk.next;
       }
-      return true;
+      return null;
+    }
+
+    /** Moves to an index in that chunk, and returns the events on the way. */
+    ByteBuffer take(EventChunk chunk, int to) {
+      ByteBuffer slice = chunk.slice(event, to);
+      event = to;
+      if (to == chunk.size()) {
+        position = chunk.next;
+        event = 0;
+      }
+      return slice;
     }
   }
 }

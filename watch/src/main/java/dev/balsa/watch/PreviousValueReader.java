@@ -34,6 +34,9 @@ final class PreviousValueReader {
   /** The messages of all queues. */
   private long queuedBytes;
 
+  /** Shares the memory of the queues. */
+  final ChunkCache chunks;
+
   private final LongAdder largeEvents = new LongAdder();
 
   /** Null if none is under way. */
@@ -45,6 +48,7 @@ final class PreviousValueReader {
     this.config = config;
     this.background = background;
     this.wake = wake;
+    this.chunks = new ChunkCache(config.recentBytes() / 2);
   }
 
   /** About how many bytes of complete messages a stream may have, and pass on at once. */
@@ -61,7 +65,7 @@ final class PreviousValueReader {
 
   /** Whether only streams whose clients are reading may queue more. */
   boolean isFull() {
-    return queuedBytes > 2L * config.recentBytes();
+    return queuedBytes + chunks.heapBytes() > 2L * config.recentBytes();
   }
 
   /** Opens the large revision that a message stands for; null if it has been removed. */
@@ -75,13 +79,15 @@ final class PreviousValueReader {
       previous = false;
       parts = history.open(revision, false);
     }
+    var selection =
+        new ChunkReader.Selection(revision, watcher.group.range(), watcher.wants, previous);
     return parts == null
         ? null
         : new LargeRevision(
-            parts,
+            new ChunkReader(parts, selection),
+            chunks,
             pending.message().revision(),
             watcher,
-            previous,
             config.fragmentBytes(),
             largeEvents::add);
   }

@@ -40,6 +40,9 @@ final class StoredHistory {
   /** In order of use, the latest one last. */
   private final List<RevisionRange> pages = new ArrayList<>(PAGES + 1);
 
+  /** The last revision that was too large for a page with all keys; 0 if none was. */
+  private long largeRevision;
+
   StoredHistory(WatchHistory history, WatchConfig config) {
     this.history = history;
     this.config = config;
@@ -68,6 +71,10 @@ final class StoredHistory {
         return pages.get(pages.size() - 1);
       }
     }
+    if (from == largeRevision) {
+      // It may have few keys of this range.
+      return read(group.range(), from, from, 1, maxRevisionBytes, budget);
+    }
     if (!group.busy && last - from > (long) FAR_BEHIND_PAGES * config.catchUpRevisions()) {
       int revisions = Math.max(1, config.catchUpRevisions() / OWN_PAGE_DIVISOR);
       RevisionRange own = read(group.range(), from, last, revisions, maxRevisionBytes, budget);
@@ -80,13 +87,8 @@ final class StoredHistory {
     RevisionRange page =
         read(ALL_KEYS, from, end, config.catchUpRevisions(), maxRevisionBytes, budget);
     if (!page.covers(from)) {
-      return read(
-          group.range(),
-          from,
-          from,
-          1,
-          maxRevisionBytes,
-          budget); // it may have few keys of this range
+      largeRevision = from;
+      return at(group, from, last, maxRevisionBytes, budget);
     }
     pages.add(page);
     if (pages.size() > PAGES) {

@@ -245,6 +245,9 @@ public final class WatchHub {
     for (WatchStream stream : streams) {
       stream.tick(nowMillis);
     }
+    if (reader != null) {
+      reader.chunks.tick(nowMillis);
+    }
   }
 
   /**
@@ -257,6 +260,9 @@ public final class WatchHub {
     revision = history.revision();
     recent.clear(revision);
     catchUp.forget();
+    if (reader != null) {
+      reader.chunks.clear();
+    }
     resync.begin(old, revision, streams);
   }
 

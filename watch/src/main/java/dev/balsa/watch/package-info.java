@@ -44,8 +44,8 @@
  *       next revision that they need.
  *   <li>The exception is a short queue of messages whose previous values are read {@linkplain
  *       dev.balsa.watch.WatchHub#readInBackground in the background}.
- *   <li>With that, a {@link dev.balsa.watch.LargeRevision} is never in memory: the sink reads it
- *       from the store in pieces.
+ *   <li>With that, a {@link dev.balsa.watch.LargeRevision} need not fit into memory: the sink reads
+ *       it in pieces, which watchers share through a bounded cache.
  *   <li>Recent changes are in memory, as long as there are watchers. Older ones are read from the
  *       store in pages, which are shared by watchers at the same position.
  *   <li>An idle watcher takes about 160 bytes if it is the only one of its key, including 40 for
