@@ -1,6 +1,9 @@
 package dev.balsa.programs;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -8,7 +11,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** An installed program that some tests use. A test declares it with {@link Needs}. */
+/**
+ * An installed program that some tests use. A test declares it with {@link Needs}. A name such as
+ * {@code PYTHON3_ETCD3} stands for the first {@code python3} that can import that module.
+ */
 public enum Program {
   BASH("bash"),
   CHROMEDRIVER("chromium-driver"),
@@ -19,6 +25,7 @@ public enum Program {
   ETCDCTL("etcd-client"),
   GCC("gcc"),
   GIT("git"),
+  GO("golang-go"),
   HAPROXY("haproxy"),
   HELM(""),
   IP("iproute2"),
@@ -29,6 +36,8 @@ public enum Program {
   NSENTER("util-linux"),
   OPENSSL("openssl"),
   PROMTOOL("prometheus"),
+  PYTHON3_ETCD3("python3-etcd3"),
+  PYTHON3_ETCD3GW("python3-etcd3gw"),
   SCRIPT("bsdutils"),
   SH("dash"),
   STRACE("strace"),
@@ -39,13 +48,15 @@ public enum Program {
   /** The system property with the programs that the running test has declared; unset elsewhere. */
   static final String DECLARED = "test.programs.declared";
 
+  private static final String PYTHON_MODULE = "python3-";
+
   private final String debianPackage;
 
   Program(String debianPackage) {
     this.debianPackage = debianPackage;
   }
 
-  /** The name of the executable file. */
+  /** The name of the executable file, or of Python with its module. */
   public String command() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -61,11 +72,22 @@ public enum Program {
   }
 
   Optional<Path> findOn(String searchPath) {
+    boolean isModule = command().startsWith(PYTHON_MODULE);
     return Arrays.stream(searchPath.split(File.pathSeparator, -1))
         .filter(directory -> !directory.isEmpty())
-        .map(directory -> Path.of(directory, command()).toAbsolutePath())
+        .map(directory -> Path.of(directory, isModule ? "python3" : command()).toAbsolutePath())
         .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+        .filter(file -> !isModule || imports(file, command().substring(PYTHON_MODULE.length())))
         .findFirst();
+  }
+
+  private static boolean imports(Path python, String module) {
+    ProcessBuilder builder = new ProcessBuilder(python.toString(), "-c", "import " + module);
+    try {
+      return builder.redirectError(Redirect.DISCARD).start().onExit().join().exitValue() == 0;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**
