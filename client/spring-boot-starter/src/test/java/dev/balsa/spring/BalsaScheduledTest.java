@@ -8,19 +8,30 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.recipes.JobRun;
+import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.scheduling.BalsaScheduled;
 import dev.balsa.spring.scheduling.JobsAutoConfiguration;
 import dev.balsa.testkit.BalsaTest;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
+import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,10 +39,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.actuate.scheduling.ScheduledTasksEndpoint;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** Methods with the annotation run as jobs. */
 @BalsaTest
@@ -148,6 +165,134 @@ class BalsaScheduledTest {
       context.refresh();
       assertNull(cleanup.ran.get(60, TimeUnit.SECONDS));
     }
+  }
+
+  static class BehindInterfaces {
+    final Cleanup cleanup = new Cleanup();
+
+    @Bean
+    Runnable job() {
+      return cleanup;
+    }
+
+    @Bean
+    CharSequence unrelated() {
+      return "stays lazy";
+    }
+  }
+
+  @Test
+  void aLazyBeanThatIsDeclaredWithItsInterfaceRunsAndOthersStayLazy() throws Exception {
+    try (var context = application("", BehindInterfaces.class)) {
+      context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
+      context.refresh();
+      assertTrue(context.getBeanFactory().containsSingleton("job"));
+      assertNull(context.getBean(BehindInterfaces.class).cleanup.ran.get());
+      assertFalse(context.getBeanFactory().containsSingleton("unrelated"));
+    }
+  }
+
+  @Test
+  void aLazyBeanWhoseClassCouldNotBeFoundIsReportedWhenItIsCreated() {
+    List<String> errors = new ArrayList<>();
+    Logger log = Logger.getLogger("dev.balsa.spring.scheduling.JobLifecycle");
+    Level before = log.getLevel();
+    log.setLevel(Level.SEVERE);
+    log.setFilter(line -> !errors.add(new SimpleFormatter().formatMessage(line)));
+    try (var context = application("")) {
+      context.registerBean("hidden", Runnable.class, Cleanup::new, bean -> bean.setLazyInit(true));
+      context.refresh();
+      context.getBean("hidden");
+      assertTrue(errors.toString().contains("lazy bean hidden do not run"), errors::toString);
+    } finally {
+      log.setFilter(null);
+      log.setLevel(before);
+    }
+  }
+
+  @EnableScheduling
+  static class Mailing {
+    @BalsaScheduled(name = "mailing", cron = "@yearly")
+    void send(JobRun run) throws IOException {
+      if (!run.isRepeat()) {
+        throw new IOException("no mail server");
+      }
+    }
+  }
+
+  @Test
+  void runsAreObservedAndListedLikeThoseOfScheduledMethods() throws Exception {
+    SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    ObservationRegistry observations = ObservationRegistry.create();
+    observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+    try (var context = application("", Mailing.class)) {
+      context.registerBean(ObservationRegistry.class, () -> observations);
+      context.refresh();
+      var endpoint =
+          new ScheduledTasksEndpoint(context.getBeansOfType(ScheduledTaskHolder.class).values());
+      assertEquals(1, endpoint.scheduledTasks().getCron().size());
+      var listed = endpoint.scheduledTasks().getCron().get(0);
+      assertEquals(Mailing.class.getName() + ".send", listed.getRunnable().getTarget());
+      assertTrue(listed.getNextExecution().getTime().isAfter(Instant.now()));
+      assertEquals(Set.of(), context.getBean(ScheduledTaskHolder.class).getScheduledTasks());
+
+      Jobs jobs = Jobs.of(balsa.client());
+      LocalInstances.await("WAITING", () -> jobs.status("mailing").toString());
+      context
+          .getBean("balsaScheduledTasks", ScheduledTaskHolder.class)
+          .getScheduledTasks()
+          .forEach(each -> each.getTask().getRunnable().run());
+      LocalInstances.await(
+          "0 attempts, last error: java.io.IOException", () -> jobs.status("mailing").toString());
+      assertEquals("SUCCESS", listed.getLastExecution().getStatus().name());
+      for (String outcome : List.of("ERROR", "SUCCESS")) {
+        assertEquals(
+            1,
+            meters
+                .get("tasks.scheduled.execution")
+                .tags("code.function", "send", "outcome", outcome)
+                .timer()
+                .count());
+      }
+    }
+  }
+
+  static class Endless implements DisposableBean {
+    final CountDownLatch working = new CountDownLatch(1);
+    final CountDownLatch destroyed = new CountDownLatch(1);
+    final CompletableFuture<Boolean> destroyedDuringCleanup = new CompletableFuture<>();
+
+    @BalsaScheduled(name = "endless", cron = "* * * * * *", ttl = "10m")
+    void work() throws InterruptedException {
+      try {
+        working.countDown();
+        new CountDownLatch(1).await();
+      } finally {
+        destroyedDuringCleanup.complete(destroyed.await(300, TimeUnit.MILLISECONDS));
+      }
+    }
+
+    @Override
+    public void destroy() {
+      destroyed.countDown();
+    }
+  }
+
+  @Test
+  void aRunThatOutlastsTheShutdownPhaseCleansUpBeforeItsBeanEndsAndLeavesNoLease()
+      throws Exception {
+    Endless bean;
+    try (var context =
+        application(
+            "--spring.lifecycle.timeout-per-shutdown-phase=50ms",
+            LifecycleAutoConfiguration.class,
+            Endless.class)) {
+      context.refresh();
+      bean = context.getBean(Endless.class);
+      bean.working.await();
+    }
+    assertFalse(bean.destroyedDuringCleanup.get());
+    assertEquals(List.of(), balsa.client().leases().list().await());
   }
 
   @Test

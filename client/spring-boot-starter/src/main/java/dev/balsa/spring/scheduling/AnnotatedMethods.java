@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -12,12 +13,28 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.Environment;
 
 /** Finds the methods with {@link BalsaScheduled} or {@link BalsaPartitioned}. */
 final class AnnotatedMethods {
 
   /** A method and one of its annotations. */
   record Found(BeanMethod target, Annotation annotation) {
+
+    /** Returns the present values of the attributes that have placeholders, by their text. */
+    Map<String, String> placeholders(Environment environment) {
+      Map<String, String> values = new TreeMap<>();
+      for (Object attribute : AnnotationUtils.getAnnotationAttributes(annotation).values()) {
+        if (attribute instanceof String text && text.contains("${")) {
+          try {
+            values.put(text, environment.resolvePlaceholders(text));
+          } catch (IllegalArgumentException circular) { // the declaration reports it
+            values.put(text, text);
+          }
+        }
+      }
+      return values;
+    }
 
     IllegalStateException invalid(RuntimeException cause) {
       return new IllegalStateException(
@@ -27,6 +44,9 @@ final class AnnotatedMethods {
           cause);
     }
   }
+
+  static final List<Class<? extends Annotation>> ANNOTATIONS =
+      List.of(BalsaScheduled.class, BalsaPartitioned.class);
 
   private final ConfigurableListableBeanFactory beans;
 
@@ -39,7 +59,7 @@ final class AnnotatedMethods {
     List<Found> found = new ArrayList<>();
     for (String bean : beans.getBeanNamesForType(Object.class)) {
       if (!ScopedProxyUtils.isScopedTarget(bean)) { // its proxy is a bean, too
-        for (var type : List.of(BalsaScheduled.class, BalsaPartitioned.class)) {
+        for (var type : ANNOTATIONS) {
           methodsOf(bean, type)
               .forEach(
                   (method, annotation) ->

@@ -10,6 +10,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** An annotated method of a bean. */
@@ -60,5 +61,11 @@ record BeanMethod(BeanFactory beans, String beanName, Method method) {
     if (AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)) {
       throw new IllegalArgumentException("remove @Scheduled, which runs it on every instance");
     }
+  }
+
+  /** Returns the name that Spring gives to a {@code @Scheduled} method. */
+  @Override
+  public String toString() {
+    return ClassUtils.getQualifiedMethodName(method);
   }
 }

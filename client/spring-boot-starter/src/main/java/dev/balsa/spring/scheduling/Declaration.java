@@ -2,6 +2,7 @@ package dev.balsa.spring.scheduling;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.recipes.JobRun;
+import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.Partition;
 import dev.balsa.client.recipes.PartitionGroup;
@@ -84,7 +85,8 @@ sealed interface Declaration {
           ScheduledJob.builder(client, name, new CronSchedule(cron, zoneId()))
               .missed(missed)
               .ttl(duration(ttl));
-      return () -> RunningRecipe.of(job.start(invoker::invoke));
+      return () ->
+          new ObservedJob(target, invoker, cron, () -> Jobs.of(client).runNow(name)).start(job);
     }
 
     /** {@code @Scheduled} also accepts the names of {@link java.util.TimeZone}, such as PST. */

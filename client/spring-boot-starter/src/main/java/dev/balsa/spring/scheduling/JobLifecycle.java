@@ -4,18 +4,21 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
 import dev.balsa.spring.config.ConfigurationChanged;
+import dev.balsa.spring.config.RejectionSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -24,12 +27,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.config.ScheduledTask;
 
 /**
  * Runs the annotated methods while the application runs. It has the last phase, so they start after
  * everything that they may need, and stop before it. Beans that are jobs or groups stop with them.
  */
-final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, DisposableBean {
+final class JobLifecycle
+    implements SmartInitializingSingleton, SmartLifecycle, DisposableBean, RejectionSource {
 
   private static final System.Logger LOG = System.getLogger(JobLifecycle.class.getName());
 
@@ -57,6 +62,14 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, 
   /** Those that a change of the configuration has replaced, and that may still be at work. */
   private final List<RunningRecipe> replaced = new ArrayList<>();
 
+  /** The values of each method's placeholders when they were last valid. */
+  private final Map<AnnotatedMethods.Found, Map<String, String>> accepted = new HashMap<>();
+
+  private volatile List<String> rejected = List.of();
+
+  /** Completes when all that has been stopped so far has ended, or has been given up. */
+  private volatile CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
+
   private boolean running;
   private boolean contextCloses;
 
@@ -72,9 +85,15 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, 
 
   @Override
   public synchronized void afterSingletonsInstantiated() {
+    LazyJobBeans lazy = new LazyJobBeans(context);
+    lazy.createCandidates();
     methods = new AnnotatedMethods(beans).find();
+    lazy.reportWhenCreated(methods);
     Map<AnnotatedMethods.Found, Prepared> all = new LinkedHashMap<>();
-    methods.forEach(each -> prepare(each, all));
+    for (AnnotatedMethods.Found method : methods) {
+      accepted.put(method, method.placeholders(context.getEnvironment()));
+      prepare(method, all);
+    }
     prepared = all;
   }
 
@@ -117,13 +136,22 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, 
   @EventListener(ConfigurationChanged.class)
   synchronized void configurationChanged() {
     Map<AnnotatedMethods.Found, Prepared> all = new LinkedHashMap<>(prepared);
+    List<String> invalid = new ArrayList<>();
     for (AnnotatedMethods.Found method : methods) {
+      Map<String, String> values = method.placeholders(context.getEnvironment());
       try {
         prepare(method, all);
+        accepted.put(method, values);
       } catch (IllegalStateException e) {
         LOG.log(Level.ERROR, e.getMessage() + ". It keeps its last valid settings.");
+        List<String> changed =
+            values.keySet().stream()
+                .filter(text -> !values.get(text).equals(accepted.get(method).get(text)))
+                .toList();
+        invalid.addAll(changed.isEmpty() ? List.of(method.target().toString()) : changed);
       }
     }
+    rejected = List.copyOf(invalid);
     prepared = all;
     if (running) {
       retireOutdated();
@@ -133,6 +161,21 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, 
         replaced.forEach(each -> each.shutdown().run());
       }
     }
+  }
+
+  @Override
+  public List<String> rejected() {
+    return rejected;
+  }
+
+  synchronized Set<ScheduledTask> scheduledTasks() {
+    return started.values().stream()
+        .flatMap(each -> each.task().stream())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  CompletableFuture<Void> stopped() {
+    return stopped;
   }
 
   /** A run may finish; the successor waits for it as another instance would. */
@@ -247,6 +290,7 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, 
       keepAlive.complete(null);
       keepAlive = null;
     }
-    return RunningRecipe.closeAll(open, stopTimeout);
+    stopped = CompletableFuture.allOf(stopped, RunningRecipe.closeAll(open, stopTimeout));
+    return stopped;
   }
 }

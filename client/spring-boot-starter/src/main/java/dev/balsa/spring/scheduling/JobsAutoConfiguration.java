@@ -11,6 +11,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** Auto-configuration of the methods with {@link BalsaScheduled} or {@link BalsaPartitioned}. */
 @AutoConfiguration
@@ -26,6 +28,19 @@ public class JobsAutoConfiguration {
             .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
             .orElse(SPRING_SHUTDOWN_TIMEOUT);
     return new JobLifecycle(context, stopTimeout, meters.getIfAvailable(() -> recipe -> () -> {}));
+  }
+
+  /** Takes a provider, because Spring would stop a bean that depends on the jobs before them. */
+  @Bean
+  JobCleanupPhase balsaJobCleanupPhase(ObjectProvider<JobLifecycle> jobs) {
+    return new JobCleanupPhase(jobs.getObject());
+  }
+
+  /** Lists the jobs in Actuator. An application that injects this type still gets Spring's bean. */
+  @Bean
+  @Fallback
+  ScheduledTaskHolder balsaScheduledTasks(JobLifecycle jobs) {
+    return jobs::scheduledTasks;
   }
 
   /** The metrics of jobs and groups. */

@@ -4,15 +4,26 @@ import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.springframework.scheduling.config.ScheduledTask;
 
 /**
  * A job or group that has been started.
  *
  * @param measured the {@link ScheduledJob} or {@link PartitionGroup}; null if it has no metrics
+ * @param task what Actuator shows of an annotated job
  */
-record RunningRecipe(Runnable shutdown, Predicate<Duration> close, Object measured) {
+record RunningRecipe(
+    Runnable shutdown, Predicate<Duration> close, Object measured, Optional<ScheduledTask> task) {
+
+  /** How long interrupted work may take to end, and to give up its lease. */
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(5);
+
+  RunningRecipe(Runnable shutdown, Predicate<Duration> close, Object measured) {
+    this(shutdown, close, measured, Optional.empty());
+  }
 
   static RunningRecipe of(ScheduledJob job) {
     return new RunningRecipe(job::shutdown, job::close, job);
@@ -25,14 +36,27 @@ record RunningRecipe(Runnable shutdown, Predicate<Duration> close, Object measur
   /** Closes recipes side by side, so that none begins new work while another one finishes. */
   static CompletableFuture<Void> closeAll(List<RunningRecipe> recipes, Duration timeout) {
     recipes.forEach(each -> each.shutdown().run());
-    long end = System.nanoTime() + timeout.toNanos();
     Runnable close =
-        () -> recipes.forEach(each -> each.closeWithin(Duration.ofNanos(end - System.nanoTime())));
+        () -> {
+          List<RunningRecipe> interrupted = closeWithin(recipes, timeout);
+          if (!closeWithin(interrupted, CLEANUP_TIMEOUT).isEmpty()) {
+            System.getLogger(JobLifecycle.class.getName())
+                .log(
+                    System.Logger.Level.WARNING,
+                    "a job or partition has not ended {0} s after its interrupt. The shutdown continues,"
+                        + " and another instance takes over when the lease has expired",
+                    CLEANUP_TIMEOUT.toSeconds());
+          }
+        };
     return CompletableFuture.runAsync(close, RunningRecipe::onNewThread);
   }
 
-  private void closeWithin(Duration left) {
-    boolean unused = close.test(left); // the recipe logs work that it cuts short
+  /** Interrupts and returns the recipes that do not end in time. */
+  private static List<RunningRecipe> closeWithin(List<RunningRecipe> recipes, Duration timeout) {
+    long end = System.nanoTime() + timeout.toNanos();
+    return recipes.stream()
+        .filter(each -> !each.close().test(Duration.ofNanos(end - System.nanoTime())))
+        .toList();
   }
 
   private static void onNewThread(Runnable task) {
