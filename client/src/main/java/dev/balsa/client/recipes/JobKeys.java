@@ -90,8 +90,15 @@ record JobKeys(String name) {
   }
 
   Txn markDisabled(long recordRevision, boolean switchedOff) {
-    Compare noCandidate = Compare.lease(KeyRange.prefix(queue())).equalTo(0);
-    return Txn.when(noCandidate, Compare.modRevision(record()).equalTo(recordRevision))
+    return Txn.when(noCandidate(), Compare.modRevision(record()).equalTo(recordRevision))
         .then(Put.of(disabled(), switchedOff ? SWITCHED_OFF : ""));
+  }
+
+  Txn delete() {
+    return Txn.when(noCandidate()).then(Delete.prefix(prefix()));
+  }
+
+  private Compare noCandidate() {
+    return Compare.lease(KeyRange.prefix(queue())).equalTo(0);
   }
 }

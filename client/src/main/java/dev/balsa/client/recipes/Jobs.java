@@ -124,4 +124,22 @@ public final class Jobs {
   public void resume(String name) {
     client.kv().delete(Delete.key(keysOf(name).paused()).idempotent()).await();
   }
+
+  /**
+   * Deletes all keys of a job that was renamed or removed, even if its record is damaged. If an
+   * instance starts it again, it begins as a new job, without missed times.
+   *
+   * @throws IllegalStateException if a live instance still has the job
+   */
+  public void delete(String name) {
+    if (read(name).await().kvs().isEmpty()) {
+      throw new NoSuchElementException("there is no job " + name);
+    }
+    if (!client.kv().commit(new JobKeys(name).delete().idempotent()).await().succeeded()) {
+      throw new IllegalStateException(
+          "a live instance has the job "
+              + name
+              + "; remove it from the application first, or pause it");
+    }
+  }
 }

@@ -85,10 +85,24 @@ final class JobCommand extends CtlCommand {
         });
   }
 
+  @Command(name = "delete", description = "Deletes a job that no live instance has any more.")
+  int delete(@Parameters(paramLabel = "NAME", description = NAME) String name) {
+    return report(
+        checked(
+            () -> {
+              jobs().delete(text(name));
+              return "Deleted " + text(name);
+            }));
+  }
+
   private int steer(String name, Function<String, String> action) {
     JobStatus before = existing(text(name));
     String done = checked(() -> action.apply(before.name()));
     new JobStatusView(before).warning().ifPresent(terminal()::printError);
+    return report(done);
+  }
+
+  private int report(String done) {
     JsonObject json = new JsonObject();
     json.addProperty("result", done);
     return print(CommandOutput.of(() -> json).simple(RawBytes.escaped(RawBytes.of(done))));

@@ -51,6 +51,8 @@ record JobStatusView(JobStatus job) {
     warning().ifPresent(text -> lines.add("Notice:       " + text));
     if (job.state() == JobStatus.State.FAILING) {
       lines.add("Once the cause is fixed, use balsactl job run; to give up, balsactl job skip.");
+    } else if (job.state() == JobStatus.State.NO_INSTANCE) {
+      lines.add("If the job was renamed or removed, use balsactl job delete.");
     }
     lines.replaceAll(ControlCharacters::escape);
     return lines;

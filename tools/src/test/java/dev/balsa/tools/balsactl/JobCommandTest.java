@@ -66,8 +66,14 @@ class JobCommandTest {
       assertPrints(0, "Requested a run of größe", "job", "run", "größe");
       succeeded.acquire();
       assertPrints(0, "Resumed größe", "job", "resume", "größe");
+      assertPrints(1, "a live instance has the job größe", "job", "delete", "größe");
     }
-    assertPrints(0, "Last success: 2.*No live instance runs this job", "job", "status", "größe");
+    assertPrints(
+        0, "Last success: 2.*No live instance runs this job.*job delete", "job", "status", "größe");
+    balsa.client().kv().put("größe/2/#job/record", "damaged").await();
+    assertPrints(0, "Deleted größe", "job", "delete", "größe");
+    assertPrints(1, "there is no job größe", "job", "delete", "größe");
+    assertPrints(0, "Deleted größe/2", "job", "delete", "größe/2");
   }
 
   @Test
