@@ -260,7 +260,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
 
     /**
      * Sets the port for etcd clients, and for other instances whose member is down: 0 for a free
-     * one, -1 for none. By default it is 2379 beside the peer port 2380, and otherwise a free one;
+     * one, -1 for none. The default is 2379 if the peer port is 2380, and otherwise a free port;
      * with a join secret but without {@link #tls} there is none, because it would not ask for the
      * secret.
      */

@@ -42,7 +42,7 @@ public final class HttpSettings {
   public static final Setting<String> CONSOLE =
       Setting.of(
           "balsa-console",
-          ValueTypes.oneOf("on", "read-only", "off"),
+          ValueTypes.onOffOr("read-only"),
           "on",
           "Web console on the client URLs; read-only prevents changes through it.");
 

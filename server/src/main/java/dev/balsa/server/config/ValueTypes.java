@@ -71,6 +71,19 @@ final class ValueTypes {
         });
   }
 
+  /** On, off or a third word. YAML parsers, such as Spring's, turn on and off into booleans. */
+  static Kind<String> onOffOr(String third) {
+    Kind<String> word = oneOf("on", third, "off");
+    return new Kind<>(
+        word.placeholder(),
+        text ->
+            switch (text) {
+              case "true" -> "on";
+              case "false" -> "off";
+              default -> word.parse(text);
+            });
+  }
+
   /** A log level; case is ignored. */
   static Kind<String> logLevel() {
     Kind<String> level = oneOf("debug", "info", "warn", "error", "dpanic", "panic", "fatal");

@@ -11,6 +11,11 @@ import java.util.function.Consumer;
 /** Serves the console's pages and the calls that they need. Thread-safe. */
 public final class Console implements AutoCloseable {
 
+  /** What a member without a console answers at the console's paths. */
+  public static final String OFF =
+      "this member's console is off. Set --balsa-console=on (in Spring Boot:"
+          + " balsa.embedded.flags.balsa-console=on), and do not disable --enable-grpc-gateway";
+
   private static final String PAGES = "/console/";
   private static final String CALLS = "/balsa/";
 
@@ -59,7 +64,7 @@ public final class Console implements AutoCloseable {
   }
 
   /** Whether the console serves a request: its own paths, and {@code /} for browsers. */
-  public boolean owns(ConsoleRequest request) {
+  public static boolean owns(ConsoleRequest request) {
     String path = request.path();
     return path.startsWith(PAGES)
         || path.startsWith(CALLS)

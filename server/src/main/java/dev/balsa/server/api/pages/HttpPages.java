@@ -209,14 +209,17 @@ public final class HttpPages {
       serve(request.asGet(), reply);
       return;
     }
-    if (console != null && page == null && console.owns(request.forConsole())) {
+    if (console != null && page == null && Console.owns(request.forConsole())) {
       console.serve(request.forConsole(), answer -> reply.accept(PageResponse.of(answer)));
     } else if (operator != null && operator.owns(query.path())) {
       operator.serve(request, reply);
     } else if (page == null && isWaiting()) {
       pages.get("/readyz").get(query, reply); // clients of the gateway retry after a 503
     } else if (page == null) {
-      reply.accept(PageResponse.notFound());
+      reply.accept(
+          Console.owns(request.forConsole())
+              ? PageResponse.error(404, Console.OFF)
+              : PageResponse.notFound());
     } else if (!query.method().equals(GET)) {
       reply.accept(PageResponse.methodNotAllowed(GET));
     } else {

@@ -1,7 +1,7 @@
 // @ts-check
 /** Scheduled jobs and partition groups of the Java client: how they fare, and what an operator can ask of a job. */
 import { call } from './api.js';
-import { encode, fromField } from './bytes.js';
+import { encode, fromField, prefixRange } from './bytes.js';
 import { ask, button, fill, h, icon, keyText, notify, refill, some, span, stamp, when } from './dom.js';
 import { GROUP, JOB, group, job, names } from './recipes.js';
 import { problem } from './trouble.js';
@@ -58,6 +58,8 @@ export default function jobs(_, leaving) {
   const more = h('div');
   const groupList = h('div', { class: 'members' });
   let known = [/** @type {string[]} */ ([]), /** @type {string[]} */ ([])];
+  /** Troubled jobs come first, but a row keeps its place until the next search: the pointer may be on its button. */
+  const order = new Set(/** @type {string[]} */ ([]));
   let searched = 0;
   let shown = PAGE;
   let loads = 0;
@@ -74,7 +76,9 @@ export default function jobs(_, leaving) {
     const [allJobs, groups] = await Promise.all([readAll(known[0], name => job(name, options)), readAll(known[1], name => group(name, options))]);
     if (turn !== loads) return;
     const troubled = allJobs.filter(isTroubled);
-    const listed = [...troubled, ...allJobs.filter(each => !isTroubled(each))].slice(0, shown);
+    [...troubled, ...allJobs].forEach(each => order.add(each.name));
+    const byName = new Map(allJobs.map(each => [each.name, each]));
+    const listed = [...order].flatMap(name => byName.get(name) || []).slice(0, shown);
     fill(trouble);
     fill(summary, `${some(allJobs.length, 'job')} and ${some(groups.length, 'partition group')}.`, !!troubled.length && ` Late or failing: ${troubled.length}.`);
     refill(jobList, !!listed.length && h('table', null,
@@ -99,7 +103,21 @@ export default function jobs(_, leaving) {
   }
 
   /** @param {Job} each */
+  async function remove(each) {
+    const act = async () => {
+      const { succeeded } = await call('/v3/kv/txn', {
+        compare: [{ ...prefixRange(each.name + JOB + 'leader/'), target: 'LEASE', lease: '0' }],
+        success: [{ request_delete_range: prefixRange(each.name + JOB) }],
+      });
+      if (!succeeded) throw new Error('A live instance has this job. Remove it from the application first.');
+    };
+    const effect = 'Use this for a job that was renamed or removed. If an instance starts it again, it begins as a new job, without missed times.';
+    if (await ask('Delete this job?', [h('p', null, keyText(each.name)), h('p', null, effect)], { ok: 'Delete', danger: true, act })) await load();
+  }
+
+  /** @param {Job} each */
   const actions = each => [
+    !each.leader && button('Delete…', () => remove(each), { kind: 'danger writes' }),
     button('Run now…', () => confirm(each, 'Run this job now?', 'Run', 'It runs for the time that is due or failing, or else once in addition to its schedule.',
       () => put(each, 'run')), { kind: 'writes' }),
     each.skippable && each.state !== 'waiting' && button('Skip…', () => confirm(each, 'Skip the due time?', 'Skip', 'The run that is due or failing is given up for good, so that later ones can run.',
@@ -143,6 +161,7 @@ export default function jobs(_, leaving) {
 
   function begin() {
     searched = 0;
+    order.clear();
     return load().catch(failed);
   }
 

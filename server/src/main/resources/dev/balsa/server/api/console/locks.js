@@ -4,11 +4,13 @@
  *
  * Both are keys "NAME/LEASE", the lease in hexadecimal, with a suffix if it has several in one queue; the
  * oldest key is the holder's. A candidate's key has the value that it proclaims, that of a lock is empty.
+ * Jobs and partition groups have keys of the same form, and a page of their own.
  */
 import { call } from './api.js';
 import { decode, encode } from './bytes.js';
 import { button, fill, h, icon, keyText, refill, some, span } from './dom.js';
 import { inspect, revoke } from './leases.js';
+import { GROUP, JOB } from './recipes.js';
 import { address } from './route.js';
 import { problem } from './trouble.js';
 
@@ -35,7 +37,7 @@ export default function locks(_, leaving) {
         const end = new RegExp(`/${BigInt.asUintN(64, BigInt(lease.ID)).toString(16)}(-[0-9a-f]+)?$`);
         for (const key of (lease.keys || []).map(decode)) {
           const name = key.replace(end, '');
-          if (name !== key) found.set(name, [...(found.get(name) || []), { key, lease, kv: null }]);
+          if (name !== key && !key.includes(JOB) && !key.includes(GROUP)) found.set(name, [...(found.get(name) || []), { key, lease, kv: null }]);
         }
       }
     }

@@ -53,14 +53,17 @@ class ConsoleCallsTest {
   }
 
   @Test
-  void itCanBeSwitchedOff() throws Exception {
+  void aConsoleThatIsOffSaysHowToSwitchItOn() throws Exception {
     try (EmbeddedBalsa without =
-        EmbeddedBalsa.builder().listen().flag("balsa-console", "off").start()) {
+        EmbeddedBalsa.builder().listen().flag("balsa-console", "false").start()) {
       for (String path : new String[] {"/", "/console/", "/balsa/about"}) {
-        assertEquals(
-            "404 page not found\n",
-            HttpCalls.get(without.endpoints().get(0) + path, "Accept", "text/html").body());
+        var response = HttpCalls.get(without.endpoints().get(0) + path, "Accept", "text/html");
+        assertEquals(404, response.statusCode());
+        assertTrue(response.body().contains("Set --balsa-console=on"), response.body());
       }
+      assertEquals(
+          "404 page not found\n",
+          HttpCalls.get(without.endpoints().get(0) + "/", "Accept", "*/*").body());
     }
   }
 

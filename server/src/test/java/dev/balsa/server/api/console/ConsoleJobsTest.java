@@ -90,6 +90,38 @@ class ConsoleJobsTest extends ConsoleFixture {
     assertEquals(List.of(), browser.complaints());
   }
 
+  @Test
+  void rowsKeepTheirPlacesAfterAPauseAndARetiredJobCanBeDeleted() throws Exception {
+    start("jobs/a", run -> {});
+    dueToday("jobs/b");
+    dueToday("jobs/c");
+    open("jobs");
+    String places =
+        "return [...document.querySelectorAll('.jobs tbody')].map(row => row.querySelector('.key').textContent + row.offsetTop).join()";
+    browser.see("td", "jobs/b");
+    String before = browser.run(places).getAsString();
+    browser.click("button", "Pause");
+    browser.see(".role", "paused");
+    assertEquals(before, browser.run(places).getAsString());
+    assertEquals(2, browser.count("button", "Delete…"));
+    browser.click("button", "Delete…");
+    browser.answer("Delete");
+    browser.see("2 jobs and");
+    assertTrue(Jobs.of(balsa.client()).status("jobs/b").isEmpty());
+  }
+
+  @Test
+  void thePageOfLocksOmitsJobsAndPartitions() throws Exception {
+    start("jobs/a", run -> {});
+    PartitionGroup group =
+        PartitionGroup.builder(balsa.client(), "mail", 2)
+            .run(partition -> new CountDownLatch(1).await());
+    opened.push(group);
+    group.ready().toCompletableFuture().join();
+    open("locks");
+    browser.see("No locks or elections");
+  }
+
   /** Leaves a screenshot in the build directory. */
   @Test
   void theOwnersOfAGroupAndItsFailingPartitionAreShownBesideTheJobs() throws Exception {
