@@ -16,6 +16,9 @@ class SpringBoot4Test extends SampleTest {
   }
 
   @Nested
+  class SettingsPrecedence extends SettingsPrecedenceTest {}
+
+  @Nested
   class LiveConfiguration extends LiveConfigurationTest {}
 
   @Nested

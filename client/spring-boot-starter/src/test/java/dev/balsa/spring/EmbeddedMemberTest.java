@@ -33,7 +33,6 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.NestedExceptionUtils;
 
 /** Properties start a member inside the application. */
 public class EmbeddedMemberTest {
@@ -172,29 +171,6 @@ public class EmbeddedMemberTest {
       }
     } finally {
       System.setErr(errors);
-    }
-  }
-
-  @Test
-  void aProfileThatChangesTheMemberAfterTheImportIsReportedAndTheMemberStops() throws Exception {
-    Files.writeString(
-        directory.resolve("application.properties"),
-        "spring.config.import=balsa:config/\n" + data().substring(2).replace('\\', '/'));
-    Files.writeString(
-        directory.resolve("application-production.properties"), "balsa.embedded.join=orders");
-    RuntimeException refused =
-        assertThrows(
-            RuntimeException.class,
-            () ->
-                run(
-                        "--spring.config.location=file:" + directory + "/",
-                        "--spring.profiles.active=production")
-                    .close());
-    String message = NestedExceptionUtils.getMostSpecificCause(refused).getMessage();
-    assertTrue(message.startsWith("balsa.embedded was changed by a profile"), message);
-    try (EmbeddedBalsa next =
-        EmbeddedBalsa.builder().directory(directory.resolve("data")).start()) {
-      assertEquals(EmbeddedState.RUNNING, next.state());
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.spring;
 import static dev.balsa.spring.LocalInstances.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,8 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.config.StoreConfigAutoConfiguration;
 import dev.balsa.spring.embedded.EmbeddedAutoConfiguration;
+import dev.balsa.spring.scheduling.BalsaScheduled;
+import dev.balsa.spring.scheduling.JobsAutoConfiguration;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
@@ -34,6 +38,9 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** A stored value that cannot be bound shows in the health, and never takes a member away. */
 @Timeout(120)
@@ -79,12 +86,33 @@ public class InvalidConfigurationTest {
     PropertyPlaceholderAutoConfiguration.class,
     BalsaAutoConfiguration.class,
     EmbeddedAutoConfiguration.class,
+    JobsAutoConfiguration.class,
     StoreConfigAutoConfiguration.class
   })
+  @EnableScheduling
   @EnableConfigurationProperties({Orders.class, Pool.class})
   static class Application {
     @Value("${retries:3}")
     int retries;
+
+    @Value("${fails:never}")
+    String fails;
+
+    @BalsaScheduled(name = "nightly", cron = "${nightly:-}", zone = "${zone:UTC}")
+    void nightly() {}
+
+    @Scheduled(cron = "${hourly:-}")
+    void hourly() {}
+
+    @Bean
+    ApplicationRunner runner() {
+      return arguments -> assertNotEquals("in a runner", fails);
+    }
+
+    @EventListener(BalsaReady.class)
+    void ready() {
+      assertNotEquals("when ready", fails);
+    }
 
     @Bean
     String motto(@Value("${motto:}") String motto, @Value("${delay:1s}") Duration delay) {
@@ -155,6 +183,29 @@ public class InvalidConfigurationTest {
     }
   }
 
+  @Test
+  void aCronTypoShowsInTheHealthAndNeitherItNorAListenerTakesTheMemberAway() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 1)) {
+      try (var app = run(instances)) {
+        put(app, "nightly", "0 4 * * *");
+        put(app, "hourly", "0 * * * *");
+        put(app, "balsa/namespace", "other/");
+        put(app, "a.yaml", "spring.config.activate.on-profile: a & b | c");
+        await(
+            "rejectedProperties=[${hourly:-}, ${nightly:-}, balsa.namespace, config/a.yaml]",
+            () -> health(app));
+        for (String key : List.of("nightly", "hourly", "balsa/namespace", "a.yaml")) {
+          app.getBean(BalsaClient.class).kv().delete("config/" + key).await();
+        }
+        await("false", () -> String.valueOf(health(app).contains("rejected")));
+        put(app, "nightly", "0 4 * * *");
+        put(app, "fails", "when ready");
+      }
+      correctWhileTheStartWaits(instances, "nightly", "0 0 4 * * *");
+      correctWhileTheStartWaits(instances, "fails", "never");
+    }
+  }
+
   /** Returns when the start has ended, or waits for a correction. */
   private Thread startInBackground(
       LocalInstances instances, CompletableFuture<Object> start, String... more) throws Exception {
@@ -165,10 +216,10 @@ public class InvalidConfigurationTest {
     return main;
   }
 
-  private void correctWhileTheStartWaits(LocalInstances instances, String key, String value)
-      throws Exception {
+  private void correctWhileTheStartWaits(
+      LocalInstances instances, String key, String value, String... more) throws Exception {
     CompletableFuture<Object> start = new CompletableFuture<>();
-    Thread main = startInBackground(instances, start);
+    Thread main = startInBackground(instances, start, more);
     assertFalse(start.isDone(), start::toString);
     try (BalsaClient operator = BalsaClient.connect(socket())) {
       operator.kv().put("unrelated", "write").await();
@@ -182,6 +233,9 @@ public class InvalidConfigurationTest {
   @ParameterizedTest
   @Tag("extended")
   @CsvSource({
+    "motto, a bug, none",
+    "hourly, 0 * * * *, -",
+    "fails, in a runner, never",
     "pool/size, -1, 1",
     "retries, three, 3",
     "delay, soon, 2s",
@@ -190,7 +244,7 @@ public class InvalidConfigurationTest {
     "logging/level/org, loud, off",
     "balsa/embedded/client-port, 1, ''"
   })
-  void theMemberKeepsItsVoteWhateverCannotBeBound(String key, String invalid, String valid)
+  void theMemberKeepsItsVoteWhateverThrows(String key, String invalid, String valid)
       throws Exception {
     try (LocalInstances instances = new LocalInstances(directory, 2)) {
       EmbeddedBalsa peer = instances.startPeer(1);
@@ -214,12 +268,13 @@ public class InvalidConfigurationTest {
 
   @Test
   @Tag("extended")
-  void anEmptyStoredValueIsNotBlamedForAnArgument() throws Exception {
+  void aStartThatImportedNothingWaitsOnlyForAMissingProperty() throws Exception {
     try (LocalInstances instances = new LocalInstances(directory, 1)) {
       try (var app = run(instances)) {
-        put(app, "motto", "");
+        app.getBean(BalsaClient.class).kv().put("unrelated", "write").await();
       }
       assertFailsWithoutWaiting(instances, "--retries=many");
+      correctWhileTheStartWaits(instances, "missing", "found", "--motto=${missing}");
     }
   }
 

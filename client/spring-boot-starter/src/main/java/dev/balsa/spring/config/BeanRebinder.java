@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
@@ -49,7 +50,7 @@ final class BeanRebinder {
   /** The changes so far to each bean that is bound through its constructor. Guarded by this. */
   private final Map<String, Set<ConfigurationPropertyName>> changes = new HashMap<>();
 
-  /** Why {@code @Value} injections would fail, by their text. */
+  /** Why values that only a start reads would fail it, by their placeholder or name. */
   private volatile Map<String, String> failingValues = Map.of();
 
   BeanRebinder(
@@ -92,13 +93,15 @@ final class BeanRebinder {
 
   private void checkValues() {
     Map<String, String> before = failingValues;
-    failingValues = new ValueCheck(context.getBeanFactory()).failures();
+    Map<String, String> now = new TreeMap<>(new ValueCheck(context.getBeanFactory()).failures());
+    ImportSettings.changedByStore(context.getEnvironment())
+        .forEach(name -> now.put(name, "it is needed to read the store, so it cannot be stored"));
+    failingValues = now;
     failingValues.forEach(
         (value, reason) -> {
           if (!reason.equals(before.get(value))) {
             LOG.log(
-                System.Logger.Level.ERROR,
-                "the next start will fail on @Value " + value + ": " + reason);
+                System.Logger.Level.ERROR, "the next start will fail on " + value + ": " + reason);
           }
         });
   }

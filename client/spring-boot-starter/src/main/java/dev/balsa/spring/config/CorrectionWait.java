@@ -11,17 +11,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.springframework.beans.TypeMismatchException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
-import org.springframework.boot.context.properties.source.ConfigurationProperty;
-import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.convert.ConversionFailedException;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.PlaceholderResolutionException;
 
 /**
- * Keeps an application's member running after its start has failed on the stored configuration.
- * Otherwise each restart would take a voter away, until no store is left to correct the value in.
+ * Keeps an application's member running after a start that used stored values has failed. Any code
+ * may have read them, so the type of the exception does not matter. Otherwise each restart would
+ * take a voter away, until no store is left to correct the value in.
  *
  * <p>The application does not start with a default in place of the value: its jobs and consumers
  * would work with that whether it reports ready or not.
@@ -33,12 +31,19 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
   /** A chain of causes may be circular. */
   private static final int MAX_CAUSES = 50;
 
-  /** Returns when the configuration has changed; at once if that cannot end this failure. */
-  void await(Throwable failure) {
-    List<Throwable> causes =
-        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
-    Throwable reason = causes.stream().filter(this::mayBeStored).findFirst().orElse(null);
-    if (reason == null || sources.stream().allMatch(CorrectionWait::wasNeverWritten)) {
+  /** Lets the member of a failed application wait when the beans are gone, before it stops. */
+  static void arrange(ConfigurableEnvironment environment, Throwable failure) {
+    List<StorePropertySource> sources =
+        OpenSources.in(environment).map(OpenSources::all).orElse(List.of());
+    MemberHolder.ofImports(environment)
+        .ifPresent(
+            member -> member.beforeStop(() -> new CorrectionWait(member, sources).await(failure)));
+  }
+
+  /** Returns when the configuration has changed; at once if the store cannot be the cause. */
+  private void await(Throwable failure) {
+    if (sources.stream()
+        .noneMatch(each -> each.firstRevisionWithKeys() > 0 || mayLackKey(each, failure))) {
       return;
     }
     CompletableFuture<Void> changed = new CompletableFuture<>();
@@ -47,81 +52,58 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
       for (StorePropertySource source : sources) {
         BalsaClient client = source.resource().connect();
         clients.add(client);
-        Watch since =
-            Watch.prefix(source.resource().prefix).fromRevision(source.firstRevision() + 1);
+        long seen = Math.max(source.firstRevision(), source.firstRevisionWithKeys());
+        Watch since = Watch.prefix(source.resource().prefix).fromRevision(seen + 1);
         Watcher watcher = client.watches().listen(since, batch -> changed.complete(null));
         var unused = watcher.ended().whenComplete((end, why) -> changed.complete(null));
       }
-      member.runUntil(changed, message(reason));
+      member.runUntil(changed, message(failure));
     } finally {
       clients.forEach(BalsaClient::close);
     }
   }
 
   /**
-   * Such a store, as in a test or at a first deployment, is not the cause and has nothing to lose.
+   * Whether a property is missing because the last key of an import may have been deleted. A store
+   * that is still at revision 1 has never had one.
    */
-  private static boolean wasNeverWritten(StorePropertySource source) {
-    return source.firstRevision() == 1;
+  private static boolean mayLackKey(StorePropertySource empty, Throwable failure) {
+    return empty.firstRevision() != 1
+        && causes(failure)
+            .anyMatch(
+                cause ->
+                    cause instanceof PlaceholderResolutionException
+                        || cause instanceof BindValidationException
+                        || (cause instanceof BindException bind
+                            && (bind.getProperty() == null
+                                || String.valueOf(bind.getProperty().getValue()).contains("${"))));
   }
 
-  private String message(Throwable reason) {
-    Throwable deepest = NestedExceptionUtils.getMostSpecificCause(reason);
-    List<String> holders = holdersOfTheUnconverted(reason);
-    return "the application cannot start with its configuration: %s%s%s. Its member keeps running, so that you can correct a key below %s with balsactl; the start then ends, and the next one reads the new value"
+  private static Stream<Throwable> causes(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
+  }
+
+  private String message(Throwable failure) {
+    String reason =
+        causes(failure)
+            .map(cause -> Objects.requireNonNullElseGet(cause.getMessage(), cause::toString))
+            .reduce("", (outer, inner) -> outer.contains(inner) ? outer : outer + ": " + inner);
+    List<String> suspects = sources.stream().flatMap(each -> quotedIn(reason, each)).toList();
+    return "the application cannot start with its configuration%s%s. If a stored value is the cause, correct its key below %s with balsactl; this start then ends, and the next one reads the new value"
         .formatted(
-            reason.getMessage(),
-            reason.getCause() == null ? "" : ": " + deepest.getMessage(),
-            holders.isEmpty() ? "" : " (see " + String.join(", ", holders) + ")",
+            reason,
+            suspects.isEmpty() ? "" : " (see " + String.join(", ", suspects) + ")",
             sources.stream()
                 .map(each -> each.resource().prefix)
                 .collect(Collectors.joining(" or ")));
   }
 
-  /** Whether a stored value, or a missing one, may be the cause. */
-  private boolean mayBeStored(Throwable failure) {
-    if (failure instanceof BindException bind) {
-      ConfigurationProperty property = bind.getProperty();
-      return property == null
-          || bind.getCause() instanceof BindValidationException
-          || property.getOrigin() instanceof Properties.StoreKey
-          || String.valueOf(property.getValue()).contains("${");
-    }
-    return !holdersOfTheUnconverted(failure).isEmpty()
-        || failure instanceof PlaceholderResolutionException
-        || failure instanceof Properties.MalformedFileException
-        || (failure instanceof IllegalStateException && changesTheMember());
-  }
-
-  /** The member has started before the import, so such a property is refused. */
-  private boolean changesTheMember() {
-    return sources.stream()
-        .flatMap(source -> Arrays.stream(source.getPropertyNames()))
-        .anyMatch(name -> name.startsWith("balsa.embedded."));
-  }
-
-  /**
-   * A failed conversion, as for {@code @Value}, has only the text, which may be made of several.
-   */
-  private List<String> holdersOfTheUnconverted(Throwable failure) {
-    Object text =
-        failure instanceof TypeMismatchException mismatch
-            ? mismatch.getValue()
-            : failure instanceof ConversionFailedException conversion
-                ? conversion.getValue()
-                : null;
-    return text == null
-        ? List.of()
-        : sources.stream()
-            .flatMap(
-                source ->
-                    Arrays.stream(source.getPropertyNames())
-                        .filter(name -> isPartOf(source.getProperty(name), text.toString())))
-            .toList();
-  }
-
-  private static boolean isPartOf(Object stored, String text) {
-    String part = String.valueOf(stored);
-    return part.isEmpty() ? text.isEmpty() : text.contains(part);
+  /** Returns the properties whose values a message quotes: a parser does not know their names. */
+  private static Stream<String> quotedIn(String message, StorePropertySource source) {
+    return Arrays.stream(source.getPropertyNames())
+        .filter(
+            name ->
+                Stream.of("'", "\"")
+                    .anyMatch(quote -> message.contains(quote + source.getProperty(name) + quote)));
   }
 }

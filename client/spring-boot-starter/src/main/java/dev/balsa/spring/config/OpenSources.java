@@ -55,6 +55,5 @@ final class OpenSources {
 
   void close() {
     sources.forEach(StorePropertySource::close);
-    sources.clear();
   }
 }

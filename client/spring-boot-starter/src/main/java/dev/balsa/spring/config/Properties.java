@@ -22,6 +22,7 @@ import org.springframework.boot.env.PropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.origin.Origin;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.Profiles;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
@@ -53,21 +54,16 @@ record Properties(
    */
   record StoredFile(KeyValue source, List<Document> documents, boolean malformed) {}
 
-  /** Thrown at the start of an application if a key contains a malformed file. */
-  static final class MalformedFileException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
-
-    MalformedFileException(String message, Throwable cause) {
-      super(message, cause);
-    }
-  }
-
   /**
    * A document of a file. Later documents override earlier ones.
    *
    * @param onProfile the profiles for which it applies; empty for all
    */
-  record Document(List<String> onProfile, Map<String, Object> content) {}
+  record Document(List<String> onProfile, Map<String, Object> content) {
+    Document {
+      onProfile.forEach(Profiles::of); // a malformed expression makes the file malformed
+    }
+  }
 
   /** Where a property comes from, as Spring Boot shows it in messages and in the actuator. */
   record StoreKey(String key) implements Origin {
@@ -174,7 +170,7 @@ record Properties(
               + " as a configuration file: "
               + e.getMessage();
       if (strict) {
-        throw new MalformedFileException(reason, e);
+        throw new IllegalArgumentException(reason, e);
       }
       LOG.log(System.Logger.Level.ERROR, "keeping the previous properties: " + reason);
       return new StoredFile(kv, before == null ? List.of() : before.documents(), true);

@@ -9,12 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /** Applies changes of the imported configuration to the running application. */
@@ -27,13 +29,28 @@ public class StoreConfigAutoConfiguration {
     return new LenientBinding();
   }
 
+  /** Runs when all property sources are known, and before any bean uses them. */
+  @Bean
+  static BeanFactoryPostProcessor balsaImportSettingsCheck(ConfigurableEnvironment environment) {
+    return beans ->
+        sourcesIn(environment)
+            .forEach(store -> store.resource().settings.requireSameIn(environment));
+  }
+
+  private static Stream<StorePropertySource> sourcesIn(ConfigurableEnvironment environment) {
+    return environment.getPropertySources().stream()
+        .filter(StorePropertySource.class::isInstance)
+        .map(StorePropertySource.class::cast);
+  }
+
   @Bean
   Follower balsaConfigurationFollower(
       ConfigurableApplicationContext context,
       ConfigurationPropertiesBindingPostProcessor binder,
-      LenientBinding lenient) {
+      LenientBinding lenient,
+      List<RejectionSource> others) {
     BeanRebinder beans = new BeanRebinder(context, binder, lenient);
-    return new Follower(context, beans, new KeptDefaults(context, beans));
+    return new Follower(context, beans, new KeptDefaults(context, beans), others);
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -50,7 +67,11 @@ public class StoreConfigAutoConfiguration {
   }
 
   /** Rebinds beans after changes, and publishes the event. */
-  record Follower(ConfigurableApplicationContext context, BeanRebinder beans, KeptDefaults defaults)
+  record Follower(
+      ConfigurableApplicationContext context,
+      BeanRebinder beans,
+      KeptDefaults defaults,
+      List<RejectionSource> others)
       implements ImportStatus, SmartInitializingSingleton, DisposableBean {
 
     private static final System.Logger LOG = System.getLogger(Follower.class.getName());
@@ -69,9 +90,7 @@ public class StoreConfigAutoConfiguration {
     }
 
     private Stream<StorePropertySource> sources() {
-      return context.getEnvironment().getPropertySources().stream()
-          .filter(StorePropertySource.class::isInstance)
-          .map(StorePropertySource.class::cast);
+      return sourcesIn(context.getEnvironment());
     }
 
     @Override
@@ -94,7 +113,11 @@ public class StoreConfigAutoConfiguration {
 
     @Override
     public List<String> rejected() {
-      return Stream.concat(beans.rejected(), sources().flatMap(StorePropertySource::malformedKeys))
+      return Stream.of(
+              beans.rejected(),
+              sources().flatMap(StorePropertySource::malformedKeys),
+              others.stream().flatMap(each -> each.rejected().stream()))
+          .flatMap(names -> names)
           .distinct()
           .sorted()
           .toList();

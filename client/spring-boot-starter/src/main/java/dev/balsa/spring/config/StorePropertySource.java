@@ -1,9 +1,12 @@
 package dev.balsa.spring.config;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Bytes;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
+import dev.balsa.client.KeyValue;
 import dev.balsa.client.recipes.KeyRangeCache;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,6 +31,9 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
 
   /** The revision that the application's start has seen; 0 for none. */
   private final long firstRevision;
+
+  /** The first revision at which this source had keys; 0 if it never had any. */
+  private volatile long firstRevisionWithKeys;
 
   private final CompletableFuture<Void> read = new CompletableFuture<>();
   private volatile Properties current;
@@ -64,7 +70,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     this.current = Properties.load(prefix, 0, new TreeMap<>(), resource.profiles);
     this.cache = cache;
     resource.open.add(this); // so that it is closed if the next line throws
-    this.current = Properties.load(prefix, firstRevision, cache.snapshot(), resource.profiles);
+    this.current = Properties.load(prefix, firstRevision, keysOf(cache), resource.profiles);
     this.lastNotified = current;
     follow(cache);
     resource.profiles.whenKnown(this::select);
@@ -100,7 +106,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
       return;
     }
     synchronized (notifyLock) {
-      current = current.next(prefix, from.revision(), from.snapshot());
+      current = current.next(prefix, from.revision(), keysOf(from));
       lastNotified = current;
     }
   }
@@ -185,10 +191,19 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
       long restores = source.restoresDetected();
       if (revision != current.revision() || restores != restoresSeen) {
         restoresSeen = restores;
-        current = current.next(prefix, revision, from.snapshot());
+        current = current.next(prefix, revision, keysOf(from));
         notifyListener();
       }
     }
+  }
+
+  private NavigableMap<Bytes, KeyValue> keysOf(KeyRangeCache from) {
+    long revision = from.revision();
+    NavigableMap<Bytes, KeyValue> keys = from.snapshot();
+    if (firstRevisionWithKeys == 0 && !keys.isEmpty()) {
+      firstRevisionWithKeys = revision;
+    }
+    return keys;
   }
 
   private void notifyListener() {
@@ -224,6 +239,10 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
 
   StoreResource resource() {
     return resource;
+  }
+
+  long firstRevisionWithKeys() {
+    return firstRevisionWithKeys;
   }
 
   long firstRevision() {

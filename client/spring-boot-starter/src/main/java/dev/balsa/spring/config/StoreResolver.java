@@ -9,6 +9,9 @@ import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Resolves {@code balsa:PREFIX} in {@code spring.config.import}. */
 final class StoreResolver implements ConfigDataLocationResolver<StoreResource> {
@@ -26,34 +29,36 @@ final class StoreResolver implements ConfigDataLocationResolver<StoreResource> {
   @Override
   public List<StoreResource> resolve(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-    if (location.isOptional() && MemberHolder.isLeftOut(context.getBinder())) {
-      return List.of();
-    }
-    BalsaProperties cluster = context.getBinder().bindOrCreate("balsa", BalsaProperties.class);
-    String prefix = location.getNonPrefixedValue(SCHEME).strip();
-    OpenSources open =
+    // Without a SpringApplication, there is only what Spring Boot has read so far.
+    BindResult<ConfigurableEnvironment> preview =
         context
             .getBinder()
-            .bind(OpenSources.PROPERTY, OpenSources.class)
-            .orElseGet(OpenSources::new);
+            .bind(ConfigPreview.PROPERTY, ConfigPreview.class)
+            .map(found -> found.environment(context));
+    Binder binder = preview.map(Binder::get).orElseGet(context::getBinder);
+    if (location.isOptional() && MemberHolder.isLeftOut(binder)) {
+      return List.of();
+    }
+    BalsaProperties cluster = binder.bindOrCreate("balsa", BalsaProperties.class);
+    String prefix = location.getNonPrefixedValue(SCHEME).strip();
+    OpenSources open =
+        binder.bind(OpenSources.PROPERTY, OpenSources.class).orElseGet(OpenSources::new);
     BalsaConnectionDetails remote = () -> ClientFactory.at(cluster);
     BalsaConnectionDetails connection =
         open.running(prefix).isPresent()
             ? remote // not used, so a refresh never starts a member for a source that it has
-            : context
-                .getBinder()
+            : binder
                 .bind(BalsaConnectionDetails.EARLY_PROPERTY, BalsaConnectionDetails.class)
                 .orElseGet(
-                    () ->
-                        MemberHolder.forImport(context.getBinder(), !location.isOptional())
-                            .orElse(remote));
+                    () -> MemberHolder.forImport(binder, !location.isOptional()).orElse(remote));
     return List.of(
         new StoreResource(
             location,
             prefix,
             connection,
             cluster,
-            EarlyBundle.of(context.getBinder(), cluster.ssl().bundle()),
+            EarlyBundle.of(binder, cluster.ssl().bundle()),
+            preview.map(ImportSettings::of).orElseGet(() -> new ImportSettings(binder)),
             profiles,
             open));
   }

@@ -19,6 +19,7 @@ final class StoreResource extends ConfigDataResource {
   final BalsaConnectionDetails connection;
   final BalsaProperties cluster;
   final SslBundles bundles;
+  final ImportSettings settings;
   final ApplicationProfiles profiles;
   final OpenSources open;
 
@@ -28,6 +29,7 @@ final class StoreResource extends ConfigDataResource {
       BalsaConnectionDetails connection,
       BalsaProperties cluster,
       SslBundles bundles,
+      ImportSettings settings,
       ApplicationProfiles profiles,
       OpenSources open) {
     super(location.isOptional());
@@ -36,6 +38,7 @@ final class StoreResource extends ConfigDataResource {
     this.connection = connection;
     this.cluster = cluster;
     this.bundles = bundles;
+    this.settings = settings;
     this.profiles = profiles;
     this.open = open;
   }

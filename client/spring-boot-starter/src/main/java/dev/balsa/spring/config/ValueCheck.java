@@ -5,10 +5,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -16,27 +19,54 @@ import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /**
- * Finds the {@code @Value} injections that would fail with the current properties. They keep their
- * initial values, so nothing else would show an invalid one before the next start.
+ * Finds the {@code @Value} injections and {@code @Scheduled} cron expressions that would fail with
+ * the current properties. They keep their initial values, so nothing else would show an invalid one
+ * before the next start.
  */
 record ValueCheck(ConfigurableListableBeanFactory factory) {
 
   /** Returns the reason for each failure, by the text of the annotation. */
   Map<String, String> failures() {
     Map<String, String> failures = new TreeMap<>();
-    forEachValue(
+    BiConsumer<String, Runnable> check =
         (text, resolution) -> {
           try {
             resolution.run();
           } catch (BeansException | IllegalArgumentException e) {
             failures.put(text, NestedExceptionUtils.getMostSpecificCause(e).toString());
           }
-        });
+        };
+    forEachValue(check);
+    if (factory.containsBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME)) {
+      cronPlaceholders().forEach(text -> check.accept(text, () -> checkCron(text)));
+    }
     return failures;
+  }
+
+  private Stream<String> cronPlaceholders() {
+    return Arrays.stream(factory.getBeanDefinitionNames())
+        .map(factory::getSingleton)
+        .filter(Objects::nonNull)
+        .map(AopProxyUtils::ultimateTargetClass)
+        .flatMap(type -> Arrays.stream(ReflectionUtils.getAllDeclaredMethods(type)))
+        .flatMap(method -> Arrays.stream(method.getAnnotationsByType(Scheduled.class)))
+        .map(Scheduled::cron)
+        .filter(text -> text.contains("${") && !text.contains("#{"));
+  }
+
+  private void checkCron(String text) {
+    String cron = factory.resolveEmbeddedValue(text);
+    if (StringUtils.hasLength(cron) && !cron.equals(Scheduled.CRON_DISABLED)) {
+      CronExpression unused = CronExpression.parse(cron);
+    }
   }
 
   /** Returns the texts of the annotations. */

@@ -9,8 +9,8 @@
  * application start without them when the cluster does not answer, and get them later; with {@code
  * spring.config.on-not-found: ignore} instead, it gets them only after a restart.
  *
- * <p>The import has its own client, created before any bean. So the settings under {@code balsa}
- * must be in configuration that is read earlier, and a {@code balsa.ssl.bundle} must be defined by
+ * <p>The import has its own client, created before any bean. It takes the settings under {@code
+ * balsa} from all configuration except the store, and a {@code balsa.ssl.bundle} must be defined by
  * properties. A refresh of Spring Cloud keeps that client and the member.
  *
  * <p>Later changes are visible in the {@code Environment}, and in beans with
@@ -20,8 +20,8 @@
  * refer to them by a placeholder. The health detail {@code pendingRestart} names those without a
  * setter.
  *
- * <p>If the start fails on a stored value or a missing property, an embedded member runs on until a
- * key of the import changes, or {@code balsa.embedded.start-timeout} has passed; not if the store
- * has never been written.
+ * <p>If a start fails that has imported stored values, an embedded member runs on until a key of
+ * the import changes, or {@code balsa.embedded.start-timeout} has passed, by default for 5 minutes.
+ * It also does so if a property is missing, unless the store has never been written.
  */
 package dev.balsa.spring.config;

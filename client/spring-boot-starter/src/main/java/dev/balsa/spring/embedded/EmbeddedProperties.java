@@ -1,7 +1,6 @@
 package dev.balsa.spring.embedded;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -19,15 +18,17 @@ import org.springframework.util.StringUtils;
  *     it they end with the process
  * @param port the port at which the other members reach this one; by default 2380
  * @param clientPort the port for etcd clients and for instances whose member is down; 0 for a free
- *     one, -1 for none. By default 2379 beside the port 2380, or else a free one; none with a join
- *     secret, unless clients need a certificate or a password
+ *     one, -1 for none. The default is 2379 if balsa.embedded.port is 2380, and otherwise a free
+ *     port. With a join secret, the default is no port, unless clients need a certificate or a
+ *     password
  * @param name the member's name; by default that of the host
  * @param clusterName the name of the cluster; members of other clusters are ignored
  * @param voters how many members of a new cluster vote; by default 3
  * @param joinSecret a file with a secret that all members share
  * @param encryptionKey a file with the key that encrypts the member's data
  * @param tls the files for mutual TLS on all ports
- * @param startTimeout how long the start may wait for other members; by default without a limit
+ * @param startTimeout how long the start may wait for other members; by default without a limit. It
+ *     also limits the wait for the correction of a stored value, by default to 5 minutes
  * @param async whether the application starts without waiting for its member
  * @param flags further flags of the server, by name without the leading dashes
  */
@@ -90,24 +91,5 @@ public record EmbeddedProperties(
     return isTrainingRun()
         && MemberHolder.hasServer()
         && !binder.bind("balsa.endpoints", String[].class).isBound();
-  }
-
-  /** Ignores the name, which may be random. */
-  boolean describesSameMemberAs(EmbeddedProperties other) {
-    return essentials().equals(other.essentials());
-  }
-
-  private List<Object> essentials() {
-    return Arrays.asList(
-        join,
-        directory,
-        port,
-        clientPort,
-        clusterName,
-        voters,
-        joinSecret,
-        encryptionKey,
-        tls,
-        flags);
   }
 }

@@ -3,12 +3,12 @@ package dev.balsa.spring.embedded;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.BalsaConnectionDetails;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -26,8 +26,14 @@ public final class MemberHolder implements AutoCloseable {
   /** The property that is true in a test without auto-configuration, such as a {@code JsonTest}. */
   public static final String SLICE_PROPERTY = "balsa.test-slice";
 
+  /**
+   * How long a member outlasts a failed start by default. The cause may be a passing one, such as a
+   * database that is down, and then only a restart helps.
+   */
+  private static final Duration CORRECTION_TIMEOUT = Duration.ofMinutes(5);
+
+  private final AtomicReference<Runnable> beforeStop = new AtomicReference<>(() -> {});
   private EmbeddedProperties startedWith;
-  private StorageProperties storedIn;
   private EmbeddedBalsa balsa;
   private Optional<EarlyLog> earlyLog = Optional.empty();
   private boolean loggingReady;
@@ -73,13 +79,22 @@ public final class MemberHolder implements AutoCloseable {
     Duration limit;
     synchronized (this) {
       earlyLog.orElseThrow().printWarnings();
-      earlyLog.orElseThrow().log(System.Logger.Level.ERROR, error);
-      limit =
-          Objects.requireNonNullElse(startedWith.startTimeout(), ChronoUnit.FOREVER.getDuration());
+      limit = Objects.requireNonNullElse(startedWith.startTimeout(), CORRECTION_TIMEOUT);
+      earlyLog
+          .orElseThrow()
+          .log(
+              System.Logger.Level.ERROR,
+              error + ". The member keeps running for up to " + limit.toSeconds() + " s");
     }
-    // Spring Boot's own hook skips a context that has failed.
-    Thread stopper = new Thread(this::close, "balsa-shutdown");
     CountDownLatch happened = new CountDownLatch(1);
+    // Spring Boot's own hook skips a context that has failed, and waits for one that is closing.
+    Thread stopper =
+        new Thread(
+            () -> {
+              happened.countDown();
+              close();
+            },
+            "balsa-shutdown");
     var unused = event.whenComplete((result, failure) -> happened.countDown());
     try {
       Runtime.getRuntime().addShutdownHook(stopper);
@@ -89,9 +104,9 @@ public final class MemberHolder implements AutoCloseable {
             .orElseThrow()
             .log(
                 System.Logger.Level.INFO,
-                inTime
+                inTime && event.isDone()
                     ? "the configuration has changed; stopping the member"
-                    : "the start timeout has passed; stopping the member");
+                    : "the configuration was not corrected; stopping the member");
       } finally {
         Runtime.getRuntime().removeShutdownHook(stopper);
       }
@@ -99,6 +114,20 @@ public final class MemberHolder implements AutoCloseable {
       close();
       Thread.currentThread().interrupt();
     } catch (IllegalStateException shuttingDown) {
+      close();
+    }
+  }
+
+  /** Sets what happens between the end of the application's beans and that of its member. */
+  public void beforeStop(Runnable action) {
+    beforeStop.set(action);
+  }
+
+  /** Closes the member, after the action of {@link #beforeStop}. */
+  void stop() {
+    try {
+      beforeStop.getAndSet(() -> {}).run();
+    } finally {
       close();
     }
   }
@@ -129,22 +158,13 @@ public final class MemberHolder implements AutoCloseable {
 
   /** Returns the member, and starts it at the first call. */
   synchronized EmbeddedBalsa member(Binder binder, boolean forImport) {
-    EmbeddedProperties properties = EmbeddedProperties.from(binder);
-    StorageProperties storage = StorageProperties.from(binder);
-    boolean refresh = forImport && loggingReady; // the member keeps the settings of its start
     if (balsa == null) {
       requireServer();
       if (forImport && !loggingReady) {
         earlyLog = Optional.of(EarlyLog.start());
       }
       balsa = start(binder, forImport);
-      startedWith = properties;
-      storedIn = storage;
-    } else if (!refresh
-        && !(properties.describesSameMemberAs(startedWith) && storage.equals(storedIn))) {
-      throw new IllegalStateException(
-          "balsa.embedded was changed by a profile or an import after the member had started for"
-              + " spring.config.import: put the import into the file that has the final values");
+      startedWith = EmbeddedProperties.from(binder);
     }
     return balsa;
   }
