@@ -12,8 +12,11 @@ import java.util.function.Supplier;
  */
 public final class BackgroundQueue {
 
-  /** Tasks that may wait for a thread; further ones are refused. */
-  private static final int MAX_WAITING = 1_000;
+  /**
+   * Tasks that may wait for a thread. The memory for open calls is the real limit; this one bounds
+   * the few bytes that remain of each cancelled call.
+   */
+  private static final int MAX_WAITING = 65_536;
 
   private final BackgroundExecutor background;
   private final long runningMax;

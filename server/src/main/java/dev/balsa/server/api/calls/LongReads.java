@@ -22,8 +22,8 @@ import java.util.function.Supplier;
  */
 final class LongReads {
 
-  /** The maximum of waiting reads of a connection; beyond it they are refused. */
-  static final int MAX_WAITING = 1_024;
+  /** As many as a connection can have open, so only cancelled reads make a queue overflow. */
+  static final int MAX_WAITING = 32_768;
 
   /** A connection with more unsent bytes waits. */
   static final int MAX_UNSENT_BYTES = 4 << 20;

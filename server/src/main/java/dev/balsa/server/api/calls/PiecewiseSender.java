@@ -65,7 +65,10 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
   /** Whether no step runs or is queued, because the client has to read first. */
   private boolean waiting;
 
-  private long waitingSinceNanos;
+  private final StallDetector stall;
+
+  /** Tells the transport that the message is over. */
+  private Runnable whenOver = () -> {};
 
   /**
    * @param sink null if the transport cannot send pieces
@@ -78,6 +81,7 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
       Target target) {
     this.shared = shared;
     this.call = call;
+    this.stall = new StallDetector(call);
     this.source = ReplyLoop.sourceOf(call.getAttributes());
     this.unread = call.getAttributes().get(UnreadResponseLimit.ATTRIBUTE);
     this.sink = sink;
@@ -86,6 +90,9 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
   }
 
   void start() {
+    if (sink != null) {
+      whenOver = sink.expect(message);
+    }
     shared.add(this);
     shared.run(source, step);
   }
@@ -159,7 +166,7 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
 
   private synchronized boolean hasRoom() {
     waiting = unsentBytes >= MAX_UNSENT_BYTES;
-    waitingSinceNanos = shared.now();
+    stall.restart(shared.now());
     return !waiting;
   }
 
@@ -180,7 +187,7 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
   @Override
   public void checkStall(long nowNanos) {
     synchronized (this) {
-      if (!waiting || nowNanos - waitingSinceNanos < PiecewiseResponses.STALL_NANOS) {
+      if (!waiting || !stall.hasStalled(nowNanos)) {
         return;
       }
       waiting = false; // so no step follows
@@ -202,6 +209,7 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
   private void end(Runnable ending) {
     shared.remove(this);
     try {
+      whenOver.run();
       message.close();
       ending.run();
     } finally {

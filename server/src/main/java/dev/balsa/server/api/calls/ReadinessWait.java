@@ -1,6 +1,5 @@
 package dev.balsa.server.api.calls;
 
-import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -11,16 +10,17 @@ public final class ReadinessWait implements PiecewiseResponses.Holder {
   private final PiecewiseResponses shared;
   private final StreamCall call;
   private final AtomicReference<Runnable> next = new AtomicReference<>();
-  private volatile long sinceNanos;
+  private final StallDetector stall;
 
   public ReadinessWait(PiecewiseResponses shared, StreamCall call) {
     this.shared = shared;
     this.call = call;
+    this.stall = call.newStallDetector();
   }
 
   /** Runs a step once the stream is ready or has ended. One step waits at a time. */
   public void then(Runnable step) {
-    sinceNanos = shared.now();
+    stall.restart(shared.now());
     shared.add(this);
     next.set(step);
     check();
@@ -39,9 +39,8 @@ public final class ReadinessWait implements PiecewiseResponses.Holder {
 
   @Override
   public void checkStall(long nowNanos) {
-    if (nowNanos - sinceNanos >= PiecewiseResponses.STALL_NANOS) {
-      // With this code, a client that wakes up resumes its watchers.
-      call.end(Status.UNAVAILABLE.withDescription(StatusMapper.STALLED.getDescription()));
+    if (stall.hasStalled(nowNanos)) {
+      call.end(StatusMapper.STALLED);
     }
     check();
   }

@@ -71,7 +71,12 @@ public final class ReplyLoop {
    * connection can be told from others.
    */
   public static ReplyLoop withoutThread() {
-    return new ReplyLoop(Runnable::run, () -> true, ReplyLoop::refuse, false);
+    return withoutThread(ReplyLoop::refuse);
+  }
+
+  /** The same for a transport that can run steps after a delay. */
+  public static ReplyLoop withoutThread(Scheduler alarm) {
+    return new ReplyLoop(Runnable::run, () -> true, alarm, false);
   }
 
   private static void refuse(Runnable step, long afterNanos) {

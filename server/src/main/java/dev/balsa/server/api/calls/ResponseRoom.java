@@ -54,23 +54,18 @@ final class ResponseRoom {
     return fits;
   }
 
-  /**
-   * Runs a step when a response of this size has room, which is then reserved for it.
-   *
-   * @return false if too many calls wait already
-   */
-  boolean await(long requestBytes, long messageBytes, Runnable step) {
+  /** Runs a step when a response of this size has room, which is then reserved for it. */
+  void await(long messageBytes, Runnable step) {
     long responseBytes = counted(messageBytes);
     UnreadResponseLimit.Waiter next =
         new UnreadResponseLimit.Waiter(
-            requestBytes,
             responseBytes,
             () -> {
               own(responseBytes);
               step.run();
             });
     waiter = next;
-    return limit.await(next);
+    limit.await(next);
   }
 
   private long counted(long messageBytes) {

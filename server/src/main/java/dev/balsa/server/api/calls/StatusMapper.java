@@ -20,8 +20,9 @@ public final class StatusMapper {
       Status.UNAVAILABLE.withDescription(
           "balsa: the audit log cannot be written; requests are rejected until it recovers");
 
+  /** With this code, a client that wakes up repeats its read or resumes its watchers. */
   static final Status STALLED =
-      Status.RESOURCE_EXHAUSTED.withDescription(
+      Status.UNAVAILABLE.withDescription(
           "balsa: the client has not read its responses for "
               + PiecewiseResponses.STALL_SECONDS
               + " seconds");

@@ -138,7 +138,9 @@ final class StoreResponder {
       } else if (progress != call.unread().progress()) {
         progress = call.unread().progress();
         sinceNanos = nowNanos;
-      } else if (nowNanos - sinceNanos >= PiecewiseResponses.STALL_NANOS) {
+      } else if (nowNanos - sinceNanos >= PiecewiseResponses.STALL_NANOS
+          && !SocketProgress.of(call.transport().getAttributes())
+              .isDraining(PiecewiseResponses.STALL_NANOS)) {
         call.fail(StatusMapper.STALLED);
       }
     }

@@ -222,6 +222,10 @@ public final class StreamCall implements OpenCall {
     return ReplyLoop.of(call.getAttributes());
   }
 
+  StallDetector newStallDetector() {
+    return new StallDetector(call);
+  }
+
   /** Whether batches of messages can be sent. */
   public boolean acceptsBatches() {
     return batchSink != null;
@@ -335,7 +339,8 @@ public final class StreamCall implements OpenCall {
   }
 
   /** Ends the call; later messages are dropped. */
-  public void end(Status status) {
+  public void end(Status cause) {
+    Status status = ShortageStatus.adapt(call, cause);
     Runnable action;
     synchronized (lock) {
       if (ended) {
@@ -414,6 +419,11 @@ public final class StreamCall implements OpenCall {
       if (!pass(() -> ((PieceSink) call).sendPiece(piece, offset, size, sent))) {
         sent.run();
       }
+    }
+
+    @Override
+    public Runnable expect(PiecewiseMessage message) {
+      return ((PieceSink) call).expect(message);
     }
 
     @Override

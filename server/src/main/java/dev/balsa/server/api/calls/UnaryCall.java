@@ -168,7 +168,7 @@ public final class UnaryCall implements OpenCall {
   }
 
   /** The connection as the source of writes. */
-  RequestSource source() {
+  public RequestSource source() {
     return loop.sourceOf(call);
   }
 
@@ -267,9 +267,7 @@ public final class UnaryCall implements OpenCall {
             loop.runAfterReading(() -> continueOnLoop(step));
           }
         };
-    if (!room.await(isExecuted() ? 0 : requestBytes, responseBytes, resume)) {
-      fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-    }
+    room.await(responseBytes, resume);
   }
 
   /** Sends a generated message as the response, and ends the call. */
@@ -287,6 +285,8 @@ public final class UnaryCall implements OpenCall {
       drop(response, "it is too large for any client");
     } else if (room.take(bytes, true)) {
       deliver(response);
+    } else if (ShortageStatus.of(call).equals(ShortageStatus.TRY_AGAIN)) {
+      fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     } else {
       drop(response, "the client is too far behind in reading responses");
     }
@@ -414,7 +414,9 @@ public final class UnaryCall implements OpenCall {
 
   /** After a write has had its effect, no error may look like a refusal. */
   Status failure(Status cause) {
-    return isExecuted() ? StatusMapper.responseDropped(cause.getDescription()) : cause;
+    return isExecuted()
+        ? StatusMapper.responseDropped(cause.getDescription())
+        : ShortageStatus.adapt(call, cause);
   }
 
   /**

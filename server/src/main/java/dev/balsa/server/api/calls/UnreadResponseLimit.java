@@ -41,9 +41,6 @@ public final class UnreadResponseLimit {
   /** A connection without unread responses gets one of this size even if the reserve is used up. */
   public static final int GUARANTEED_BYTES = 64 << 10;
 
-  /** The estimated memory of a waiting call without its request. */
-  private static final int CALL_BYTES = 2 << 10;
-
   /** A connection with less than this share of the total limit unread loses no response. */
   private static final int SMALL_SHARE = 16;
 
@@ -55,8 +52,7 @@ public final class UnreadResponseLimit {
     private final long maxBytes;
     private final AtomicLong bytes = new AtomicLong();
 
-    /** The memory of all waiting calls, which has the same limits. */
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicLong waitingCalls = new AtomicLong();
 
     private final AtomicLong reserveBytes = new AtomicLong();
 
@@ -83,25 +79,25 @@ public final class UnreadResponseLimit {
       return bytes.get();
     }
 
-    /** The memory of the calls that wait for their clients to read. */
-    public long waitingBytes() {
-      return waitingBytes.get();
+    /** The number of calls that wait for their clients to read. */
+    public long waitingCalls() {
+      return waitingCalls.get();
     }
 
-    /** Adds to a counter of all connections, unless that exceeds one of the two limits. */
-    private boolean tryAdd(AtomicLong all, long ofConnection, long more) {
-      long sum = all.addAndGet(more);
+    /** Counts more bytes, unless that exceeds one of the two limits. */
+    private boolean tryAdd(long ofConnection, long more) {
+      long sum = bytes.addAndGet(more);
       if (ofConnection == 0 || (ofConnection + more <= maxBytes / 2 && sum <= maxBytes)) {
         return true;
       }
-      all.addAndGet(-more);
+      bytes.addAndGet(-more);
       return false;
     }
   }
 
   /** A call that waits for its client to read. */
   static final class Waiter {
-    private final long memoryBytes;
+
     private final long responseBytes;
     private final Runnable resume;
 
@@ -109,8 +105,8 @@ public final class UnreadResponseLimit {
      * @param responseBytes counted before the call resumes; 0 for a request that has not started
      * @param resume runs on any thread
      */
-    Waiter(long requestBytes, long responseBytes, Runnable resume) {
-      this.memoryBytes = CALL_BYTES + requestBytes;
+    Waiter(long responseBytes, Runnable resume) {
+
       this.responseBytes = responseBytes;
       this.resume = resume;
     }
@@ -128,7 +124,7 @@ public final class UnreadResponseLimit {
 
   private final Set<Waiter> requests = new LinkedHashSet<>();
   private final Set<Waiter> reads = new LinkedHashSet<>();
-  private long waitingBytes;
+
   private long fromReserve;
   private boolean isStarved;
 
@@ -171,8 +167,7 @@ public final class UnreadResponseLimit {
   }
 
   private boolean reserve(long responseBytes) {
-    boolean fits =
-        !lacksReserve(responseBytes) && total.tryAdd(total.bytes, bytes.get(), responseBytes);
+    boolean fits = !lacksReserve(responseBytes) && total.tryAdd(bytes.get(), responseBytes);
     if (fits) {
       bytes.addAndGet(responseBytes);
     }
@@ -204,17 +199,13 @@ public final class UnreadResponseLimit {
     return true;
   }
 
-  /** Resumes a call when there is room, perhaps at once; false if too many calls wait already. */
-  boolean await(Waiter call) {
+  /** Resumes a call when there is room, perhaps at once. Its transport has counted its memory. */
+  void await(Waiter call) {
     synchronized (this) {
-      if (!total.tryAdd(total.waitingBytes, waitingBytes, call.memoryBytes)) {
-        return false;
-      }
-      waitingBytes += call.memoryBytes;
+      total.waitingCalls.incrementAndGet();
       (call.responseBytes == 0 ? requests : reads).add(call);
     }
     resumeWaiters();
-    return true;
   }
 
   /** Removes a call that has ended, if it still waits. */
@@ -228,8 +219,7 @@ public final class UnreadResponseLimit {
   private synchronized boolean dequeue(Waiter call) {
     boolean waited = requests.remove(call) || reads.remove(call);
     if (waited) {
-      waitingBytes -= call.memoryBytes;
-      total.waitingBytes.addAndGet(-call.memoryBytes);
+      total.waitingCalls.decrementAndGet();
     }
     return waited;
   }
@@ -247,7 +237,7 @@ public final class UnreadResponseLimit {
   private synchronized List<Waiter> takeResumable() {
     // Before the attempt, so that no release after it is missed.
     setStarved(bytes.get() == 0 && !reads.isEmpty());
-    if (waitingBytes == 0) {
+    if (requests.isEmpty() && reads.isEmpty()) {
       return List.of();
     }
     List<Waiter> resumable = new ArrayList<>(isFull() ? Set.of() : requests);

@@ -13,7 +13,10 @@ import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.RequestParser;
 import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.CallIdentity;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * One write, from the proposal to the response.
@@ -28,6 +31,11 @@ import java.util.function.Function;
  * </pre>
  */
 public final class WriteCall implements CommandReply {
+
+  /** The pauses of a write that finds no room, which take five seconds in all. */
+  private static final long PAUSE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+  private static final int MAX_PAUSES = 20;
 
   private final ApiContext context;
   private final CommandKind kind;
@@ -44,6 +52,8 @@ public final class WriteCall implements CommandReply {
 
   /** Whether the command carries the caller's identity; written before the command is proposed. */
   private boolean authenticated;
+
+  private int pauses;
 
   private WriteCall(
       ApiContext context,
@@ -93,6 +103,7 @@ public final class WriteCall implements CommandReply {
   }
 
   private void propose() {
+    restoreRequest();
     if (context.authorizer().isAuthDisabled()) {
       if (call.isOutcomeLoggable()) {
         context.writes().propose(kind, body, this);
@@ -111,12 +122,16 @@ public final class WriteCall implements CommandReply {
     }
   }
 
-  private void proposeAuthenticated() {
+  private void restoreRequest() {
     if (entry != null) {
       body = CommandCodec.bodyOf(entry);
       accessRule = kind == CommandKind.PUT ? PermissionCheck.put(body) : PermissionCheck.txn(body);
       entry = null;
     }
+  }
+
+  private void proposeAuthenticated() {
+    restoreRequest();
     authenticated = true;
     context
         .authorizer()
@@ -187,7 +202,7 @@ public final class WriteCall implements CommandReply {
           && !authenticated
           && !context.authorizer().isAuthDisabled()) {
         proposeAuthenticated();
-      } else {
+      } else if (failed.error() != EtcdError.REQUEST_TOO_MANY_REQUESTS || !proposeLater()) {
         call.fail(failed.error());
       }
     } else if (late) {
@@ -195,5 +210,22 @@ public final class WriteCall implements CommandReply {
     } else {
       call.answer(response.apply(outcome)); // an exception here ends the call: continueOnLoop
     }
+  }
+
+  /**
+   * Repeats a write for which the member had no room, because etcd's clients do not. The transport
+   * counts the request meanwhile.
+   *
+   * @return false if it has waited long enough, or comes from a client in this JVM, which repeats
+   *     it
+   */
+  private boolean proposeLater() {
+    Runnable step = () -> call.continueOnLoop(this::propose);
+    Supplier<Runnable> open = call.whileOpen(step);
+    return ++pauses <= MAX_PAUSES
+        && call.loop()
+            .runLater(
+                () -> Optional.ofNullable(open.get()).ifPresent(Runnable::run),
+                pauses * PAUSE_STEP_NANOS);
   }
 }

@@ -1,9 +1,9 @@
 package dev.balsa.server.api.gateway;
 
 import dev.balsa.server.api.calls.BackgroundQueue;
+import dev.balsa.server.api.calls.ShortageStatus;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.wire.GrpcTimeout;
-import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -87,7 +87,7 @@ public final class Gateway {
       return call;
     }
     if (!call.convert(() -> call.execute(beginning(call, route, body, metadata)), () -> {})) {
-      call.refuse(EtcdError.REQUEST_TOO_MANY_REQUESTS.status()); // ends its timeout, too
+      call.refuse(ShortageStatus.of(call)); // ends its timeout, too
     }
     return call;
   }

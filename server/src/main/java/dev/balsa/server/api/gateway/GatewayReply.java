@@ -30,6 +30,9 @@ public interface GatewayReply {
    */
   void line(int httpStatus, String json);
 
+  /** Announces the length of a line that follows in parts, without its line break. */
+  default void beginLine(long jsonBytes) {}
+
   /**
    * Sends a part of a large message, with the status 200.
    *

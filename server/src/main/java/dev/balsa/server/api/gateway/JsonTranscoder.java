@@ -76,6 +76,12 @@ final class JsonTranscoder {
     cut(parts);
   }
 
+  /** The length of the brackets that would end the outermost message between two of its fields. */
+  int closingBytes() {
+    FieldDescriptor last = open.element().last;
+    return (last != null && last.isRepeated() ? 1 : 0) + (isLine ? 2 : 1);
+  }
+
   private void field(CodedInputStream in, List<byte[]> parts) throws IOException {
     Open message = open.element();
     int tag = in.readTag();

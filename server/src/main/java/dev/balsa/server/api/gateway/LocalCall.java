@@ -1,10 +1,10 @@
 package dev.balsa.server.api.gateway;
 
 import dev.balsa.server.api.calls.BackgroundQueue;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.calls.ShortageStatus;
 import dev.balsa.server.api.wire.PieceSink;
+import dev.balsa.server.api.wire.PiecewiseMessage;
 import dev.balsa.server.api.wire.WireMessage;
-import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -49,8 +49,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicInteger unsentPieces = new AtomicInteger();
 
-  /** Large messages that count as unread. The handler waits for them, or it would be refused. */
-  private final AtomicInteger held = new AtomicInteger();
+  private final StreamBacklog backlog;
 
   /** The conversion that waits for a thread. */
   private final AtomicReference<Runnable> conversion = new AtomicReference<>();
@@ -70,6 +69,9 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
 
   /** Converts the message that is sent in pieces; for the thread that sends them. */
   private JsonTranscoder transcoder;
+
+  /** Has measured that message; null for a unary call. */
+  private JsonLength length;
 
   /** Whether the client has received a part of a message, but not all of it. */
   private boolean inMessage;
@@ -93,6 +95,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
     this.converters = converters;
     this.reply = reply;
     this.connection = reply.connection();
+    this.backlog = new StreamBacklog(route, connection, this::writable, this::reset);
   }
 
   /** Announces that further messages will arrive one by one. To be called before the start. */
@@ -113,7 +116,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
       return;
     }
     if (messages.size() > Gateway.MAX_MESSAGES) {
-      stop(Status.RESOURCE_EXHAUSTED.withDescription("too many pending messages"));
+      stop(Status.UNAVAILABLE.withDescription("too many pending messages"));
       return;
     }
     inputOpen = route.takesMany();
@@ -154,6 +157,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
 
   private void ended() {
     ended = true;
+    backlog.close();
     conversion.set(null);
     if (alarm != null) {
       alarm.cancel(false);
@@ -190,6 +194,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
       return;
     }
     messages.addAll(first);
+    backlog.open();
     listener = method.getServerCallHandler().startCall(this, headers);
     listener.onReady();
     deliver();
@@ -237,52 +242,40 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
     return reply.isReady()
         && inFlight.get() < MAX_IN_FLIGHT
         && unsentPieces.get() == 0
-        && held.get() == 0;
+        && backlog.hasRoom();
   }
 
   @Override
   public void sendMessage(A message) {
-    Runnable sent = hold(message instanceof WireMessage wire ? wire.size() : 0);
-    if (sent != null) {
-      inFlight.incrementAndGet();
-      inOrder(() -> send(message, sent));
-    }
+    Runnable sent = backlog.hold(message instanceof WireMessage wire ? wire.size() : 0);
+    inFlight.incrementAndGet();
+    inOrder(() -> send(message, sent));
   }
 
-  /**
-   * Counts a large message of a stream as unread; a unary call counts its own.
-   *
-   * @return to be run when it has left; null if it has no room, and the call ends
-   */
-  private Runnable hold(long messageBytes) {
-    long bytes = UnreadResponseLimit.jsonBytes(messageBytes);
-    UnreadResponseLimit unread = connection.get(UnreadResponseLimit.ATTRIBUTE);
-    if (unread == null || !route.answersMany() || messageBytes <= Gateway.LARGE_BYTES) {
-      return () -> {};
-    } else if (unread.add(bytes)) {
-      held.incrementAndGet();
-      return () -> {
-        held.decrementAndGet();
-        unread.remove(bytes);
-      };
+  @Override
+  public Runnable expect(PiecewiseMessage message) {
+    if (route.answersMany()) {
+      length = new JsonLength(route);
+      message.showFields(length);
     }
-    inOrder(() -> stop(EtcdError.REQUEST_TOO_MANY_REQUESTS.status()));
-    return null;
+    return backlog.reserve(message.memoryBytes());
+  }
+
+  @Override
+  public long progress() {
+    return backlog.progress();
   }
 
   @Override
   public void sendPiece(WireMessage piece, long offset, long size, Runnable sent) {
-    Runnable release = hold(piece.size());
-    if (release == null) {
-      inOrder(sent);
-      return;
-    }
+    long lineBytes = length == null ? 0 : length.bytes();
     if (offset == 0) {
       transcoder =
           new JsonTranscoder(route.response().getDescriptorForType(), size, route.answersMany());
     }
     List<byte[]> parts = new ArrayList<>();
     transcoder.convert(piece.toByteArray(), parts);
+    Runnable release = backlog.hold(piece.size());
     boolean completes = offset + piece.size() == size;
     unsentPieces.incrementAndGet();
     ArrayDeque<byte[]> unwritten = new ArrayDeque<>(parts);
@@ -291,6 +284,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
           printing = true;
           write(
               unwritten,
+              lineBytes,
               completes,
               () -> {
                 release.run();
@@ -300,18 +294,21 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
   }
 
   /** Writes one part at a time, because the socket needs a copy of each in direct memory. */
-  private void write(ArrayDeque<byte[]> parts, boolean completes, Runnable sent) {
+  private void write(ArrayDeque<byte[]> parts, long lineBytes, boolean completes, Runnable sent) {
     if (ended || parts.isEmpty()) {
       unsentPieces.decrementAndGet();
       printed(sent);
       writable();
       return;
     }
+    if (!inMessage && route.answersMany()) {
+      reply.beginLine(lineBytes);
+    }
     byte[] part = parts.remove();
     started = true;
     inMessage = !completes || !parts.isEmpty();
-    reply.part(
-        part, !inMessage, route.answersMany(), () -> execute(() -> write(parts, completes, sent)));
+    Runnable next = () -> execute(() -> write(parts, lineBytes, completes, sent));
+    reply.part(part, !inMessage, route.answersMany(), backlog.writing(next));
   }
 
   @Override
@@ -372,7 +369,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
     if (!convert(() -> printInBackground(in, sent), () -> execute(() -> printed(sent)))) {
       printing = false;
       sent.run();
-      stop(EtcdError.REQUEST_TOO_MANY_REQUESTS.status());
+      stop(ShortageStatus.of(this));
     }
   }
 
@@ -385,7 +382,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
           () -> {
             unsentPieces.incrementAndGet();
             inFlight.decrementAndGet();
-            write(parts, true, sent);
+            write(parts, JsonLength.of(parts), true, sent);
           };
     } catch (RuntimeException e) { // the client waits for the end
       LOG.error("failed to encode response as JSON", e);

@@ -65,6 +65,8 @@ final class AuthService {
   /** Hashes passwords on at most half of the background threads. */
   private final BackgroundQueue work;
 
+  private final PasswordChecks checks = new PasswordChecks(Passwords::matches);
+
   AuthService(ApiContext context) {
     this.context = context;
     this.reads = new ReadPath(context);
@@ -209,7 +211,8 @@ final class AuthService {
 
   private void authenticate(byte[] bytes, UnaryCall call) throws IOException {
     AuthenticateRequest request = AuthenticateRequest.parseFrom(bytes);
-    LogInFlow flow = new LogInFlow(context, work, call, request.getName(), request.getPassword());
+    LogInFlow flow =
+        new LogInFlow(context, work, checks, call, request.getName(), request.getPassword());
     reads.view(false, call, flow::start);
   }
 

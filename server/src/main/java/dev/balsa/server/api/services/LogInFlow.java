@@ -13,10 +13,10 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.auth.AuthSnapshot;
-import dev.balsa.server.state.auth.Passwords;
 import dev.balsa.server.state.auth.TokenException;
 import dev.balsa.server.state.command.InternalAuthenticateRequest;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -47,15 +47,22 @@ final class LogInFlow {
 
   private final ApiContext context;
   private final BackgroundQueue work;
+  private final PasswordChecks checks;
   private final UnaryCall call;
   private final String user;
   private final String password;
   private int attempts;
 
   LogInFlow(
-      ApiContext context, BackgroundQueue work, UnaryCall call, String user, String password) {
+      ApiContext context,
+      BackgroundQueue work,
+      PasswordChecks checks,
+      UnaryCall call,
+      String user,
+      String password) {
     this.context = context;
     this.work = work;
+    this.checks = checks;
     this.call = call;
     this.user = user;
     this.password = password;
@@ -71,8 +78,11 @@ final class LogInFlow {
       refuse(EtcdError.AUTH_FAILED);
     } else if (known.getOptions().getNoPassword()) {
       refuse(EtcdError.NO_PASSWORD_USER);
-    } else if (!work.submit(call.whileOpen(() -> compare(now, known)))) {
-      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    } else {
+      BooleanSupplier matches = checks.of(call.source(), password, known.getPassword());
+      if (!work.submit(call.whileOpen(() -> compare(now, matches)))) {
+        call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      }
     }
   }
 
@@ -81,9 +91,9 @@ final class LogInFlow {
     call.fail(error);
   }
 
-  private void compare(AuthSnapshot now, User known) {
+  private void compare(AuthSnapshot now, BooleanSupplier matches) {
     try {
-      if (!Passwords.matches(password, known.getPassword())) {
+      if (!matches.getAsBoolean()) {
         refuse(EtcdError.AUTH_FAILED);
         return;
       }

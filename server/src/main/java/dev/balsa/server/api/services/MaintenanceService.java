@@ -40,7 +40,6 @@ import dev.balsa.server.state.apply.MemberInfo;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -52,15 +51,15 @@ final class MaintenanceService {
   /** A snapshot under way takes about an eighth of this, also while its client does not read. */
   private static final int HEAP_BYTES_PER_SNAPSHOT = 8 << 20;
 
-  private final Semaphore snapshots =
-      new Semaphore(
-          (int) Math.min(1 << 20, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_SNAPSHOT));
+  private final SnapshotQueue snapshots;
 
   private final ApiContext context;
   private final ReadPath reads;
 
   MaintenanceService(ApiContext context) {
     this.context = context;
+    this.snapshots =
+        new SnapshotQueue(context, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_SNAPSHOT);
     this.reads = new ReadPath(context);
   }
 
@@ -83,14 +82,9 @@ final class MaintenanceService {
   private void snapshot(byte[] bytes, StreamCall call, Consumer<Runnable> onReady)
       throws IOException {
     RequestChecks.verify(SnapshotRequest.parser(), bytes);
-    if (!context.authorizer().isPermitted(call, CallAuthorizer.ROOT)) {
-      return;
-    } else if (!snapshots.tryAcquire()) {
-      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-      return;
+    if (context.authorizer().isPermitted(call, CallAuthorizer.ROOT)) {
+      snapshots.add(call, onReady);
     }
-    call.onEnd(snapshots::release);
-    onReady.accept(SnapshotStream.start(context, call)::proceed);
   }
 
   private void alarm(byte[] bytes, UnaryCall call) throws IOException {

@@ -1,6 +1,8 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.server.api.calls.CallAuthorizer;
+import dev.balsa.server.api.calls.FairSemaphore;
+import dev.balsa.server.api.calls.MemoryPool;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.Credentials;
 
@@ -8,8 +10,9 @@ import dev.balsa.server.state.auth.Credentials;
  * The memory of one connection's open calls with their requests, and of what is still arriving.
  *
  * <p>With authentication, a connection is anonymous until it presents a valid token or certificate.
- * Anonymous connections have a small pool of their own, so they take nothing from users. For the
- * connection's event loop.
+ * Its calls are bound to be denied, so they have a small pool of their own. That does not hold for
+ * log-ins and for tokens that another member has just issued: they may take half of the memory of
+ * users. For the connection's event loop.
  */
 final class ConnectionMemory {
   /** The most for an anonymous connection: about a hundred calls. */
@@ -20,40 +23,57 @@ final class ConnectionMemory {
 
   private final Connections port;
   private final String commonName;
+
+  /** The memory that this one is {@link #unverified} of; otherwise null. */
+  private final ConnectionMemory owner;
+
   private MemoryPool pool;
   private long heldBytes;
   private boolean identified;
 
-  /** The latest credentials, until the connection is identified. */
+  /** The latest credentials. */
   private Credentials presented = Credentials.NONE;
 
   /**
    * @param commonName the name in the client's certificate; null if there is none
    */
   ConnectionMemory(Connections port, String commonName) {
+    this(port, commonName, null);
+  }
+
+  private ConnectionMemory(Connections port, String commonName, ConnectionMemory owner) {
+    this.owner = owner;
     this.port = port;
     this.commonName = commonName;
     this.pool = port.anonymousMemory();
   }
 
-  /** Memory of the same connection that is counted apart. */
-  ConnectionMemory separate() {
-    return new ConnectionMemory(port, commonName);
+  /** Memory for the calls that may identify this connection, which its others cannot keep out. */
+  ConnectionMemory unverified() {
+    return new ConnectionMemory(port, commonName, this);
   }
 
-  boolean isEmpty() {
-    return heldBytes == 0;
+  FairSemaphore turns() {
+    return port.turns(isAnonymous());
+  }
+
+  /** Whether clients should send little without being asked for it. */
+  boolean isScarce() {
+    return port.userMemory().isHalfFull() || port.unverifiedMemory().isHalfFull();
   }
 
   /** Whether authentication is enabled, and the connection has shown no valid credentials. */
   boolean isAnonymous() {
+    if (owner != null) {
+      return owner.isAnonymous();
+    }
     return !identified && port.authorizer() != null && !port.authorizer().isAuthDisabled();
   }
 
   /** Checks the token of a new call, which is null if it has none. */
   void identify(String token) {
+    presented = new Credentials(token, commonName);
     if (isAnonymous()) {
-      presented = new Credentials(token, commonName);
       identified = port.authorizer().refusal(presented, CallAuthorizer.KNOWN) == null;
     }
   }
@@ -61,14 +81,14 @@ final class ConnectionMemory {
   /** Counts more bytes; false if the call that needs them has to be refused. */
   boolean tryHold(long bytes) {
     long total = heldBytes + bytes;
-    if (total > GUARANTEED_BYTES) {
+    if (total > GUARANTEED_BYTES && owner == null) {
       identify(presented.token()); // this member may have caught up with it
     }
     boolean anonymous = isAnonymous();
-    use(anonymous ? port.anonymousMemory() : port.userMemory());
+    boolean denied = anonymous && owner == null && !mayBeValid();
+    use(denied ? port.anonymousMemory() : anonymous ? port.unverifiedMemory() : port.userMemory());
     if (total > GUARANTEED_BYTES
-        && (!pool.hasRoom(heldBytes, bytes)
-            || (anonymous && total > ANONYMOUS_BYTES && !mayBeValid()))) {
+        && (!pool.hasRoom(heldBytes, bytes) || (denied && total > ANONYMOUS_BYTES))) {
       return false;
     }
     heldBytes = total;
@@ -77,7 +97,7 @@ final class ConnectionMemory {
   }
 
   /** Whether the token may be valid all the same: another member may have just issued it. */
-  private boolean mayBeValid() {
+  boolean mayBeValid() {
     return port.authorizer().isBehind(presented);
   }
 
@@ -96,10 +116,16 @@ final class ConnectionMemory {
 
   /** The error for a refused call: the one that makes a client log in, if that would help. */
   EtcdError refusal() {
+    return refusal(presented.token());
+  }
+
+  /** The same for a call with this token, which is null if it has none. */
+  EtcdError refusal(String token) {
+    Credentials own = new Credentials(token, commonName);
     EtcdError unknown =
-        isAnonymous() && !mayBeValid()
-            ? port.authorizer().refusal(presented, CallAuthorizer.KNOWN)
-            : null;
+        port.authorizer() == null || port.authorizer().isBehind(own)
+            ? null
+            : port.authorizer().refusal(own, CallAuthorizer.KNOWN);
     return unknown == null ? EtcdError.REQUEST_TOO_MANY_REQUESTS : unknown;
   }
 }

@@ -1,7 +1,9 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.server.api.calls.ReplyLoop;
+import dev.balsa.server.api.calls.SocketProgress;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.calls.UnsentMessages;
 import dev.balsa.server.platform.tls.CertificateSubject;
 import dev.balsa.server.platform.tls.HandshakeHandler;
 import dev.balsa.server.platform.tls.TlsServer;
@@ -11,6 +13,7 @@ import io.grpc.Grpc;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.util.AttributeKey;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLSession;
 
@@ -24,6 +27,8 @@ import javax.net.ssl.SSLSession;
 record ConnectionSecurity(SSLSession session, String caller) {
 
   static final ConnectionSecurity NONE = new ConnectionSecurity(null, null);
+
+  private static final AttributeKey<Attributes> OF_HTTP = AttributeKey.valueOf("dev.balsa.http");
 
   static ConnectionSecurity of(TlsServer tls, SSLSession session) {
     X509Certificate shown =
@@ -49,7 +54,10 @@ record ConnectionSecurity(SSLSession session, String caller) {
             .set(
                 ReplyLoop.ATTRIBUTE,
                 new ReplyLoop(tasks, channel.eventLoop()::inEventLoop, tasks::schedule))
-            .set(UnsentMessages.ATTRIBUTE, new UnsentMessages(rules.connections().unsent(), tasks))
+            .set(
+                UnsentMessages.ATTRIBUTE,
+                new UnsentMessages(rules.connections().unsent(), tasks::schedule))
+            .set(SocketProgress.ATTRIBUTE, new TcpProgress(channel))
             .set(GrpcJavaCall.Handover.ATTRIBUTE, new GrpcJavaCall.Handover())
             .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(rules.unread()));
     if (session != null) {
@@ -62,10 +70,25 @@ record ConnectionSecurity(SSLSession session, String caller) {
     return attributes.build();
   }
 
+  /** Creates what the connection's requests that are not gRPC share. */
+  void prepareHttp(PortRules rules, Channel channel) {
+    ReplyLoop.Scheduler alarm = new ConnectionTasks(channel)::schedule;
+    channel
+        .attr(OF_HTTP)
+        .set(
+            Attributes.newBuilder()
+                .set(ReplyLoop.ATTRIBUTE, ReplyLoop.withoutThread(alarm))
+                .set(
+                    UnsentMessages.ATTRIBUTE,
+                    new UnsentMessages(rules.connections().unsent(), alarm))
+                .set(SocketProgress.ATTRIBUTE, new TcpProgress(channel))
+                .build());
+  }
+
   /** The attributes of requests that are not gRPC, which the certificate does not authenticate. */
   Attributes httpAttributes(Http1Settings http, Channel channel) {
     Attributes.Builder attributes =
-        Attributes.newBuilder()
+        channel.attr(OF_HTTP).get().toBuilder()
             .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(http.unread()));
     if (channel.remoteAddress() != null) {
       attributes.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress());

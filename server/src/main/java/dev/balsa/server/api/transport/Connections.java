@@ -1,6 +1,9 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.server.api.calls.CallAuthorizer;
+import dev.balsa.server.api.calls.FairSemaphore;
+import dev.balsa.server.api.calls.MemoryPool;
+import dev.balsa.server.api.calls.UnsentMessages;
 import dev.balsa.server.platform.env.ConnectionLimit;
 import dev.balsa.server.platform.env.RequestHeap;
 import dev.balsa.server.platform.tls.RejectedConnections;
@@ -16,7 +19,9 @@ final class Connections {
   private static final int ANONYMOUS_HEAP_DIVISOR = 32;
   private static final int UNSENT_HEAP_DIVISOR = 4;
 
-  /** Room for a request with a token that this member cannot verify yet. */
+  /** The part of the memory for open calls that large requests may fill by taking turns. */
+  private static final int TURNS_DIVISOR = 4;
+
   private static final int MIN_ANONYMOUS_BYTES = 4 << 20;
 
   /** An idle connection takes about a third of this. */
@@ -27,6 +32,9 @@ final class Connections {
   private final CallAuthorizer authorizer;
   private final MemoryPool userMemory;
   private final MemoryPool anonymousMemory;
+  private final MemoryPool unverifiedMemory;
+  private final FairSemaphore userTurns;
+  private final FairSemaphore anonymousTurns;
   private final UnsentMessages.Shared unsent;
 
   /**
@@ -47,6 +55,9 @@ final class Connections {
             (int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_CONNECTION));
     unsent = new UnsentMessages.Shared(heapBytes / UNSENT_HEAP_DIVISOR);
     userMemory = new MemoryPool(requestHeapBytes / USERS_HEAP_DIVISOR);
+    unverifiedMemory = userMemory.half();
+    userTurns = new FairSemaphore(userMemory.maxBytes() / TURNS_DIVISOR);
+    anonymousTurns = new FairSemaphore(unverifiedMemory.maxBytes() / TURNS_DIVISOR);
     anonymousMemory =
         new MemoryPool(Math.max(MIN_ANONYMOUS_BYTES, heapBytes / ANONYMOUS_HEAP_DIVISOR));
   }
@@ -61,6 +72,16 @@ final class Connections {
 
   MemoryPool userMemory() {
     return userMemory;
+  }
+
+  /** For log-ins, and for calls with a token that this member cannot verify yet. */
+  MemoryPool unverifiedMemory() {
+    return unverifiedMemory;
+  }
+
+  /** The bytes of the {@link LargeRequests} that have their turn. */
+  FairSemaphore turns(boolean anonymous) {
+    return anonymous ? anonymousTurns : userTurns;
   }
 
   MemoryPool anonymousMemory() {

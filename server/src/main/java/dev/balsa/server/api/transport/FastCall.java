@@ -39,6 +39,7 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> implements PieceSink {
 
   protected final FastResponseWriter responses;
   protected final Http2Stream stream;
+  private volatile int progress;
   private final ServerMethodDefinition<Q, A> method;
   private final FastRequestHead request;
 
@@ -184,6 +185,16 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> implements PieceSink {
 
   PieceWriter pieces() {
     return new PieceWriter(responses, stream);
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes it
+  void progressed() {
+    progress++;
+  }
+
+  @Override
+  public long progress() {
+    return progress;
   }
 
   @Override

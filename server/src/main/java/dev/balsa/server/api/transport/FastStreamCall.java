@@ -1,6 +1,8 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.api.calls.SocketProgress;
 import dev.balsa.server.api.calls.StatusMapper;
+import dev.balsa.server.api.calls.UnsentMessages;
 import dev.balsa.server.api.wire.BatchSink;
 import dev.balsa.server.api.wire.WireMessage;
 import io.grpc.Metadata;
@@ -29,9 +31,6 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
 
   /** The same threshold as in grpc-java: with more unsent bytes the handler should wait. */
   private static final int READY_BYTES = 32 << 10;
-
-  /** A client that takes this much of a message is reading, however large the message is. */
-  private static final int PROGRESS_BYTES = 32 << 10;
 
   private final UnsentMessages ofConnection;
 
@@ -205,7 +204,9 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
 
   @Override
   public void resetIfStalled() {
-    if (stalled && unsent.get() > 0) {
+    if (stalled
+        && unsent.get() > 0
+        && !SocketProgress.of(responses.attributes()).isDraining(UnsentMessages.STALL_NANOS)) {
       reset();
     }
     stalled = unsent.get() > 0;
@@ -235,7 +236,7 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
   @Override
   public void sendPiece(WireMessage piece, long offset, long size, Runnable sent) {
     List<ByteBuf> chunks = pieces().pack(piece, offset, size);
-    int bytes = sizeOf(chunks);
+    int bytes = PieceWriter.sizeOf(chunks);
     unsent.addAndGet(bytes);
     ofConnection.add(bytes);
     Runnable left =
@@ -243,39 +244,24 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
           left(bytes);
           sent.run();
         };
-    inOrder(chunks, () -> write(chunks, bytes, left));
+    inOrder(chunks, () -> write(chunks, left));
   }
 
   private void send(List<ByteBuf> chunks) {
-    int bytes = sizeOf(chunks);
+    int bytes = PieceWriter.sizeOf(chunks);
     unsent.addAndGet(bytes);
     ofConnection.add(bytes);
-    inOrder(chunks, () -> write(chunks, bytes, () -> left(bytes)));
+    inOrder(chunks, () -> write(chunks, () -> left(bytes)));
   }
 
-  private void write(List<ByteBuf> chunks, int bytes, Runnable left) {
-    if (bytes <= 2 * PROGRESS_BYTES) {
-      responses.write(stream, chunks, left);
-      return;
-    }
-    int rest = bytes;
-    for (ByteBuf chunk : chunks) {
-      while (chunk.isReadable()) {
-        ByteBuf part = chunk.readRetainedSlice(Math.min(PROGRESS_BYTES, chunk.readableBytes()));
-        rest -= part.readableBytes();
-        responses.write(stream, List.of(part), rest == 0 ? left : () -> stalled = false);
-      }
-      chunk.release();
-    }
+  private void write(List<ByteBuf> chunks, Runnable left) {
+    pieces().write(chunks, true, this::progressed, left);
   }
 
-  /** A loop, because a stream pipeline is a measurable part of a lease renewal or an event. */
-  private static int sizeOf(List<ByteBuf> chunks) {
-    int bytes = 0;
-    for (ByteBuf chunk : chunks) {
-      bytes += chunk.readableBytes();
-    }
-    return bytes;
+  @Override
+  void progressed() {
+    super.progressed();
+    stalled = false;
   }
 
   private void left(int bytes) {

@@ -67,7 +67,7 @@ final class FastUnaryCall<Q, A> extends FastCall<Q, A> {
             hasPieces = true;
             responses.begin(stream);
           }
-          pieces().write(chunks, !hasTrailers, sent);
+          pieces().write(chunks, !hasTrailers, this::progressed, sent);
         });
   }
 

@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +36,10 @@ final class GatewayExchange implements GatewayReply {
   private final BiConsumer<PageResponse, HttpRequestIn> whole;
   private final Consumer<HttpRequestIn> streamed;
   private boolean started;
+
+  /** The size line of a chunk whose first part is next; otherwise empty. */
+  private String chunkHead = "";
+
   private GatewayCall call;
 
   /**
@@ -91,11 +96,35 @@ final class GatewayExchange implements GatewayReply {
   }
 
   @Override
+  public void beginLine(long jsonBytes) {
+    chunkHead = Long.toHexString(jsonBytes + 1) + "\r\n";
+  }
+
+  /**
+   * A line is one chunk, as in etcd, because clients such as etcd3gw parse each chunk alone.
+   * Netty's encoder would make a chunk of each part, so the parts of a line bypass it.
+   */
+  @Override
   public void part(byte[] json, boolean last, boolean isLine, Runnable sent) {
     begin(200);
-    byte[] after = last && isLine ? new byte[] {'\n'} : new byte[0];
-    ctx.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(json, after)))
-        .addListener(written -> sent.run());
+    ChannelHandlerContext encoder = ctx.pipeline().context(HttpServerCodec.class); // null if closed
+    ChannelFuture written;
+    if (isLine && !request.http10() && encoder != null) {
+      byte[] head = ascii(chunkHead);
+      chunkHead = "";
+      written =
+          encoder.writeAndFlush(Unpooled.wrappedBuffer(head, json, ascii(last ? "\n\r\n" : "")));
+    } else {
+      written =
+          ctx.writeAndFlush(
+              new DefaultHttpContent(
+                  Unpooled.wrappedBuffer(json, ascii(last && isLine ? "\n" : ""))));
+    }
+    written.addListener(done -> sent.run());
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
   }
 
   @Override

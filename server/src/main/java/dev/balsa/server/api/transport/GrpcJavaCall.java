@@ -44,6 +44,7 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
 
   private final PieceWriter writer;
   private volatile boolean hasPieces;
+  private volatile int progress;
 
   /** Steps that wait until grpc-java has written the headers. For the event loop. */
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>(0);
@@ -92,7 +93,7 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
   public void sendPiece(WireMessage piece, long offset, long size, Runnable sent) {
     hasPieces = true;
     List<ByteBuf> chunks = writer.pack(piece, offset, size);
-    afterHeaders(chunks, () -> writer.write(chunks, true, sent));
+    afterHeaders(chunks, () -> writer.write(chunks, true, this::progressed, sent));
   }
 
   @Override
@@ -102,6 +103,16 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
     } else {
       super.close(status, trailers);
     }
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes it
+  private void progressed() {
+    progress++;
+  }
+
+  @Override
+  public long progress() {
+    return progress;
   }
 
   @Override

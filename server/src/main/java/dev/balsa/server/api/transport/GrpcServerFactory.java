@@ -6,10 +6,12 @@ import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.LimitSettings;
+import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.GrpcPorts;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -46,12 +48,6 @@ final class GrpcServerFactory {
    * FrameFloodLimit}.
    */
   private static final int ANY_RESETS = Integer.MAX_VALUE;
-
-  /**
-   * The initial flow-control window of a connection; it grows automatically with the
-   * bandwidth-delay product.
-   */
-  private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
 
   private final ListenSettings settings;
   private final ApiServices api;
@@ -105,6 +101,9 @@ final class GrpcServerFactory {
                 listeners.stream().map(Listener::address).toList(), loops.group(), loops.sockets())
             .protocolNegotiator(new PortNegotiator(rules(first)));
     calls.ifPresentOrElse(builder::executor, builder::directExecutor);
+    if (!Epoll.isAvailable() && ChannelTypes.isTcp(first.address())) {
+      builder.withChildOption(ChannelOption.SO_SNDBUF, TcpProgress.FALLBACK_BUFFER_BYTES);
+    }
     return limited(builder)
         .withOption(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
         .withChildOption(ChannelOption.WRITE_SPIN_COUNT, WRITES_PER_TURN)
@@ -117,7 +116,7 @@ final class GrpcServerFactory {
     BalsaConfig config = settings.config();
     builder
         .handshakeTimeout(GRPC_HANDSHAKE_DAYS, TimeUnit.DAYS)
-        .initialFlowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+        .flowControlWindow(RequestWindows.USUAL_BYTES)
         .maxConcurrentCallsPerConnection(
             (int)
                 Math.min(

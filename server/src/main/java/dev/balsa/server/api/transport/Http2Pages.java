@@ -21,8 +21,8 @@ import java.util.List;
  * It is a frame listener in front of grpc-java that takes the requests that are not gRPC and passes
  * everything else on. For the connection's event loop.
  *
- * <p>There may be {@value #MAX_REQUESTS} such requests at once, with bodies of together at most the
- * size limit of one; a request beyond that is refused and may be sent again.
+ * <p>There may be {@value #MAX_REQUESTS} such requests at once; a request beyond that is refused
+ * and may be sent again.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a channel that fails closes, and that is noticed
 final class Http2Pages extends Http2FrameListenerDecorator {
@@ -35,7 +35,6 @@ final class Http2Pages extends Http2FrameListenerDecorator {
   private final PortRules rules;
   private final ConnectionSecurity security;
   private final IntObjectMap<Http2Exchange> exchanges = new IntObjectHashMap<>();
-  private int heldBytes;
 
   /**
    * Whether there is a listener for the end of the connection: one, however many requests there
@@ -149,11 +148,11 @@ final class Http2Pages extends Http2FrameListenerDecorator {
       return super.onDataRead(ctx, streamId, data, padding, end);
     }
     int consumed = data.readableBytes() + padding;
-    if (heldBytes + data.readableBytes() > rules.http().maxBodyBytes()) {
+    if (exchange.heldBytes() + data.readableBytes() > rules.http().maxBodyBytes()) {
       ended(exchange);
       reset(ctx, streamId, Http2Error.ENHANCE_YOUR_CALM);
     } else {
-      heldBytes += data.readableBytes();
+
       exchange.take(data);
       arrived(exchange, end);
     }
@@ -167,9 +166,7 @@ final class Http2Pages extends Http2FrameListenerDecorator {
   }
 
   private void ended(Http2Exchange exchange) {
-    if (exchanges.remove(exchange.streamId()) != null) {
-      heldBytes -= exchange.heldBytes();
-    }
+    exchanges.remove(exchange.streamId());
   }
 
   private void reset(ChannelHandlerContext ctx, int streamId, Http2Error error) {

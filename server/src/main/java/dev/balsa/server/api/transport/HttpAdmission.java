@@ -4,8 +4,9 @@ import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.Credentials;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
 
@@ -14,7 +15,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
  * byte until it is served. It stands before the decoders, which report the end of each request. For
  * the connection's event loop.
  */
-final class HttpAdmission extends ChannelInboundHandlerAdapter {
+final class HttpAdmission extends ChannelDuplexHandler {
   /** The event for the handlers behind this one when a request has no room. */
   record Refused(EtcdError error) {}
 
@@ -31,8 +32,39 @@ final class HttpAdmission extends ChannelInboundHandlerAdapter {
   /** What follows is dropped. Closing at once would keep the client from reading the reason. */
   private boolean refused;
 
-  HttpAdmission(ConnectionMemory memory) {
+  private final Channel channel;
+  private final LargeRequests large;
+
+  /** The turn of the latest large request; null if there has been none. */
+  private LargeRequests.Turn turn;
+
+  HttpAdmission(ConnectionMemory memory, Channel channel) {
     this.memory = memory;
+    this.channel = channel;
+    this.large = new LargeRequests(memory, channel);
+  }
+
+  /** Leaves a large body in the socket until it has its turn. */
+  void expect(long bodyBytes) {
+    if (bodyBytes > RequestWindows.USUAL_BYTES && channel.config().isAutoRead()) {
+      endTurn();
+      channel.config().setAutoRead(false);
+      turn = large.await(bodyBytes - arrivedBytes, () -> channel.config().setAutoRead(true));
+    }
+  }
+
+  /** The decoders ask for more as long as their request is incomplete. */
+  @Override
+  public void read(ChannelHandlerContext ctx) {
+    if (turn == null || !turn.isWaiting() || channel.config().isAutoRead()) {
+      ctx.read();
+    }
+  }
+
+  private void endTurn() {
+    if (turn != null) {
+      turn.end();
+    }
   }
 
   /** Checks the credentials of a request whose headers have arrived. */
@@ -63,12 +95,15 @@ final class HttpAdmission extends ChannelInboundHandlerAdapter {
 
   /** No complete request is in memory any more. */
   void served() {
+    endTurn();
     memory.release(waitingBytes);
     waitingBytes = 0;
   }
 
   private void refuse(ChannelHandlerContext ctx) {
     refused = true;
+    endTurn();
+    channel.config().setAutoRead(true);
     ctx.pipeline().context(this).fireUserEventTriggered(new Refused(memory.refusal()));
   }
 
@@ -85,6 +120,9 @@ final class HttpAdmission extends ChannelInboundHandlerAdapter {
         return;
       }
       arrivedBytes += read.readableBytes();
+      if (turn != null) {
+        turn.arrived(read.readableBytes());
+      }
       ctx.fireChannelRead(Unpooled.copiedBuffer(read)); // the decoders would keep direct memory
     } finally {
       read.release();

@@ -1,6 +1,5 @@
 package dev.balsa.server.api.transport;
 
-import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -14,14 +13,14 @@ import java.util.function.IntFunction;
  */
 final class InflatedRequest<Q> extends ServerCall.Listener<Q> {
   private final ServerCall<Q, ?> call;
-  private final IntFunction<EtcdError> admission;
+  private final IntFunction<Status> admission;
   private ServerCall.Listener<Q> handler;
 
   /**
    * @param admission counts a request of this size; returns the refusal, or null if it has room
    */
   InflatedRequest(
-      ServerCall<Q, ?> call, IntFunction<EtcdError> admission, ServerCall.Listener<Q> handler) {
+      ServerCall<Q, ?> call, IntFunction<Status> admission, ServerCall.Listener<Q> handler) {
     this.call = call;
     this.admission = admission;
     this.handler = handler;
@@ -29,11 +28,11 @@ final class InflatedRequest<Q> extends ServerCall.Listener<Q> {
 
   @Override
   public void onMessage(Q message) {
-    EtcdError refusal = message instanceof byte[] bytes ? admission.apply(bytes.length) : null;
+    Status refusal = message instanceof byte[] bytes ? admission.apply(bytes.length) : null;
     if (refusal == null) {
       handler.onMessage(message);
     } else {
-      refuse(refusal.status());
+      refuse(refusal);
     }
   }
 

@@ -33,7 +33,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
           MalformedRequestFilter.attach(grpcHandler);
           GrpcFastPath.open(grpcHandler, rules.fastMethods(), known);
           known.get(GrpcJavaCall.Handover.ATTRIBUTE).admission =
-              StreamAdmission.attach(grpcHandler, memory);
+              StreamAdmission.attach(grpcHandler, memory, channel);
           return grpc.newHandler(grpcHandler);
         });
   }

@@ -187,6 +187,7 @@ final class PortSniffer extends ByteToMessageDecoder {
 
   private void becomeGrpc(ChannelHandlerContext ctx) {
     ctx.channel().config().setAllocator(new FrameAllocator(ctx.alloc(), rules.spares()));
+    security.prepareHttp(rules, ctx.channel());
     Attributes known = security.attributes(rules, ctx.channel());
     ConnectionMemory memory = new ConnectionMemory(rules.connections(), security.caller());
     ctx.pipeline()
@@ -221,9 +222,11 @@ final class PortSniffer extends ByteToMessageDecoder {
     while (pipeline.last() != this) {
       pipeline.removeLast(); // gRPC's buffer, which waits for a handshake that will not happen
     }
+    security.prepareHttp(rules, ctx.channel());
     HttpTimeouts timeouts = new HttpTimeouts();
     HttpAdmission admission =
-        new HttpAdmission(new ConnectionMemory(rules.connections(), security.caller()));
+        new HttpAdmission(
+            new ConnectionMemory(rules.connections(), security.caller()), ctx.channel());
     pipeline.addLast(
         timeouts,
         admission,

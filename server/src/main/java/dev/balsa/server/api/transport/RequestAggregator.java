@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMessage;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 
@@ -35,6 +36,8 @@ final class RequestAggregator extends HttpObjectAggregator {
     }
     if (message instanceof HttpMessage head) {
       admission.identify(head.headers());
+      long bodyBytes = head.decoderResult().isSuccess() ? HttpUtil.getContentLength(head, 0L) : 0;
+      admission.expect(bodyBytes <= maxContentLength() ? bodyBytes : 0);
     }
     if (message instanceof LastHttpContent) {
       admission.requestArrived();

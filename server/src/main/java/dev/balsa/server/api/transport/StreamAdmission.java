@@ -1,9 +1,15 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.api.calls.ShortageStatus;
+import dev.balsa.server.api.gateway.JsonMessages;
+import dev.balsa.server.api.pages.PageResponse;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.Credentials;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
@@ -13,8 +19,10 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 
@@ -42,34 +50,38 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
   private static final AsciiString KEEP_ALIVE =
       AsciiString.cached("/etcdserverpb.Lease/LeaseKeepAlive");
   private static final AsciiString LOG_IN = AsciiString.cached("/etcdserverpb.Auth/Authenticate");
+  private static final AsciiString HTTP_LOG_IN = AsciiString.cached("/v3/auth/authenticate");
 
   private final GrpcHttp2ConnectionHandler handler;
   private final Http2Connection connection;
   private final ConnectionMemory memory;
   private final Http2Connection.PropertyKey key;
 
-  /** For one log-in at a time, or streams with an expired token could keep out a new token. */
-  private final ConnectionMemory logIn;
+  private final ConnectionMemory unverified;
+  private final RequestWindows windows;
 
-  private StreamAdmission(GrpcHttp2ConnectionHandler handler, ConnectionMemory memory) {
+  private StreamAdmission(
+      GrpcHttp2ConnectionHandler handler, ConnectionMemory memory, Channel channel) {
     super(handler.decoder().frameListener());
     this.handler = handler;
     this.connection = handler.connection();
     this.memory = memory;
-    this.logIn = memory.separate();
+    this.unverified = memory.unverified();
+    this.windows = new RequestWindows(handler, memory, channel);
     this.key = connection.newKey();
   }
 
   /** Adds the admission in front of the present frame listeners. */
-  static StreamAdmission attach(GrpcHttp2ConnectionHandler handler, ConnectionMemory memory) {
-    StreamAdmission admission = new StreamAdmission(handler, memory);
+  static StreamAdmission attach(
+      GrpcHttp2ConnectionHandler handler, ConnectionMemory memory, Channel channel) {
+    StreamAdmission admission = new StreamAdmission(handler, memory, channel);
     handler.decoder().frameListener(admission);
     handler.connection().addListener(admission.new Ends());
     return admission;
   }
 
   /** Counts a request at its size after decompression; returns the refusal if it has no room. */
-  EtcdError holdRequest(Http2Stream stream, int bytes) {
+  Status holdRequest(Http2Stream stream, int bytes) {
     Held held = stream.getProperty(key);
     if (held == null || bytes <= held.requestBytes) {
       return null;
@@ -80,10 +92,35 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
     return null;
   }
 
-  private EtcdError refusalOf(Http2Headers request) {
-    return LOG_IN.contentEquals(request.path())
-        ? EtcdError.REQUEST_TOO_MANY_REQUESTS
-        : memory.refusal();
+  /**
+   * A call with a stale token gets the error that makes its client log in and repeat it. A watch
+   * would end for good with that error; its client learns of the token from an admitted one.
+   */
+  private Status refusalOf(Http2Headers request) {
+    String path = String.valueOf(request.path());
+    EtcdError error = memory.refusal(tokenOf(request));
+    return error == EtcdError.REQUEST_TOO_MANY_REQUESTS
+            || isLogIn(request)
+            || WATCH.contentEquals(path)
+        ? ShortageStatus.of(path)
+        : error.status();
+  }
+
+  private static boolean isLogIn(Http2Headers request) {
+    return LOG_IN.contentEquals(request.path()) || HTTP_LOG_IN.contentEquals(request.path());
+  }
+
+  @Override
+  public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
+      throws Http2Exception {
+    super.onSettingsRead(ctx, settings);
+    windows.openConnection();
+  }
+
+  @Override
+  public void onSettingsAckRead(ChannelHandlerContext ctx) throws Http2Exception {
+    super.onSettingsAckRead(ctx);
+    windows.settingsAcknowledged();
   }
 
   @Override
@@ -109,7 +146,9 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
               && path.startsWith(METRICS);
       Held held =
           new Held(
-              LOG_IN.contentEquals(headers.path()) && logIn.isEmpty() ? logIn : memory,
+              isLogIn(headers) || (memory.isAnonymous() && memory.mayBeValid())
+                  ? unverified
+                  : memory,
               headers,
               STREAM_BYTES + (metrics ? METRICS_BYTES : 0));
       if (!held.memory.tryHold(held.streamBytes)) {
@@ -139,6 +178,10 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
       return frameBytes + padding;
     }
     long bytes;
+    long missingBytes = 0;
+    if (held.takesManyMessages() && memory.isAnonymous()) {
+      memory.identify(tokenOf(held.headers)); // this member may have caught up with it
+    }
     if (held.takesManyMessages() && memory.isAnonymous()) {
       bytes = held.requestBytes + (long) REFUSAL_BYTES_PER_BYTE * frameBytes;
       held.skipMessages(data);
@@ -148,6 +191,7 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
       bytes = Math.max(held.skipMessages(data), withheld - frameBytes - padding);
     } else {
       bytes = held.requestBytes + frameBytes; // a call may keep its request until it is answered
+      missingBytes = end ? 0 : held.announcedBytes(data) - bytes;
     }
     if (bytes < held.requestBytes) {
       held.memory.release(held.requestBytes - bytes);
@@ -157,27 +201,43 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
       return frameBytes + padding;
     }
     held.requestBytes = bytes;
+    windows.arrived(ctx, stream, frameBytes, missingBytes);
     return super.onDataRead(ctx, streamId, data, padding, end);
   }
 
   private void refuse(ChannelHandlerContext ctx, Http2Stream stream, Http2Headers request) {
-    Http2Error code = Http2Error.ENHANCE_YOUR_CALM;
-    if (!stream.isHeadersSent() && Http2Pages.isGrpc(request)) {
-      EtcdError error = refusalOf(request);
-      Http2Headers response =
-          new DefaultHttp2Headers()
-              .status("200")
-              .set(HttpHeaderNames.CONTENT_TYPE, "application/grpc")
-              .setInt("grpc-status", error.status().getCode().value())
-              .set("grpc-message", error.text());
-      handler.encoder().writeHeaders(ctx, stream.id(), response, 0, true, ctx.newPromise());
-      code = Http2Error.NO_ERROR; // asks the client to stop sending (RFC 9113, section 8.1)
-    }
     release(stream);
+    if (stream.isHeadersSent()) {
+      reset(ctx, stream, Http2Error.INTERNAL_ERROR); // the code after which clients resume
+      return;
+    }
+    Status status = refusalOf(request);
+    Http2Headers response = new DefaultHttp2Headers();
+    if (Http2Pages.isGrpc(request)) {
+      response
+          .status("200")
+          .set(HttpHeaderNames.CONTENT_TYPE, "application/grpc")
+          .setInt("grpc-status", status.getCode().value())
+          .set("grpc-message", status.getDescription());
+      handler.encoder().writeHeaders(ctx, stream.id(), response, 0, true, ctx.newPromise());
+    } else {
+      response
+          .status(Integer.toString(JsonMessages.httpStatus(status.getCode())))
+          .set(HttpHeaderNames.CONTENT_TYPE, PageResponse.JSON);
+      ByteBuf json = Unpooled.copiedBuffer(JsonMessages.error(status), StandardCharsets.UTF_8);
+      handler.encoder().writeHeaders(ctx, stream.id(), response, 0, false, ctx.newPromise());
+      handler.encoder().writeData(ctx, stream.id(), json, 0, true, ctx.newPromise());
+      handler.flush(ctx); // the reset drops what has not left
+    }
+    reset(ctx, stream, Http2Error.NO_ERROR); // asks the client to stop sending (RFC 9113, 8.1)
+  }
+
+  private void reset(ChannelHandlerContext ctx, Http2Stream stream, Http2Error code) {
     handler.resetStream(ctx, stream.id(), code.code(), ctx.newPromise());
   }
 
   private void release(Http2Stream stream) {
+    windows.closed(stream);
     Held held = stream.removeProperty(key);
     if (held != null) {
       held.memory.release(held.streamBytes + held.requestBytes);
@@ -209,6 +269,17 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
 
     boolean takesManyMessages() {
       return WATCH.contentEquals(headers.path()) || KEEP_ALIVE.contentEquals(headers.path());
+    }
+
+    /** Follows a single request through a frame, and returns its size; 0 if that is unknown. */
+    long announcedBytes(ByteBuf frame) {
+      if (Http2Pages.isGrpc(headers)) {
+        return skipMessages(frame) < GrpcFastPath.PREFIX_BYTES
+            ? 0
+            : GrpcFastPath.PREFIX_BYTES + length;
+      }
+      CharSequence size = headers.get(HttpHeaderNames.CONTENT_LENGTH); // Netty has checked it
+      return size == null ? 0 : Long.parseLong(size.toString());
     }
 
     /** Follows the messages through a frame, and returns the bytes of the unfinished one. */

@@ -2,6 +2,7 @@ package dev.balsa.server.api.wire;
 
 import dev.balsa.watch.EventBatch;
 import dev.balsa.watch.LargeRevision;
+import java.util.function.Consumer;
 
 /** The next {@code WatchResponse} of a {@link LargeRevision}, which its owner closes. */
 public final class LargeWatchResponse implements PiecewiseMessage {
@@ -11,6 +12,9 @@ public final class LargeWatchResponse implements PiecewiseMessage {
   /** The fields before the events; null until they are measured, and once they are sent. */
   private WireMessage head;
 
+  /** Null if only the size matters. */
+  private Consumer<WireMessage> observer;
+
   /**
    * @param headerField as {@link ResponseHeaderBytes#field} makes it
    */
@@ -19,14 +23,26 @@ public final class LargeWatchResponse implements PiecewiseMessage {
     this.revision = revision;
   }
 
+  @Override
+  public void showFields(Consumer<WireMessage> observer) {
+    this.observer = observer;
+  }
+
   /** Returns 0 if the watcher filters all events out. */
   @Override
   public long measure(long maxBytes) {
-    long bytes = PinnedReads.repeatable(() -> revision.measure(maxBytes));
+    Consumer<EventBatch> events =
+        observer == null
+            ? null
+            : batch -> observer.accept(new WireMessage.Encoded(null, batch.wire()));
+    long bytes = PinnedReads.repeatable(() -> revision.measure(maxBytes, events));
     if (bytes == LargeRevision.UNMEASURED) {
       return UNMEASURED;
     }
     head = new WatchResponseMessage(headerField, revision.message(EventBatch.EMPTY));
+    if (observer != null) {
+      observer.accept(head);
+    }
     return bytes == 0 ? 0 : head.size() + bytes;
   }
 

@@ -13,6 +13,20 @@ public interface PieceSink {
    */
   void sendPiece(WireMessage piece, long offset, long size, Runnable sent);
 
+  /** A number that changes whenever the socket has taken some tens of kilobytes of a piece. */
+  default long progress() {
+    return 0;
+  }
+
+  /**
+   * Announces the next message of a stream, before it is measured.
+   *
+   * @return to be run when the message has been passed on or given up
+   */
+  default Runnable expect(PiecewiseMessage message) {
+    return () -> {};
+  }
+
   /** Whether a whole message takes several times its size in this transport. */
   default boolean prefersPieces() {
     return false;

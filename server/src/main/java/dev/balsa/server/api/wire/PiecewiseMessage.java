@@ -1,6 +1,7 @@
 package dev.balsa.server.api.wire;
 
 import dev.balsa.server.api.audit.JsonLine;
+import java.util.function.Consumer;
 
 /**
  * A message that need not fit into memory. gRPC sends the length of a message first, so it is read
@@ -30,6 +31,14 @@ public non-sealed interface PiecewiseMessage extends Response, AutoCloseable {
    * end inside a submessage, but only between two fields.
    */
   WireMessage next();
+
+  /**
+   * Makes {@link #measure} show all fields of the message, in any order but with the elements of a
+   * list together. Only messages of streams support this.
+   */
+  default void showFields(Consumer<WireMessage> observer) {
+    throw new UnsupportedOperationException("not a message of a stream");
+  }
 
   /** The number of keys or events in the measured message, for which a parser creates objects. */
   default long entries() {

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -32,9 +32,9 @@ public final class SystemEnvironment implements Environment {
 
   /**
    * Maximum number of waiting background tasks; a further one is refused, and its request fails
-   * with an overload error.
+   * with an overload error. Each call of a burst may have one.
    */
-  static final int MAX_WAITING_TASKS = 256;
+  static final int MAX_WAITING_TASKS = 65_536;
 
   /** Maximum number of waiting tasks of one {@link BackgroundTask}. */
   static final int MAX_WAITING_MAINTENANCE = 16;
@@ -135,7 +135,7 @@ public final class SystemEnvironment implements Environment {
             most,
             10,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(mayWait),
+            new LinkedBlockingQueue<>(mayWait),
             task -> daemon(factory.newThread(task), prefix + number.getAndIncrement()));
     pool.allowCoreThreadTimeOut(true);
     return pool;

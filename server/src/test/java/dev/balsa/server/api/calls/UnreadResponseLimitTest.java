@@ -25,10 +25,7 @@ class UnreadResponseLimitTest {
       if (connections.get(i).add(MIB)) {
         served.add(i);
       } else {
-        assertTrue(
-            connections
-                .get(i)
-                .await(new UnreadResponseLimit.Waiter(0, MIB, () -> served.add(number))));
+        connections.get(i).await(new UnreadResponseLimit.Waiter(MIB, () -> served.add(number)));
       }
     }
     assertEquals(12, served.size());
@@ -39,7 +36,7 @@ class UnreadResponseLimitTest {
       assertTrue(total.bytes() <= 12 * MIB, total.bytes() + " bytes");
     }
     assertEquals(IntStream.range(0, 100).boxed().toList(), served);
-    assertEquals(List.of(0L, 0L), List.of(total.bytes(), total.waitingBytes()));
+    assertEquals(List.of(0L, 0L), List.of(total.bytes(), total.waitingCalls()));
   }
 
   @Test

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
 import dev.balsa.server.api.calls.BackgroundQueue;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.calls.UnsentMessages;
 import dev.balsa.server.api.wire.MessageMarshallers;
 import dev.balsa.server.api.wire.WireMessage;
 import io.grpc.Attributes;
@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 class LocalCallTest {
   private final EmbeddedChannel loop = new EmbeddedChannel();
   private final Queue<Runnable> background = new ArrayDeque<>();
-  private final UnreadResponseLimit.Total unread = new UnreadResponseLimit.Total(64 << 20);
+  private final UnsentMessages.Shared unsent = new UnsentMessages.Shared(1 << 20);
+  private final Queue<Runnable> timers = new ArrayDeque<>();
   private final WireMessage large =
       WireMessage.of(
           WatchResponse.newBuilder().setCancelReason("x".repeat(Gateway.LARGE_BYTES)).build());
@@ -41,12 +42,12 @@ class LocalCallTest {
       call.sendMessage(large);
     }
     loop.runPendingTasks();
-    assertTrue(unread.bytes() > 3 * large.size());
+    assertTrue(unsent.usedBytes() > 3 * large.size());
 
     call.cancelled();
     runTasks();
 
-    assertEquals(0, unread.bytes());
+    assertEquals(0, unsent.usedBytes());
   }
 
   @Test
@@ -70,6 +71,43 @@ class LocalCallTest {
     runTasks();
 
     assertEquals(List.of("large", "small"), written);
+  }
+
+  @Test
+  void aStreamPausesWhileOthersFillThePoolAndThenResumes() {
+    LocalCall<byte[], WireMessage> call = watch();
+    while (call.isReady()) {
+      call.sendMessage(large);
+      call = watch();
+    }
+    assertTrue(unsent.usedBytes() < 5 << 18);
+    runTasks();
+    wakeUps = 0;
+
+    timers.remove().run();
+
+    assertEquals(1, wakeUps);
+    assertTrue(call.isReady());
+  }
+
+  @Test
+  void onlyAStreamWhoseClientTakesNothingIsResetForTheOthers() {
+    Routes.Route route =
+        new Routes.Route(null, null, WatchResponse.getDefaultInstance(), MethodType.BIDI_STREAMING);
+    StreamBacklog backlog =
+        new StreamBacklog(route, Attributes.EMPTY, () -> {}, () -> written.add("reset"));
+    backlog.resetIfStalled();
+    backlog.resetIfStalled();
+    Runnable taken = backlog.writing(() -> {});
+    backlog.resetIfStalled();
+    taken.run();
+    Runnable unused = backlog.writing(() -> {});
+    backlog.resetIfStalled();
+    assertEquals(List.of(), written);
+
+    backlog.resetIfStalled();
+
+    assertEquals(List.of("reset"), written);
   }
 
   private void runTasks() {
@@ -99,7 +137,9 @@ class LocalCallTest {
             MethodType.BIDI_STREAMING);
     Attributes connection =
         Attributes.newBuilder()
-            .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(unread))
+            .set(
+                UnsentMessages.ATTRIBUTE,
+                new UnsentMessages(unsent, (step, nanos) -> timers.add(step)))
             .build();
     LocalCall<byte[], WireMessage> call =
         new LocalCall<>(

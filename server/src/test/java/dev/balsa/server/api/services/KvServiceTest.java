@@ -20,8 +20,10 @@ import dev.balsa.api.PutResponse;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.api.TxnResponse;
+import dev.balsa.server.api.calls.ShortageStatus;
 import dev.balsa.server.api.transport.ServerFixture;
 import dev.balsa.server.platform.errors.EtcdError;
+import io.grpc.Status;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -61,7 +63,10 @@ class KvServiceTest {
   @Test
   void refusesALongReadWhenTooManyWait() {
     server.replica.full = true;
-    fails(EtcdError.REQUEST_TOO_MANY_REQUESTS, () -> kv.range(allKeys().build()));
+    fails(
+        Status.Code.UNAVAILABLE,
+        ShortageStatus.TRY_AGAIN.getDescription(),
+        () -> kv.range(allKeys().build()));
     assertEquals(0, kv.range(rangeOf("a").build()).getCount());
   }
 

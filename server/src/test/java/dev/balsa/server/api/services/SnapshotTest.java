@@ -14,6 +14,7 @@ import dev.balsa.api.SnapshotResponse;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.bolt.BoltCursor;
 import dev.balsa.mvcc.bolt.BoltFile;
+import dev.balsa.server.api.calls.ShortageStatus;
 import dev.balsa.server.api.transport.ServerFixture;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -232,7 +233,8 @@ class SnapshotTest {
     put("a", 1);
     server.replica.full = true;
     Calls.fails(
-        dev.balsa.server.platform.errors.EtcdError.REQUEST_TOO_MANY_REQUESTS,
+        Status.Code.UNAVAILABLE,
+        ShortageStatus.TRY_AGAIN.getDescription(),
         () -> maintenance.snapshot(SnapshotRequest.getDefaultInstance()).next());
     awaitNoPins();
   }

@@ -131,10 +131,10 @@ class WatchServiceTest {
   }
 
   @Test
-  void endsWhenTooManyRequestsWait() throws Exception {
+  void endsWithAStatusThatClientsResumeAfterWhenTooManyRequestsWait() throws Exception {
     server.replica.full = true;
     create(key("a"));
-    probe.endsWith(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    assertEquals(Status.Code.UNAVAILABLE, probe.status().getCode());
   }
 
   @Test

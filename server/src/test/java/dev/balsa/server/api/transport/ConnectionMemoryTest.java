@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.AuthenticateRequest;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.server.api.calls.ShortageStatus;
 import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Channel;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConnectionMemoryTest {
   private static final String WATCH = "/etcdserverpb.Watch/Watch";
   private static final String PUT = "/etcdserverpb.KV/Put";
-  private static final int FRAME_BYTES = 16 << 10;
+
   private static final int WINDOW_BYTES = 1 << 20;
   private static final String LARGE_PUT =
       "{\"key\":\"YQ==\",\"value\":\"" + "QUFB".repeat(200_000) + "\"}";
@@ -66,7 +68,11 @@ class ConnectionMemoryTest {
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
       List<Http2Headers> refusals = openStreams(client, 1_000, path);
       assertTrue(refusals.size() > 800 && refusals.size() < 900, refusals.size() + " were refused");
-      assertEquals(EtcdError.USER_EMPTY.text(), messageOf(refusals.get(0)));
+      assertEquals(
+          path.equals(WATCH)
+              ? ShortageStatus.TRY_AGAIN.getDescription()
+              : EtcdError.USER_EMPTY.text(),
+          messageOf(refusals.get(0)));
       var unused = KVGrpc.newBlockingStub(root).put(putOf("a", "x".repeat(1 << 20)).build());
     }
   }
@@ -74,7 +80,7 @@ class ConnectionMemoryTest {
   @Test
   void aClientWithAnExpiredTokenIsToldToLogInAgain() throws Exception {
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
-      List<Http2Headers> refusals = openStreams(client, 300, WATCH, "token", "expired.1");
+      List<Http2Headers> refusals = openStreams(client, 300, PUT, "token", "expired.1");
       assertEquals(EtcdError.INVALID_AUTH_TOKEN.text(), messageOf(refusals.get(0)));
     }
   }
@@ -112,14 +118,11 @@ class ConnectionMemoryTest {
       client.head(1, path, "content-type", "application/grpc");
       client.send(
           FrameClient.DATA, 0, 1, ByteBuffer.allocate(5).put((byte) 0).putInt(1 << 20).array());
-      for (int sent = 0; sent <= ConnectionMemory.ANONYMOUS_BYTES; sent += FRAME_BYTES) {
-        client.send(FrameClient.DATA, 0, 1, new byte[FRAME_BYTES]);
-      }
-      FrameClient.Frame frame = client.read();
-      while (frame.type() != FrameClient.RESET) {
-        frame = client.read();
-      }
-      assertEquals(1, frame.stream());
+      long error = client.uploadUntilReset(1, 2 * ConnectionMemory.ANONYMOUS_BYTES);
+
+      // Clients resume a stream after INTERNAL_ERROR; the put has been answered with a status.
+      assertEquals(
+          (path.equals(WATCH) ? Http2Error.INTERNAL_ERROR : Http2Error.NO_ERROR).code(), error);
     }
   }
 

@@ -134,6 +134,23 @@ final class FrameClient implements AutoCloseable {
     }
   }
 
+  /** Sends zeros as far as the stream's window allows; returns the error code of its reset. */
+  long uploadUntilReset(int stream, int maxBytes) throws IOException {
+    int window = 60_000;
+    int sent = 0;
+    while (true) {
+      for (; window >= 10_000 && sent < maxBytes; window -= 10_000, sent += 10_000) {
+        send(DATA, 0, stream, new byte[10_000]);
+      }
+      Frame frame = read();
+      if (frame.stream() == stream && frame.type() == RESET) {
+        return ByteBuffer.wrap(frame.payload()).getInt();
+      } else if (frame.stream() == stream && frame.type() == WINDOW_UPDATE) {
+        window += ByteBuffer.wrap(frame.payload()).getInt();
+      }
+    }
+  }
+
   void grant(int stream, int bytes) throws IOException {
     byte[] more = {(byte) (bytes >> 24), (byte) (bytes >> 16), (byte) (bytes >> 8), (byte) bytes};
     send(WINDOW_UPDATE, 0, stream, more);

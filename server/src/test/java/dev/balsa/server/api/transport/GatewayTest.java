@@ -213,8 +213,10 @@ class GatewayTest {
     server.replica.full = true;
     assertEquals(500, post("/v3/kv/put", put).statusCode());
     HttpResponse<String> refused = post("/v3/kv/range", "{\"key\":\"YQ==\"}");
-    assertEquals(500, refused.statusCode());
-    assertEquals("{\"code\":2,\"message\":\"etcdserver: too many requests\"}", refused.body());
+    assertEquals(503, refused.statusCode());
+    assertEquals(
+        "{\"code\":14,\"message\":\"etcdserver: too many requests; try again later\"}",
+        refused.body());
     assertEquals(200, post("/v3/kv/range", "{\"key\":\"Yg==\"}").statusCode());
     server.replica.full = false;
     assertEquals(200, post("/v3/kv/range", "{\"key\":\"YQ==\"}").statusCode());

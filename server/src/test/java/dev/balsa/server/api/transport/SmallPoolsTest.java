@@ -15,6 +15,7 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.server.api.calls.UnsentMessages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.api.wire.WireMessage;

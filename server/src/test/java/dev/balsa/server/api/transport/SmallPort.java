@@ -37,6 +37,7 @@ final class SmallPort {
     return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
         .protocolNegotiator(new PortNegotiator(rules))
         .directExecutor()
+        .flowControlWindow(RequestWindows.USUAL_BYTES)
         .maxInboundMetadataSize(32 << 10) // as in a real port
         .addServices(api.services().stream().map(GrpcJavaCall::adapt).toList())
         .build()

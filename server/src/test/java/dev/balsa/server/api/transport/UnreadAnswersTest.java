@@ -21,7 +21,6 @@ import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.platform.env.SystemEnvironment;
-import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.metrics.Metrics;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -205,7 +204,7 @@ class UnreadAnswersTest {
   }
 
   @Test
-  void writesOfAClientThatNeverReadsAreRefusedBeforeTheyAreApplied() throws Exception {
+  void writesOfAClientThatNeverReadsWaitAndAreNotApplied() throws Exception {
     putLargeValues(10);
     BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
     request(KVGrpc.getRangeMethod(), list(), ends);
@@ -214,14 +213,12 @@ class UnreadAnswersTest {
     for (int i = 0; i < 20; i++) {
       request(KVGrpc.getPutMethod(), put(true), ends);
     }
-    for (Status end : take(20 - 8, ends)) { // eight wait
-      assertEquals(EtcdError.REQUEST_TOO_MANY_REQUESTS.text(), end.getDescription());
-    }
-    assertTrue(unread.waitingBytes() <= LIMIT_BYTES / 2, "" + unread.waitingBytes());
+    until(() -> unread.waitingCalls() == 20);
+    assertEquals(List.of(), List.copyOf(ends));
     assertEquals(revision, replica.view().revision());
     KVGrpc.newBlockingStub(reader).put(putOf("b", "").build());
     sleeper.shutdownNow();
-    until(() -> unread.bytes() == 0 && unread.waitingBytes() == 0);
+    until(() -> unread.bytes() == 0 && unread.waitingCalls() == 0);
   }
 
   @Test
@@ -241,7 +238,7 @@ class UnreadAnswersTest {
           }
           KVGrpc.newBlockingStub(sleeper).range(rangeOf("none").build()); // the others have arrived
         });
-    until(() -> unread.waitingBytes() > 0);
+    until(() -> unread.waitingCalls() > 0);
     assertTrue(unread.bytes() < 2 * LIMIT_BYTES + 11 * VALUE_BYTES, "" + unread.bytes());
     assertEquals(2, KVGrpc.newBlockingStub(reader).txn(txn).getResponsesCount());
     calls.forEach(call -> call.request(2));

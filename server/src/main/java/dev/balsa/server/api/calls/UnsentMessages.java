@@ -1,4 +1,4 @@
-package dev.balsa.server.api.transport;
+package dev.balsa.server.api.calls;
 
 import io.grpc.Attributes;
 import java.util.LinkedHashSet;
@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * MemoryPool}: a stream without room in it pauses, and meanwhile the streams whose clients read
  * nothing are reset. Thread-safe.
  */
-final class UnsentMessages {
-  static final Attributes.Key<UnsentMessages> ATTRIBUTE =
+public final class UnsentMessages {
+  public static final Attributes.Key<UnsentMessages> ATTRIBUTE =
       Attributes.Key.create("dev.balsa.unsent-messages");
 
   private static final long POLL_MILLIS = 10;
@@ -24,8 +24,12 @@ final class UnsentMessages {
   /** How often a connection polls in vain before stalled streams are looked for: for 5 s. */
   private static final int POLLS_PER_SEARCH = 500;
 
+  /** A stream whose socket has sent something within the last two searches has not stalled. */
+  public static final long STALL_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(2 * POLLS_PER_SEARCH * POLL_MILLIS);
+
   /** A streaming call. */
-  interface Stream {
+  public interface Stream {
     /** There may be room again. Called on the connection's event loop. */
     void resume();
 
@@ -37,22 +41,22 @@ final class UnsentMessages {
   }
 
   /** What the connections of a port share. */
-  static final class Shared {
+  public static final class Shared {
     private final MemoryPool pool;
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
     private final AtomicLong searches = new AtomicLong();
 
-    Shared(long maxBytes) {
+    public Shared(long maxBytes) {
       pool = new MemoryPool(maxBytes);
     }
 
-    long usedBytes() {
+    public long usedBytes() {
       return pool.usedBytes();
     }
   }
 
   private final Shared shared;
-  private final ConnectionTasks loop;
+  private final ReplyLoop.Scheduler loop;
   private final AtomicLong bytes = new AtomicLong();
 
   // Guarded by this.
@@ -63,28 +67,28 @@ final class UnsentMessages {
   private int polls;
   private long seenSearches;
 
-  UnsentMessages(Shared shared, ConnectionTasks loop) {
+  public UnsentMessages(Shared shared, ReplyLoop.Scheduler loop) {
     this.shared = shared;
     this.loop = loop;
   }
 
-  void opened(Stream stream) {
+  public void opened(Stream stream) {
     shared.streams.add(stream);
   }
 
-  synchronized void closed(Stream stream) {
+  public synchronized void closed(Stream stream) {
     shared.streams.remove(stream);
     paused.remove(stream);
   }
 
   /** Counts bytes that are queued; negative ones have left. */
-  void add(long more) {
+  public void add(long more) {
     bytes.addAndGet(more);
     shared.pool.add(more);
   }
 
   /** Whether a stream may queue a message; otherwise it is resumed later. */
-  boolean hasRoom(Stream stream) {
+  public boolean hasRoom(Stream stream) {
     if (shared.pool.hasRoom(bytes.get(), 0)) {
       return true;
     }
@@ -100,7 +104,7 @@ final class UnsentMessages {
 
   private void pollLater() {
     try {
-      loop.schedule(this::poll, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+      loop.set(this::poll, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
     } catch (RejectedExecutionException closed) {
       // The streams end with their event loop.
     }

@@ -1,0 +1,118 @@
+package dev.balsa.server.api.transport;
+
+import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2CodecUtil;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2LocalFlowController;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The HTTP/2 flow-control windows for a connection's requests. A request that exceeds its stream's
+ * window gets a larger one when it has its turn among the {@link LargeRequests}. While memory is
+ * scarce the windows are small, so that thousands can wait. For the connection's event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a channel that fails closes, and that is noticed
+final class RequestWindows {
+  /** What a client may send of a request at once: HTTP/2's default, with which etcd starts, too. */
+  static final int USUAL_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+
+  private static final int SCARCE_BYTES = 2 << 10;
+
+  /** The window of the connection, and of a request that has its turn. */
+  private static final int OPEN_BYTES = 4 << 20;
+
+  private final GrpcHttp2ConnectionHandler handler;
+  private final Http2LocalFlowController windows;
+  private final ConnectionMemory memory;
+  private final LargeRequests large;
+  private final Map<Http2Stream, LargeRequests.Turn> turns = new HashMap<>();
+
+  /** Whether the client has acknowledged the latest settings. */
+  private boolean settled;
+
+  RequestWindows(GrpcHttp2ConnectionHandler handler, ConnectionMemory memory, Channel channel) {
+    this.handler = handler;
+    this.windows = handler.connection().local().flowController();
+    this.memory = memory;
+    this.large = new LargeRequests(memory, channel);
+  }
+
+  void openConnection() throws Http2Exception {
+    resize(handler.connection().connectionStream(), OPEN_BYTES);
+  }
+
+  /**
+   * A frame has arrived.
+   *
+   * @param missingBytes what is still to come of a single request; 0 if that is unknown
+   */
+  void arrived(ChannelHandlerContext ctx, Http2Stream stream, int frameBytes, long missingBytes)
+      throws Http2Exception {
+    LargeRequests.Turn turn = turns.isEmpty() ? null : turns.get(stream);
+    if (turn != null) {
+      turn.arrived(frameBytes);
+    } else if (missingBytes > 0 && missingBytes > windows.windowSize(stream)) {
+      resize(stream, 0);
+      turns.put(stream, large.await(missingBytes, () -> open(ctx, stream)));
+    }
+    if (windows.initialWindowSize() != SCARCE_BYTES) {
+      if (frameBytes > SCARCE_BYTES && memory.isScarce()) {
+        announce(ctx, SCARCE_BYTES);
+      }
+    } else if (turns.isEmpty() && !memory.isScarce()) {
+      announce(ctx, USUAL_BYTES);
+    }
+  }
+
+  private void open(ChannelHandlerContext ctx, Http2Stream stream) {
+    try {
+      resize(stream, OPEN_BYTES);
+      handler.flush(ctx);
+    } catch (Http2Exception e) {
+      handler.onError(ctx, true, e);
+    }
+  }
+
+  /** Sets the size to which Netty refills a window. */
+  private void resize(Http2Stream stream, int bytes) throws Http2Exception {
+    windows.incrementWindowSize(stream, bytes - windows.initialWindowSize(stream));
+  }
+
+  private void announce(ChannelHandlerContext ctx, int bytes) {
+    if (settled) {
+      settled = false;
+      handler
+          .encoder()
+          .writeSettings(ctx, new Http2Settings().initialWindowSize(bytes), ctx.newPromise());
+    }
+  }
+
+  /** Netty has changed all windows, but does not refill those that are used up now. */
+  void settingsAcknowledged() throws Http2Exception {
+    if (settled) {
+      return;
+    }
+    settled = true;
+    handler
+        .connection()
+        .forEachActiveStream(
+            stream -> {
+              LargeRequests.Turn turn = turns.get(stream);
+              resize(
+                  stream, turn != null && turn.isWaiting() ? 0 : windows.initialWindowSize(stream));
+              return true;
+            });
+  }
+
+  void closed(Http2Stream stream) {
+    LargeRequests.Turn turn = turns.isEmpty() ? null : turns.remove(stream);
+    if (turn != null) {
+      turn.end();
+    }
+  }
+}
