@@ -82,6 +82,11 @@ final class LocalWatchSession implements WatchSession {
   }
 
   @Override
+  public void afterRequests(Runnable step) {
+    node.execute(now -> step.run());
+  }
+
+  @Override
   public void drained() {
     if (drainQueued.compareAndSet(false, true)) {
       node.execute(

@@ -20,6 +20,9 @@ public interface WatchSession {
   /** Asks for a progress message for the whole stream. */
   boolean requestProgress();
 
+  /** Runs a short step when the requests so far have been handled. Never refused. */
+  void afterRequests(Runnable step);
+
   /**
    * Notes that the transport can take messages again. Cheap; calls in quick succession are merged.
    */

@@ -32,6 +32,9 @@ final class WatchService {
   /** The smallest possible key: the start of a watch without a key. */
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
 
+  /** A stream is read only this far ahead of the hub, whose queue of responses is limited. */
+  private static final int READ_AHEAD_REQUESTS = 256;
+
   private final ApiContext context;
 
   /** Used by the hub's thread only. */
@@ -90,6 +93,8 @@ final class WatchService {
      */
     private final AtomicBoolean readLater = new AtomicBoolean();
 
+    private int requests;
+
     Listener(StreamCall call) {
       this.call = call;
       this.identity = new CallIdentity(context.authority(), call.credentials());
@@ -112,6 +117,14 @@ final class WatchService {
       } catch (IOException e) {
         call.end(StatusMapper.malformed(e));
       }
+      if (++requests % READ_AHEAD_REQUESTS == 0) {
+        session.afterRequests(this::readWhenReady);
+      } else {
+        readWhenReady();
+      }
+    }
+
+    private void readWhenReady() {
       readLater.set(true);
       if (call.isReady()) {
         readNext();

@@ -33,13 +33,15 @@ final class HttpAdmission extends ChannelDuplexHandler {
   private boolean refused;
 
   private final Channel channel;
+  private final HttpTimeouts timeouts;
   private final LargeRequests large;
 
   /** The turn of the latest large request; null if there has been none. */
   private LargeRequests.Turn turn;
 
-  HttpAdmission(ConnectionMemory memory, Channel channel) {
+  HttpAdmission(ConnectionMemory memory, Channel channel, HttpTimeouts timeouts) {
     this.memory = memory;
+    this.timeouts = timeouts;
     this.channel = channel;
     this.large = new LargeRequests(memory, channel);
   }
@@ -49,8 +51,14 @@ final class HttpAdmission extends ChannelDuplexHandler {
     if (bodyBytes > RequestWindows.USUAL_BYTES && channel.config().isAutoRead()) {
       endTurn();
       channel.config().setAutoRead(false);
-      turn = large.await(bodyBytes - arrivedBytes, () -> channel.config().setAutoRead(true));
+      timeouts.requestPaused();
+      turn = large.await(bodyBytes - arrivedBytes, this::resume);
     }
+  }
+
+  private void resume() {
+    timeouts.requestResumed();
+    channel.config().setAutoRead(true);
   }
 
   /** The decoders ask for more as long as their request is incomplete. */
@@ -102,8 +110,10 @@ final class HttpAdmission extends ChannelDuplexHandler {
 
   private void refuse(ChannelHandlerContext ctx) {
     refused = true;
+    if (turn != null && turn.isWaiting()) {
+      resume();
+    }
     endTurn();
-    channel.config().setAutoRead(true);
     ctx.pipeline().context(this).fireUserEventTriggered(new Refused(memory.refusal()));
   }
 

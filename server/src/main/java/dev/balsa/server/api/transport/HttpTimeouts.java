@@ -95,6 +95,17 @@ final class HttpTimeouts extends ChannelDuplexHandler {
     serving = false;
   }
 
+  /** The server leaves a request in the socket, for which its client is not to blame. */
+  void requestPaused() {
+    stop();
+  }
+
+  void requestResumed() {
+    if (!serving) {
+      start(own, REQUEST_MILLIS);
+    }
+  }
+
   /** A complete request has arrived. */
   void requestArrived() {
     idle = false;

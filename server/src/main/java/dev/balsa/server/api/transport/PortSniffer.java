@@ -226,7 +226,7 @@ final class PortSniffer extends ByteToMessageDecoder {
     HttpTimeouts timeouts = new HttpTimeouts();
     HttpAdmission admission =
         new HttpAdmission(
-            new ConnectionMemory(rules.connections(), security.caller()), ctx.channel());
+            new ConnectionMemory(rules.connections(), security.caller()), ctx.channel(), timeouts);
     pipeline.addLast(
         timeouts,
         admission,

@@ -471,6 +471,11 @@ public class DirectReplica
     }
 
     @Override
+    public void afterRequests(Runnable step) {
+      onApply(step);
+    }
+
+    @Override
     public void drained() {
       onApply(() -> stream.onReady());
     }

@@ -9,9 +9,11 @@ import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.AuthStatusRequest;
 import dev.balsa.api.AuthenticateRequest;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.PutResponse;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.api.SnapshotRequest;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
@@ -23,6 +25,7 @@ import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.Calls;
 import dev.balsa.server.api.services.DirectReplica;
+import dev.balsa.server.api.services.StreamProbe;
 import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -41,6 +44,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -187,8 +191,50 @@ class BurstsTest {
     RangeRequest list = Calls.rangeOf("a").setRangeEnd(Calls.bytes("b")).build();
 
     for (Future<RangeResponse> read :
-        whileThreadsAreBusy(() -> KVGrpc.newFutureStub(channel).range(list))) {
+        whileThreadsAreBusy(1_200, () -> KVGrpc.newFutureStub(channel).range(list))) {
       assertEquals(0, read.get().getCount());
+    }
+  }
+
+  @Test
+  void snapshotsWaitForEachOther() {
+    int oneTooMany = (int) (Runtime.getRuntime().maxMemory() / (8 << 20)) + 1;
+    MaintenanceGrpc.MaintenanceBlockingStub stub = MaintenanceGrpc.newBlockingStub(channel);
+
+    for (var snapshot :
+        whileThreadsAreBusy(
+            oneTooMany, () -> stub.snapshot(SnapshotRequest.getDefaultInstance()))) {
+
+      snapshot.forEachRemaining(part -> assertFalse(part.getBlob().isEmpty()));
+    }
+  }
+
+  @Test
+  void aStreamMayCreateWatchersFasterThanItsClientReads() throws Exception {
+    int count = 3_000;
+    WatchRequest create =
+        WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.getDefaultInstance()).build();
+    channel.shutdownNow();
+    channel =
+        NettyChannelBuilder.forAddress(server.getListenSockets().get(0))
+            .usePlaintext()
+            .flowControlWindow(200)
+            .build();
+    StreamProbe<WatchResponse> responses = new StreamProbe<>();
+    StreamObserver<WatchRequest> requests = WatchGrpc.newStub(channel).watch(responses);
+
+    replica.paused(
+        () -> {
+          for (int i = 0; i < count; i++) {
+            requests.onNext(create);
+          }
+          for (int i = 0; i < 3; i++) { // a call may overtake some of the requests
+            var unused = KVGrpc.newBlockingStub(channel).range(Calls.rangeOf("a").build());
+          }
+        });
+
+    for (int i = 0; i < count; i++) {
+      assertEquals(i, responses.next().getWatchId());
     }
   }
 
@@ -199,7 +245,8 @@ class BurstsTest {
         AuthenticateRequest.newBuilder().setName("root").setPassword("root").build();
 
     for (var answer :
-        whileThreadsAreBusy(() -> AuthGrpc.newFutureStub(withStaleToken()).authenticate(logIn))) {
+        whileThreadsAreBusy(
+            1_200, () -> AuthGrpc.newFutureStub(withStaleToken()).authenticate(logIn))) {
       assertFalse(answer.get().getToken().isEmpty());
     }
   }
@@ -254,9 +301,9 @@ class BurstsTest {
     return outcome;
   }
 
-  private <T> List<T> whileThreadsAreBusy(Supplier<T> call) {
+  private <T> List<T> whileThreadsAreBusy(int count, Supplier<T> call) {
     threadsBusy = true;
-    List<T> calls = burst(1_200, call);
+    List<T> calls = burst(count, call);
     var unused =
         AuthGrpc.newBlockingStub(channel).authStatus(AuthStatusRequest.getDefaultInstance());
     threadsFree.complete(null); // the others have arrived

@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SystemEnvironmentTest {
@@ -114,6 +115,17 @@ class SystemEnvironmentTest {
           new FutureTask<>(() -> assertThrows(Error.class, () -> environment.execute(() -> {})));
       assertTrue(environment.executeLongRead(read));
       assertEquals(error, read.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    }
+  }
+
+  @Test
+  void aBurstOfTasksWaitsForAThread() {
+    CompletableFuture<Void> free = new CompletableFuture<>();
+    try (SystemEnvironment busy = new SystemEnvironment("busy")) {
+      long taken = IntStream.range(0, 5_000).filter(i -> busy.execute(free::join)).count();
+      free.complete(null);
+
+      assertEquals(5_000, taken);
     }
   }
 }
