@@ -50,6 +50,8 @@ public enum WireExtension {
   ZONE("StatusResponse", 1_000),
   /** {@code bool}: see {@link MoveMethods}. */
   MOVE_UNFINISHED("StatusResponse", 1_001),
+  /** {@code bool}: asks only for the header, the version, the leader, the role and the zone. */
+  BRIEF_STATUS("StatusRequest", 1_000),
 
   /** {@code uint64}, between members: {@code --balsa-voters}; 0 without {@code --balsa-join}. */
   AUTOPILOT_VOTERS("StatusResponse", 1_010),

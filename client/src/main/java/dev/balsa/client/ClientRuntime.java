@@ -3,6 +3,7 @@ package dev.balsa.client;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WireExtension;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
@@ -130,12 +131,14 @@ final class ClientRuntime {
         .begin();
   }
 
-  /** Asks one server for its status. What depends on the reply must not block. */
+  /** Asks one server for a brief status. What depends on the reply must not block. */
   Reply<StatusResponse> status(Endpoint target) {
+    StatusRequest.Builder request = StatusRequest.newBuilder();
+    WireExtension.BRIEF_STATUS.set(request, 1);
     return new RetryingCall<>(
             this,
             MaintenanceGrpc.getStatusMethod(),
-            StatusRequest.getDefaultInstance(),
+            request.build(),
             RetrySafety.READ,
             Function.<StatusResponse>identity(),
             settings.silenceLimit(),

@@ -24,11 +24,17 @@ public final class MemberStatus {
    * @param version the version that it runs; null if unknown
    */
   public static StatusResponse of(ClusterView cluster, MaintenanceApi maintenance, String version) {
+    return brief(cluster, version)
+        .setDbSize(maintenance.storeSizeBytes())
+        .setDbSizeInUse(maintenance.storeSizeInUseBytes())
+        .build();
+  }
+
+  /** Leaves out the sizes, whose cost grows with the number of the store's files. */
+  public static StatusResponse.Builder brief(ClusterView cluster, String version) {
     ConsensusStatus status = cluster.status();
     StatusResponse.Builder answer =
         StatusResponse.newBuilder()
-            .setDbSize(maintenance.storeSizeBytes())
-            .setDbSizeInUse(maintenance.storeSizeInUseBytes())
             .setLeader(status.leaderId())
             .setRaftTerm(status.term())
             .setRaftIndex(status.committedIndex())
@@ -40,7 +46,7 @@ public final class MemberStatus {
     if (status.servesClients()) {
       ZoneLabel.add(answer, cluster.zone());
     }
-    return answer.build();
+    return answer;
   }
 
   /**

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.StatusRequest;
+import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WireExtension;
 import dev.balsa.client.Auth.Access;
 import dev.balsa.client.Auth.Grant;
 import dev.balsa.client.BalsaClient;
@@ -29,6 +33,18 @@ import org.junit.jupiter.api.Test;
 
 /** Membership, maintenance and users. */
 class AdminTest extends OnEachServer {
+
+  @Test
+  void aBriefStatusHasWhatTheChecksOfWatchesNeed() {
+    long revision = client.kv().put("k", "1").await().revision();
+    awaitEveryMember();
+    StatusRequest.Builder brief = StatusRequest.newBuilder();
+    WireExtension.BRIEF_STATUS.set(brief, 1);
+    StatusResponse status =
+        client.raw().read(MaintenanceGrpc.getStatusMethod(), brief.build()).await();
+    assertTrue(status.getHeader().getRevision() >= revision);
+    assertTrue(status.getLeader() != 0 && status.getVersion().startsWith("3."), status::toString);
+  }
 
   @Test
   void membersAreListed() {

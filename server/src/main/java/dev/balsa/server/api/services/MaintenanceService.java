@@ -18,6 +18,7 @@ import dev.balsa.api.MoveMethods;
 import dev.balsa.api.SnapshotRequest;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WireExtension;
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.api.calls.ApiContext;
@@ -108,8 +109,15 @@ final class MaintenanceService {
   }
 
   private void status(byte[] bytes, UnaryCall call) throws IOException {
-    RequestChecks.verify(StatusRequest.parser(), bytes);
+    StatusRequest request = StatusRequest.parseFrom(bytes);
     if (!context.authorizer().isPermitted(call, CallAuthorizer.KNOWN)) {
+      return;
+    }
+    if (WireExtension.BRIEF_STATUS.varintIn(request).orElse(0L) != 0) {
+      call.answer(
+          MemberStatus.brief(context.cluster(), context.settings().serverVersion())
+              .setHeader(context.headers().message(context.reads().view().revision()))
+              .build());
       return;
     }
     StatusResponse.Builder response =
