@@ -138,7 +138,7 @@ final class Endpoint {
     connections.removeIf(Connection::isClosed);
     connections.forEach(each -> each.review(current.isHealthy()));
     reviewSpare();
-    if (current.phase() == Phase.DRAINING) {
+    if (current.phase() == Phase.DRAINING && nanoTime() - backoffEndNanos >= 0) {
       reconnect();
     }
     if (current.phase() == Phase.CONNECTING) {
@@ -171,10 +171,15 @@ final class Endpoint {
     boolean worked = ended.health().wasProven() || ended.age() >= STABLE_MILLIS;
     boolean routine = worked && ended.health().state() == Health.HEALTHY;
     firstAddress += ended.isClosed() ? 1 : 0;
-    current = open(routine ? Health.HEALTHY : Health.DOUBTED);
-    connectingSince = NEVER;
-    failures = worked ? 0 : failures + 1;
-    current.follow();
+    try {
+      current = open(routine ? Health.HEALTHY : Health.DOUBTED);
+      connectingSince = NEVER;
+      failures = worked ? 0 : failures + 1;
+      current.follow();
+    } catch (RuntimeException e) { // such as an unreadable certificate
+      connectionError = new ConnectionError(String.valueOf(e.getMessage()), e);
+      failures++;
+    }
     if (failures > 0) {
       ClientSettings settings = shared.settings();
       long pause = settings.reconnect().nanos(failures, settings.environment().random());

@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import dev.balsa.client.FailoverPolicy.Phase;
+import dev.balsa.client.env.Recovery;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -341,38 +342,47 @@ final class EndpointPool {
               }
             });
     waiters.add(waiter);
-    if ((needsHealth ? hasHealthy() : ready.length > 0) || closed) {
+    if (closed) {
       wakeAll();
+    } else if (needsHealth ? hasHealthy() : ready.length > 0) {
+      wakeLater();
     }
     return true;
   }
 
+  /** For callers that may hold a monitor, under which other requests must not complete. */
+  private void wakeLater() {
+    Recovery.run(timer::execute, (Runnable) this::wakeAll);
+  }
+
   private void changed() {
-    boolean added;
-    synchronized (this) {
-      List<Connection> now = new ArrayList<>();
-      for (Endpoint each : all) {
-        now.add(each.connection());
-      }
-      for (Endpoint each : standbys) {
-        if (each.connection().health().wasProven()) {
-          now.add(each.connection());
-        }
-      }
-      now.removeIf(each -> closed || each.phase() != Phase.OPEN);
-      added = !ready().containsAll(now);
-      if (added) {
-        onConnect.run();
-        if (wasConnected && Collections.disjoint(ready(), now)) {
-          onReconnect.run();
-        }
-        wasConnected = true;
-      }
-      ready = now.toArray(Connection[]::new);
-    }
-    if (added || hasHealthy()) {
+    if (updateReady() || hasHealthy()) {
       wakeAll();
     }
+  }
+
+  /** Returns whether a connection was added. */
+  private synchronized boolean updateReady() {
+    List<Connection> now = new ArrayList<>();
+    for (Endpoint each : all) {
+      now.add(each.connection());
+    }
+    for (Endpoint each : standbys) {
+      if (each.connection().health().wasProven()) {
+        now.add(each.connection());
+      }
+    }
+    now.removeIf(each -> closed || each.phase() != Phase.OPEN);
+    boolean added = !ready().containsAll(now);
+    if (added) {
+      onConnect.run();
+      if (wasConnected && Collections.disjoint(ready(), now)) {
+        onReconnect.run();
+      }
+      wasConnected = true;
+    }
+    ready = now.toArray(Connection[]::new);
+    return added;
   }
 
   /**
@@ -427,7 +437,9 @@ final class EndpointPool {
       retired = removed;
     }
     fresh.forEach(Endpoint::connect);
-    changed();
+    if (updateReady()) {
+      wakeLater();
+    }
   }
 
   /**

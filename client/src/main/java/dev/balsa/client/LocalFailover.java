@@ -29,8 +29,9 @@ final class LocalFailover {
 
   // Guarded by this.
   private Use use = Use.LOCAL;
-  private boolean updateUnfinished;
   private boolean closed;
+
+  private volatile boolean updateUnfinished;
 
   LocalFailover(
       LocalChannelFactory local, ClientRuntime calls, WatchStreamPool watches, MemberSync members) {
@@ -57,10 +58,10 @@ final class LocalFailover {
    * Makes up for an update that had no memory: a full heap is a likely cause of outages. It does
    * not end watches ahead of the listener, whose caller holds a lock that their callbacks may need.
    */
-  private synchronized void catchUp() {
+  private void catchUp() {
     if (updateUnfinished) {
       update();
-    } else if (!closed) {
+    } else {
       move();
     }
   }
@@ -69,24 +70,25 @@ final class LocalFailover {
     return use == Use.OTHERS && !closed;
   }
 
-  private synchronized void update() {
-    if (closed) {
-      return;
-    }
-    updateUnfinished = true;
-    move();
-    UnavailableException outage = calls.permanentOutage();
-    if (outage != null) {
-      watches.endAll(outage);
-      calls.endpoints().wakeAll();
-    }
+  private void update() {
     updateUnfinished = false;
+    try {
+      move();
+      UnavailableException outage = calls.permanentOutage();
+      if (outage != null) {
+        watches.endAll(outage);
+        calls.endpoints().wakeAll();
+      }
+    } catch (Throwable thrown) {
+      updateUnfinished = true;
+      throw thrown;
+    }
   }
 
-  private void move() {
+  private synchronized void move() {
     List<String> fallback = local.outage().map(Outage::fallback).orElse(List.of());
     Use wanted = fallback.isEmpty() ? Use.LOCAL : Use.OTHERS;
-    if (use != wanted) {
+    if (use != wanted && !closed) {
       use = Use.UNKNOWN;
       calls.endpoints().replace(fallback.isEmpty() ? calls.settings().endpoints() : fallback);
       use = wanted;

@@ -43,9 +43,11 @@
  *                            then 800 ms, each less a random part of up to half
  *   a host name moves        the client resolves the name again for each attempt to connect and tries all addresses.
  *                            The JVM's DNS cache applies (30 s by default), unless balsa.dns.bypassCache is true
- *   a server is silent       although a response is due: after 2.5 s the client sends a status request, after 5 s it
- *                            replaces the connection; if that carries only streams, the client first waits for 10 s
- *   a server fails a request it is used only if there is no other, until it reports that it knows a leader
+ *   a server is silent       although a response is due: after 0.3 s it gets no new work, after 0.6 s its reads and
+ *                            streams go to another server, and after 5 s without a byte its connection is closed
+ *   a server fails a request it is used only if there is no other, until it answers a linearizable read
+ *   no server is healthy     the client opens another connection, which may reach another member; writes wait up to 5 s
+ *   a watch is quiet         every 1.8 s the client checks that the stream answers and keeps up with another member
  *   a read fails             it is retried on other servers until the request times out
  *   a write fails            it is retried if nothing of it was written to a connection, if the server reported that
  *                            it had no effect, or if it is marked idempotent(); otherwise the caller gets an
@@ -57,11 +59,25 @@
  *   a token is rejected      the client logs in again and retries the request
  * </pre>
  *
- * <p>Threads: the client has a daemon thread for timers and daemon threads for callbacks, unless
- * the application provides an executor. Up to 255 callbacks may block, each of which delays the
- * others by 20 ms at most. gRPC's event loops are shared by all clients and servers of the process.
- * {@link BalsaClient#close} ends everything else. The client does not poll: while it is
- * disconnected, with watches and leases, it uses less than 1 % of a core.
+ * <h2>Threads, monitors and callbacks</h2>
+ *
+ * <p>A client has a timer thread, up to four event loops, and threads for callbacks unless the
+ * application provides an executor. All are daemons and end with {@link BalsaClient#close}. Up to
+ * 255 callbacks may block, each of which delays the others by 20 ms at most.
+ *
+ * <ol>
+ *   <li>The timer and the event loops wait neither for a server nor for the application. They hand
+ *       listeners and the completion of replies to the executor. Only the timer replaces
+ *       connections.
+ *   <li>A callback runs under no monitor of the client, even with a direct executor, so it may take
+ *       any lock and call the client. There are two exceptions: a cache keeps its listeners in
+ *       order with a lock, and gRPC interceptors run wherever a call is made, so they must not
+ *       block.
+ *   <li>Monitors are taken from the outside in: a cache's lock for listeners; recipes and sessions;
+ *       the streams; the endpoints. Under any other monitor, no further one is taken.
+ * </ol>
+ *
+ * <h2>Other packages</h2>
  *
  * <p>{@link dev.balsa.client.recipes} and {@link dev.balsa.client.discovery} are built on this
  * package. {@code dev.balsa.api} contains the protobuf messages, generated from the {@code .proto}

@@ -23,6 +23,9 @@ final class FakeChannel extends ManagedChannel {
   long busyUntil;
 
   FakeChannel(FakeCluster cluster, String url) {
+    if (cluster.unreadableCertificate) {
+      throw new IllegalArgumentException("cannot read the certificate");
+    }
     this.cluster = cluster;
     this.url = url;
   }

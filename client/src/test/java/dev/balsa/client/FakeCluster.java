@@ -67,6 +67,7 @@ final class FakeCluster {
   /** Whether a proxy routes each call by itself. */
   boolean routesCalls;
 
+  boolean unreadableCertificate;
   String version = "3.6.0";
   long revision = 1;
   long compacted;

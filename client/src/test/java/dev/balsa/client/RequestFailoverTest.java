@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.client.FakeCluster.Fault;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -260,7 +259,7 @@ class RequestFailoverTest {
 
   @Test
   void anEmbeddedClientUsesTheOtherMembersWhileItsOwnIsCutOff() {
-    connect(cluster.client(URLS[0]).channels(new RunningMember()));
+    connect(cluster.client(URLS[0]).channels(new FakeLocalMember()));
     cluster.members.get(0).suffer(Fault.CUT_OFF);
     work(5);
     assertAtMost(1_000, 15);
@@ -272,31 +271,13 @@ class RequestFailoverTest {
         cluster.connections.stream().map(FakeChannel::isShutdown).toList());
   }
 
-  private static final class RunningMember implements LocalChannelFactory {
-    @Override
-    public List<String> otherMembers() {
-      return List.of(URLS[1], URLS[2]);
-    }
-
-    @Override
-    public Optional<Outage> outage() {
-      return Optional.empty();
-    }
-
-    @Override
-    public boolean handles(String endpoint) {
-      return true;
-    }
-
-    @Override
-    public ManagedChannelBuilder<?> builderFor(String endpoint) {
-      throw new UnsupportedOperationException("the environment opens the channels");
-    }
-
-    @Override
-    public void addListener(Runnable listener) {}
-
-    @Override
-    public void removeListener(Runnable listener) {}
+  @Test
+  void anAddressWhoseChannelCannotBeBuiltDoesNotHoldUpTheOthers() {
+    connect(cluster.client(URLS));
+    cluster.unreadableCertificate = true;
+    cluster.connections.get(0).goAway();
+    cluster.members.get(1).suffer(Fault.FROZEN);
+    work(2);
+    assertAtMost(700, 8);
   }
 }

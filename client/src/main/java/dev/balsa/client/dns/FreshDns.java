@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -98,7 +99,9 @@ public final class FreshDns extends NameResolverProvider {
 
   /** Resolves a host name, for connections other than gRPC channels. Blocks. */
   public InetAddress[] addresses(String host) throws UnknownHostException {
-    return lookup.addresses(host);
+    InetAddress[] found = lookup.addresses(host).clone();
+    Collections.rotate(Arrays.asList(found), -firstAddress);
+    return found;
   }
 
   @Override
@@ -185,10 +188,9 @@ public final class FreshDns extends NameResolverProvider {
     private Runnable lookUp() {
       try {
         List<EquivalentAddressGroup> found = new ArrayList<>();
-        for (InetAddress each : lookup.addresses(host)) {
+        for (InetAddress each : addresses(host)) {
           found.add(new EquivalentAddressGroup(new InetSocketAddress(each, port)));
         }
-        Collections.rotate(found, -firstAddress);
         lost.remove(authority);
         ResolutionResult result = resultOf(found);
         return () -> listener.onResult(result);

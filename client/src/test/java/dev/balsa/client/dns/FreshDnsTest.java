@@ -63,6 +63,15 @@ class FreshDnsTest {
   }
 
   @Test
+  void eachAddressOfANameGetsItsTurnToBeTriedFirst() throws Exception {
+    InetAddress one = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+    InetAddress two = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+    FreshDns both = new FreshDns(host -> new InetAddress[] {one, two}, () -> 0, false);
+    assertArrayEquals(new InetAddress[] {two, one}, both.startingAt(1).addresses("balsa"));
+    assertArrayEquals(new InetAddress[] {one, two}, both.startingAt(2).addresses("balsa"));
+  }
+
+  @Test
   void keepsTheSpellingOfNamesWithoutTheBypass() throws Exception {
     FreshDns plain = new FreshDns(jvm, () -> jvm.nowNanos, false);
     for (int i = 0; i < 100; i++) {

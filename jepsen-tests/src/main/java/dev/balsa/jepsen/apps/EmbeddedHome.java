@@ -61,9 +61,12 @@ final class EmbeddedHome implements LocalChannelFactory {
     if (member != null) {
       return Optional.empty();
     }
-    List<String> others = new ArrayList<>(application.run.cluster.urls());
-    others.remove(url);
-    return Optional.of(new Outage("the member is down", Optional.empty(), false, others));
+    return Optional.of(new Outage("the member is down", Optional.empty(), false, otherMembers()));
+  }
+
+  @Override
+  public List<String> otherMembers() {
+    return application.run.cluster.urls().stream().filter(each -> !each.equals(url)).toList();
   }
 
   @Override

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -146,6 +147,31 @@ class FaultTest extends OnEachServer {
     seen.awaitDisconnect();
     proxy.restore();
     assertEquals(List.of("k=1"), seen.awaitChanges(1));
+  }
+
+  @Test
+  @Tag("extended")
+  void aResponseThatTakesFarLongerThanTheSilenceLimitArrives() {
+    String value = "v".repeat(1_400_000);
+    client.kv().put("k", value).await();
+    proxy.throttleResponses(400_000);
+    assertEquals(value, far.kv().get("k").await().orElseThrow().valueText());
+  }
+
+  @Test
+  @Tag("extended")
+  void checksNeitherMoveNorChangeAQuietWatch() {
+    RequestTap tap = new RequestTap();
+    try (BalsaClient tapped =
+        BalsaClient.builder().endpoints(proxy.endpoint()).interceptors(tap).build()) {
+      long next = client.kv().put("k", "1").await().revision() + 1;
+      Recorder seen = Recorder.of(tapped, Watch.prefix("k").fromRevision(next));
+      assertThrows(
+          OutcomeUnknownException.class, () -> seen.watcher().ended().await(Duration.ofSeconds(6)));
+      client.kv().put("k", "2").await();
+      assertEquals(List.of("k=2"), seen.awaitChanges(1));
+      assertEquals(1, tap.watchesCreated());
+    }
   }
 
   @Test

@@ -35,6 +35,7 @@ public final class Proxy implements AutoCloseable {
   private volatile boolean dropsResponses;
   private volatile boolean holds;
   private volatile long openingNanos;
+  private volatile long nanosPerResponseByte;
   private volatile long nanosPerRequestByte;
 
   /** Listens, and passes everything on at first. */
@@ -124,6 +125,11 @@ public final class Proxy implements AutoCloseable {
     nanosPerRequestByte = 1_000_000_000L / bytesPerSecond;
   }
 
+  /** Limits the rate of responses on each connection. */
+  void throttleResponses(long bytesPerSecond) {
+    nanosPerResponseByte = 1_000_000_000L / bytesPerSecond;
+  }
+
   private void accept() {
     while (!listener.isClosed()) {
       try {
@@ -158,7 +164,7 @@ public final class Proxy implements AutoCloseable {
         while (holds || System.nanoTime() - opensAtNanos < 0) {
           LockSupport.parkNanos(POLL_NANOS);
         }
-        LockSupport.parkNanos(requests ? read * nanosPerRequestByte : 0);
+        LockSupport.parkNanos(read * (requests ? nanosPerRequestByte : nanosPerResponseByte));
         if (!(requests ? swallowsRequests : dropsResponses) && !forgotten.contains(from)) {
           out.write(buffer, 0, read);
         }

@@ -131,6 +131,7 @@ final class RequestTap implements ClientInterceptor {
         reads ? delayedRead.getAndSet(null) : lost == null ? null : delayedLoss.getAndSet(null);
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
       private volatile Status replaced = lost;
+      private long lastWatchId;
 
       @Override
       public void start(Listener<A> listener, Metadata headers) {
@@ -151,6 +152,13 @@ final class RequestTap implements ClientInterceptor {
 
       @Override
       public void sendMessage(Q message) {
+        if (message instanceof WatchRequest watch && watch.hasCreateRequest()) {
+          if (watch.getCreateRequest().getWatchId() <= lastWatchId) { // only checks the stream
+            super.sendMessage(message);
+            return;
+          }
+          lastWatchId = watch.getCreateRequest().getWatchId();
+        }
         if (message instanceof RangeRequest range && !range.getRangeEnd().isEmpty()) {
           replaced = readFailure.getAndSet(null);
         }
@@ -160,7 +168,8 @@ final class RequestTap implements ClientInterceptor {
             keyWatches.incrementAndGet();
           }
         } else if (method.getType() == MethodDescriptor.MethodType.UNARY
-            && !name.equals("Status")) {
+            && !name.equals("Status")
+            && !name.equals("MemberList")) {
           requests.add(name);
         } else if (message instanceof WatchRequest watch && watch.hasCreateRequest()) {
           watches.incrementAndGet();

@@ -24,7 +24,7 @@
  *    dead servers cost CPU time         CutOffTest.aPartitionIsCheap...
  *    a host's address changes           FaultTest.aHostNameIsResolvedAgainWhenItsAddressChanges
  *    one address of a host is dead      FaultTest.oneReachableAddressOfAHostNameIsEnough
- *    too many pings                     no pings are sent: see Endpoint
+ *    too many pings                     no pings are sent: see Probes
  *    tokens expire                      AdminTest.usersMayDoWhatTheirRolesAllowAndTokensAreRenewed
  * </pre>
  */
