@@ -47,13 +47,7 @@ public final class WriteMethods {
               KVGrpc.getTxnMethod(),
               LeaseGrpc.getLeaseGrantMethod(),
               LeaseGrpc.getLeaseRevokeMethod())
-          .collect(
-              Collectors.toUnmodifiableMap(
-                  method -> method,
-                  method ->
-                      method.toBuilder()
-                          .setFullMethodName(SERVICE_NAME + "/" + method.getBareMethodName())
-                          .build()));
+          .collect(Collectors.toUnmodifiableMap(method -> method, WriteMethods::renamed));
 
   private WriteMethods() {}
 
@@ -74,5 +68,12 @@ public final class WriteMethods {
   @SuppressWarnings("unchecked") // an alias has the marshallers of its method
   public static <Q, A> MethodDescriptor<Q, A> aliasOf(MethodDescriptor<Q, A> method) {
     return (MethodDescriptor<Q, A>) ALIASES.get(method);
+  }
+
+  /** The method of this service that has the name and the marshallers of another. */
+  public static <Q, A> MethodDescriptor<Q, A> renamed(MethodDescriptor<Q, A> method) {
+    return method.toBuilder()
+        .setFullMethodName(SERVICE_NAME + "/" + method.getBareMethodName())
+        .build();
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WriteId;
 import dev.balsa.client.env.Recovery;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -48,6 +49,7 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
   private volatile ClientCall<Q, A> sent;
 
   private final Q request;
+  private final WriteId writeId;
   private final long sentAt;
   private final RestoreDetector.Position before;
   private volatile boolean answering;
@@ -56,10 +58,19 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
   private volatile boolean written;
   private volatile boolean expired;
 
-  CallAttempt(ClientRuntime calls, Connection connection, Q request, long endNanos) {
+  /**
+   * @param identity null if the request cannot have a write ID
+   */
+  CallAttempt(
+      ClientRuntime calls,
+      Connection connection,
+      Q request,
+      WriteIdentity identity,
+      long endNanos) {
     this.request = request;
     sentAt = calls.endpoints().clock().now();
-    before = calls.restores().position();
+    writeId = identity == null ? null : identity.id();
+    before = writeId == null ? calls.restores().position() : identity.before();
     this.calls = calls;
     this.connection = connection;
     this.endNanos = endNanos;
@@ -82,6 +93,7 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
   final void send(MethodDescriptor<Q, A> method, Metadata headers, boolean trace) {
     traced = trace;
     CallOptions options = connection.requestOptions();
+    options = writeId == null ? options : options.withOption(WriteIdInterceptor.ID, writeId);
     ClientCall<Q, A> call = null;
     try {
       call =
@@ -140,6 +152,10 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
 
   final Connection connection() {
     return connection;
+  }
+
+  final boolean hasWriteId() {
+    return writeId != null;
   }
 
   final boolean mayHaveArrived() {

@@ -11,6 +11,7 @@ final class CallAttempts {
   private int copies = 1;
   private boolean ended;
   private boolean effectPossible;
+  private boolean refusedForGood;
 
   /** Adds an attempt while none is under way; false if the request has ended. */
   synchronized boolean add(CallAttempt<?, ?> attempt) {
@@ -70,7 +71,17 @@ final class CallAttempts {
 
   /** Whether an attempt that has failed or is still under way may have been executed. */
   synchronized boolean mayHaveHadEffect() {
-    return effectPossible || latest != null;
+    return !refusedForGood && (effectPossible || latest != null);
+  }
+
+  /** Whether an attempt that has ended may have been executed. */
+  synchronized boolean hasUnanswered() {
+    return effectPossible;
+  }
+
+  /** Notes that the cluster has refused the write for good, whichever attempt reaches it. */
+  synchronized void hadNoEffect() {
+    refusedForGood = true;
   }
 
   /**

@@ -7,7 +7,6 @@ import dev.balsa.client.dns.MachineName;
 import dev.balsa.client.env.Recovery;
 import dev.balsa.client.tls.OddServers;
 import io.grpc.ChannelCredentials;
-import io.grpc.ClientInterceptor;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -16,9 +15,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -77,11 +73,7 @@ final class ChannelBuilder implements AutoCloseable {
   }
 
   private ManagedChannel build(String endpoint, boolean remote, int firstAddress) {
-    // gRPC calls the interceptor that was added last first.
-    List<ClientInterceptor> reversed = new ArrayList<>(settings.interceptors());
-    Collections.reverse(reversed);
     return builder(endpoint, remote, firstAddress)
-        .intercept(reversed)
         .directExecutor()
         .disableRetry()
         .maxInboundMessageSize(Integer.MAX_VALUE)

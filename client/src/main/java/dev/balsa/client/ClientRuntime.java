@@ -1,9 +1,12 @@
 package dev.balsa.client;
 
+import com.google.protobuf.BytesValue;
+import com.google.protobuf.Empty;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.api.WireExtension;
+import dev.balsa.api.WriteMethods;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
@@ -31,6 +34,7 @@ final class ClientRuntime {
   private final DeadlineMonitor deadlines;
   private final EndpointPool endpoints;
   private final TokenCache tokens;
+  private final WriteTickets tickets;
   private final RestoreDetector restores;
   private final ImmediateReplies immediateReplies = new ImmediateReplies(this);
   private final RequestQueue requestQueue;
@@ -52,6 +56,7 @@ final class ClientRuntime {
     ownedExecutor = settings.executor().isPresent() ? null : new CallbackExecutor(timer);
     executor = ownedExecutor == null ? settings.executor().get() : ownedExecutor;
     requestQueue = new RequestQueue(settings.refuseWhenBusy(), environment());
+    tickets = new WriteTickets(this);
     tokens = new TokenCache(this, settings.user(), settings.password());
     // Any new connection may lead to a restored cluster, while the old ones still look sound.
     endpoints =
@@ -148,6 +153,23 @@ final class ClientRuntime {
         .begin();
   }
 
+  /** Asks for a ticket for writes. What depends on the reply must not block. */
+  Reply<BytesValue> ticket(Duration timeout) {
+    return detached(
+        () ->
+            new RetryingCall<>(
+                    this,
+                    WriteMethods.getTicketMethod(),
+                    Empty.getDefaultInstance(),
+                    RetrySafety.READ,
+                    Function.<BytesValue>identity(),
+                    timeout,
+                    null,
+                    true)
+                .completeInline()
+                .begin());
+  }
+
   /** Sends a request without an auth token. */
   <Q, A> Reply<A> anonymous(MethodDescriptor<Q, A> method, Q request) {
     return new RetryingCall<>(
@@ -197,6 +219,10 @@ final class ClientRuntime {
 
   RequestQueue requestQueue() {
     return requestQueue;
+  }
+
+  WriteTickets tickets() {
+    return tickets;
   }
 
   TokenCache tokens() {

@@ -7,7 +7,9 @@ import dev.balsa.client.FailoverPolicy.Phase;
 import dev.balsa.client.FailoverPolicy.Step;
 import dev.balsa.client.env.Recovery;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
@@ -28,6 +30,7 @@ final class Connection {
 
   private final Endpoint endpoint;
   private final ManagedChannel channel;
+  private final Channel intercepted;
   private final FailoverClock clock;
   private final ConnectionHealth health;
   private final Probes probes;
@@ -52,6 +55,10 @@ final class Connection {
   Connection(Endpoint endpoint, ManagedChannel channel, Health initial, Endpoint.Shared shared) {
     this.endpoint = endpoint;
     this.channel = channel;
+    intercepted =
+        ClientInterceptors.interceptForward(
+            ClientInterceptors.intercept(channel, new WriteIdInterceptor()),
+            shared.settings().interceptors());
     clock = shared.clock();
     probes = shared.probes();
     health = new ConnectionHealth(clock, initial, endpoint::reviewSoon);
@@ -99,7 +106,7 @@ final class Connection {
   }
 
   <Q, A> ClientCall<Q, A> newRequest(MethodDescriptor<Q, A> method, CallOptions options) {
-    return channel.newCall(method, options);
+    return intercepted.newCall(method, options);
   }
 
   /** Notes that a response is due. The caller must call {@link #requestDone} when the call ends. */
@@ -113,7 +120,7 @@ final class Connection {
 
   /** Starts a streaming call. The caller must call {@link #streamDone} when it ends. */
   <Q, A> ClientCall<Q, A> newStream(MethodDescriptor<Q, A> method) {
-    ClientCall<Q, A> call = channel.newCall(method, streamOptions);
+    ClientCall<Q, A> call = intercepted.newCall(method, streamOptions);
     streams.incrementAndGet();
     return call;
   }

@@ -20,9 +20,11 @@ import java.util.function.Function;
  * GetResult then = client.kv().get(Get.prefix("greet").atRevision(revision)).await();
  * }</pre>
  *
- * <p>The client retries reads on other servers until one succeeds or the request times out. It
- * retries a write only if the previous attempt certainly had no effect, or if the write is marked
- * {@code idempotent()}; otherwise a lost response leads to an {@link OutcomeUnknownException}.
+ * <p>The client retries reads on other servers until one succeeds or the request times out. It does
+ * the same with writes, which take effect exactly once. With etcd, and with a cluster whose upgrade
+ * is unfinished, it retries a write only if the previous attempt certainly had no effect, or if the
+ * write is marked {@code idempotent()}; otherwise a lost response leads to an {@link
+ * OutcomeUnknownException}.
  *
  * <p>An embedded member answers a get of one key, or with a limit of up to 16, on the calling
  * thread if it need not ask other members. The thread reads from the disk if the value is not

@@ -28,9 +28,7 @@ public final class RawCalls {
     return calls.unary(method, request, RetrySafety.READ, Function.identity());
   }
 
-  /**
-   * Sends a request that may change data. The client retries it only if it certainly had no effect.
-   */
+  /** Sends a request that may change data. It takes effect at most once; see {@link Kv}. */
   public <Q, A> Reply<A> write(MethodDescriptor<Q, A> method, Q request) {
     return calls.unary(method, request, RetrySafety.ONCE, Function.identity());
   }

@@ -56,7 +56,7 @@ record RetryDecision(Advice advice, BalsaException failure) {
           "\"leader\" field must be provided");
 
   private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
-  private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
+  static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
   /**
    * gRPC's messages for a request that was not sent, or that the peer has not processed (RFC 9113,

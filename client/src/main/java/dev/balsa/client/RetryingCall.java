@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.api.DirectCallOption;
 import dev.balsa.api.RangeRequest;
+import dev.balsa.api.WriteMethods;
 import dev.balsa.client.RetryDecision.Advice;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
@@ -31,11 +32,14 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private final MethodDescriptor<Q, A> method;
   private final Q request;
   private final RetrySafety safety;
-  private final Function<A, R> result;
+
+  /** Null unless this is a write that can take effect exactly once. */
+  private final WriteIdentity identity;
+
+  private final ReplyDelivery<A, R> delivery;
   private final Endpoint target;
   private final boolean withToken;
   private final long timeoutNanos;
-  private final int depth;
 
   /** Whether the server may be an embedded member; see {@link DirectCallOption}. */
   private final boolean direct;
@@ -46,7 +50,6 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private final Reply<R> reply = new Reply<>();
   private final Consumer<Throwable> onThrow = this::aborted;
 
-  private Consumer<R> onDiscard = made -> {};
   private boolean inline;
 
   /** Null if the request bypasses the queue or has left it. */
@@ -85,7 +88,10 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     this.method = method;
     this.request = request;
     this.safety = safety;
-    this.result = result;
+    boolean anyWrite = safety != RetrySafety.READ && target == null;
+    identity =
+        anyWrite && WriteMethods.aliasOf(method) != null ? new WriteIdentity(calls, safety) : null;
+
     this.target = target;
     this.withToken = withToken;
     timeoutNanos = timeout.toNanos();
@@ -97,7 +103,9 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       reply.readsOnly();
     }
     // Requests of every depth may depend on a login or a check of the client's own.
-    depth = !withToken || target != null ? CallbackExecutor.URGENT : CallbackExecutor.depthHere();
+    int depth =
+        !withToken || target != null ? CallbackExecutor.URGENT : CallbackExecutor.depthHere();
+    delivery = new ReplyDelivery<>(calls, reply, result, depth);
     Context callers = withToken ? Context.current() : Context.ROOT;
     context = callers.equals(Context.ROOT) ? callers : callers.fork();
   }
@@ -107,7 +115,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
    * has to be released.
    */
   RetryingCall<Q, A, R> onDiscard(Consumer<R> action) {
-    onDiscard = action;
+    delivery.onDiscard(action);
     return this;
   }
 
@@ -147,7 +155,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       prepare();
       behind.enterSent(this);
       if (!stayIn(behind)) {
-        forgetRequest();
+        delivery.forgetRequest();
         behind.leave(this, false);
       }
     }
@@ -174,14 +182,6 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     reply.onCancel(() -> attempts.end(null));
   }
 
-  /**
-   * Removes the reference from the reply to the request, so that keeping many replies does not keep
-   * their requests in memory.
-   */
-  private void forgetRequest() {
-    reply.onCancel(null);
-  }
-
   /** Leaves the queue when the request is complete. */
   private void leaveQueue(boolean answered) {
     RequestQueue left;
@@ -192,6 +192,9 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
     if (left != null) {
       left.leave(this, answered);
+    }
+    if (identity != null) {
+      identity.release();
     }
   }
 
@@ -242,7 +245,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       calls.tokens().logIn(this::loggedIn, onThrow);
     } else if (!connection.isHealthy() && delayNanos(leftNanos) > 0) {
       waitIf(endpoints.whenHealthy(delayNanos(leftNanos), this::attempt));
-    } else {
+    } else if (identity == null || identity.prepare(mayHaveHadEffect(), this::attempt, leftNanos)) {
       Attempt attempt = new Attempt(connection, token);
       if (attempts.add(attempt)) {
         attempt.start();
@@ -280,6 +283,10 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       return "";
     }
     return isSerializable() ? calls.tokens().currentOrSuspect() : calls.tokens().current();
+  }
+
+  private boolean isTicket() {
+    return method.equals(WriteMethods.getTicketMethod());
   }
 
   private boolean isSerializable() {
@@ -323,13 +330,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   private void report(RuntimeException last) {
     RuntimeException reason = mayHaveHadEffect() ? CallFailures.withoutFalsePromise(last) : last;
-    calls.execute(
-        depth,
-        reply,
-        () -> {
-          reply.completeExceptionally(reason);
-          forgetRequest();
-        });
+    // Writes wait for a ticket, perhaps on all threads of the application's executor.
+    delivery.fail(reason, isTicket());
     leaveQueue(
         !(reason instanceof UnavailableException || reason instanceof OutcomeUnknownException));
   }
@@ -337,34 +339,10 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private void succeed(A response) {
     boolean immediate = caller == Thread.currentThread();
     if (immediate && calls.immediateReplies().tryAdd()) {
-      complete(response);
-      return;
-    }
-    Runnable completion =
-        () -> {
-          if (!reply.isDone()) { // else the caller cancelled while the response waited for a thread
-            complete(response);
-          }
-          forgetRequest();
-        };
-    if (immediate) {
-      calls.immediateReplies().defer(depth, reply, completion);
-    } else if (inline) {
-      RequestQueue.runDelivery(completion);
-    } else if (!reply.handOver(completion)) {
-      calls.execute(depth, reply, completion);
-    }
-    leaveQueue(true);
-  }
-
-  private void complete(A response) {
-    try {
-      R made = result.apply(response);
-      if (!reply.complete(made)) {
-        onDiscard.accept(made);
-      }
-    } catch (RuntimeException e) {
-      reply.completeExceptionally(e);
+      delivery.complete(response);
+    } else {
+      delivery.succeed(response, immediate, inline);
+      leaveQueue(true);
     }
   }
 
@@ -375,6 +353,13 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
     Connection connection = attempt.connection();
     RetryDecision decision = RetryDecision.of(status, attempt.mayHaveArrived(), connection.name());
+    boolean executed = CallFailures.mayHaveBeenExecuted(request, decision, status, trailers);
+    boolean isFinal = !attempt.hasWriteId() || WriteIdentity.isFinal(status);
+    if (attempt.hasWriteId()) {
+      decision = identity.revise(decision, status, attempts);
+    } else if (isTicket()) {
+      decision = WriteTickets.revise(decision, status);
+    }
     Advice advice = decision.advice();
     boolean logsIn = advice == Advice.LOGIN_ERRORS && withToken && calls.tokens().canLogIn();
     if (logsIn) {
@@ -382,9 +367,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     } else if (decision.blamesServer()) {
       connection.health().doubt();
     }
-    boolean executed = CallFailures.mayHaveBeenExecuted(request, decision, status, trailers);
     boolean last = attempts.remove(attempt, executed);
-    if (advice == Advice.FINAL) {
+    if (advice == Advice.FINAL && (isFinal || last)) {
       fail(decision.failure());
     } else if (last) {
       failure = decision.failure();
@@ -393,7 +377,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
         attempt();
       } else if (advice == Advice.LOGIN_ERRORS) {
         fail(failure);
-      } else if (advice == Advice.UNKNOWN && safety == RetrySafety.ONCE) {
+      } else if (advice == Advice.UNKNOWN && attempt.safety() == RetrySafety.ONCE) {
         fail(CallFailures.unanswered(calls.endpoints(), failure));
       } else {
         again();
@@ -436,8 +420,12 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     private final String token;
 
     private Attempt(Connection connection, String token) {
-      super(calls, connection, request, endNanos);
+      super(calls, connection, request, identity, endNanos);
       this.token = token;
+    }
+
+    private RetrySafety safety() {
+      return hasWriteId() ? RetrySafety.REPEATABLE : safety;
     }
 
     private void start() {
@@ -456,7 +444,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     public void failOver() {
       if (target == null
           && attempts.isLatest(this)
-          && isStranded(safety.work(), attempts.copies(), copiedAt)) {
+          && isStranded(safety().work(), attempts.copies(), copiedAt)) {
         Recovery.guard(RetryingCall::sendCopy, RetryingCall.this, this, onThrow);
       }
     }

@@ -49,8 +49,8 @@
  *   no server is healthy     the client opens another connection, which may reach another member; writes wait up to 5 s
  *   a watch is quiet         every 1.8 s the client checks that the stream answers and keeps up with another member
  *   a read fails             it is retried on other servers until the request times out
- *   a write fails            it is retried if nothing of it was written to a connection, if the server reported that
- *                            it had no effect, or if it is marked idempotent(); otherwise the caller gets an
+ *   a write fails            it is retried with the same ID, and takes effect once. With etcd or an older cluster, it
+ *                            is retried if it certainly had no effect or is idempotent(); otherwise the caller gets an
  *                            {@link OutcomeUnknownException}
  *   a watch stream ends      its watches resume on another server, after the last revision delivered
  *   a listener is too slow   the client cancels its watch at the server, and resumes it when half of the buffered

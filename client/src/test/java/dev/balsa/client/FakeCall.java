@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import com.google.protobuf.BytesValue;
 import dev.balsa.api.Event;
 import dev.balsa.api.KeyValue;
 import dev.balsa.api.LeaseGrantRequest;
@@ -16,6 +17,7 @@ import dev.balsa.api.StatusResponse;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.api.WriteId;
 import dev.balsa.client.FakeCluster.Fault;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -95,6 +97,10 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
 
   @Override
   public void sendMessage(Q message) {
+    if (is("Ticket") && cluster.epoch == 0) {
+      end(Status.UNIMPLEMENTED);
+      return;
+    }
     cluster.requests.add(message);
     unanswered.add(message);
     later(1, this::serve);
@@ -137,6 +143,8 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
     if (request instanceof PutRequest) {
       cluster.revision++;
       return PutResponse.newBuilder().setHeader(member.header()).build();
+    } else if (is("Ticket")) {
+      return BytesValue.of(new WriteId(cluster.epoch, cluster.revision, 0, 0).encode());
     } else if (request instanceof LeaseGrantRequest) {
       return LeaseGrantResponse.newBuilder().setID(1).setTTL(TTL_SECONDS).build();
     } else if (request instanceof LeaseKeepAliveRequest) {

@@ -71,6 +71,10 @@ final class FakeCluster {
   String version = "3.6.0";
   long revision = 1;
   long compacted;
+
+  /** The epoch of the tickets; 0 if the members do not know them. */
+  long epoch;
+
   long quorumMillis;
 
   /** How long a member works on a range request, and how long its response is in transit. */

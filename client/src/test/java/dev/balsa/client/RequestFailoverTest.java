@@ -33,6 +33,8 @@ class RequestFailoverTest {
   private void connect(BalsaClient.Builder builder) {
     client = builder.build();
     time.pass(1_510);
+    client.kv().put("k", "learns that there are no tickets").cancel(false);
+    time.pass(100);
   }
 
   @AfterEach
@@ -138,6 +140,7 @@ class RequestFailoverTest {
     cluster.routesCalls = true;
     cluster.route = url -> cluster.members.get(turn.incrementAndGet() % 3);
     connect(cluster.client(URLS[0]));
+    turn.set(0);
     cluster.members.get(0).suffer(Fault.FROZEN);
     for (int i = 0; i < 9; i++) {
       assertEquals(Optional.empty(), within(1_000, client.kv().get("k")));

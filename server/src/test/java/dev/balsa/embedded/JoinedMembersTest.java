@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Empty;
+import dev.balsa.api.WriteMethods;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.MemberInfo;
 import dev.balsa.client.Put;
+import dev.balsa.client.PutResult;
+import dev.balsa.client.Reply;
 import dev.balsa.client.UnavailableException;
 import dev.balsa.client.recipes.KeyRangeCache;
 import dev.balsa.programs.FileDamage;
@@ -105,6 +109,33 @@ class JoinedMembersTest {
       first.member(0).start();
       assertEquals(own, first.client().endpoints());
       assertEquals("hi", get(first, "greeting"));
+    }
+  }
+
+  @Test
+  void writesThatAreUnderWayWhenTheirMemberDiesTakeEffectExactlyOnce() throws Exception {
+    startThree(secured());
+    EmbeddedBalsa first = instances.get(0);
+    awaitClientUrls(first);
+    while (first
+        .client()
+        .raw()
+        .read(WriteMethods.getTicketMethod(), Empty.getDefaultInstance())
+        .await()
+        .getValue()
+        .isEmpty()) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    try (BalsaClient client = first.clientBuilder().requestTimeout(Duration.ofMinutes(1)).build()) {
+      List<Reply<PutResult>> puts = new ArrayList<>();
+      for (int i = 0; i < 300; i++) {
+        puts.add(client.kv().put("stock", "sold"));
+      }
+      puts.get(0).await();
+      first.member(0).serving().orElseThrow().abort(() -> {});
+      first.member(0).stop();
+      assertEquals(300, puts.stream().map(put -> put.await().revision()).distinct().count());
+      assertEquals(300, client.kv().get("stock").await().orElseThrow().version());
     }
   }
 

@@ -63,6 +63,9 @@ final class FaultInterceptor implements ClientInterceptor {
   public <Q, A> ClientCall<Q, A> interceptCall(
       MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
     String name = method.getBareMethodName();
+    if (name.equals("Ticket")) {
+      return new OlderCluster().interceptCall(method, options, next);
+    }
     at(name, Step.CREATE);
     CompletableFuture<TxnRequest> kept = name.equals("Txn") ? delayed.getAndSet(null) : null;
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {

@@ -254,8 +254,10 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void aWriteWhoseResponseIsLostHasAnUnknownOutcomeUnlessItIsIdempotent() {
-    far.kv().get("k").await();
+  void inAnOlderClusterALostResponseMeansAnUnknownOutcomeUnlessTheWriteIsIdempotent() {
+    far.close();
+    far = shortTimeouts().interceptors(new OlderCluster()).build();
+    far.kv().put("k", "1").await();
     proxy.dropResponses();
     Reply<?> once = far.kv().put("once", "1");
     Reply<?> again = far.kv().put(Put.of("again", "1").idempotent());

@@ -124,7 +124,11 @@ class KvRecipesTest extends OnEachServer {
     try (BalsaClient unlucky = builder().interceptors(transactions).build()) {
       SharedCounter counter = unlucky.kv().counter("stock");
       assertEquals(10, counter.addAndGet(10).await());
-      assertThrows(OutcomeUnknownException.class, () -> counter.addAndGet(-3).await());
+      if (kind == Server.ETCD) {
+        assertThrows(OutcomeUnknownException.class, () -> counter.addAndGet(-3).await());
+      } else {
+        assertEquals(7, counter.addAndGet(-3).await());
+      }
       assertEquals(8, counter.incrementAndGet().await());
     }
   }

@@ -124,6 +124,9 @@ final class RequestTap implements ClientInterceptor {
   public <Q, A> ClientCall<Q, A> interceptCall(
       MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
     String name = method.getBareMethodName();
+    if (name.equals("Ticket")) {
+      return new OlderCluster().interceptCall(method, options, next);
+    }
     Status refused = name.equals("Txn") ? refusal : null;
     Status lost = name.equals("Txn") && refused == null ? nextResponse() : refused;
     boolean reads = name.equals("Range");

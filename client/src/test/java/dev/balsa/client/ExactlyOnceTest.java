@@ -1,0 +1,160 @@
+package dev.balsa.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Empty;
+import dev.balsa.api.PutRequest;
+import dev.balsa.api.WriteId;
+import dev.balsa.api.WriteMethods;
+import dev.balsa.client.FakeCluster.Fault;
+import io.grpc.Status;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The IDs that the client gives its writes, and what it concludes from refusals; in virtual time.
+ */
+class ExactlyOnceTest {
+  private static final Status EXPIRED =
+      Status.FAILED_PRECONDITION.withDescription(WriteMethods.EXPIRED);
+
+  private final FakeCluster cluster = new FakeCluster();
+  private final BalsaClient client = cluster.client(FakeCluster.URLS).build();
+
+  @BeforeEach
+  void connect() {
+    cluster.epoch = 7;
+    cluster.quorumMillis = 20;
+    cluster.time.pass(1_510);
+  }
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  private Reply<PutResult> put() {
+    return client.kv().put("k", "v");
+  }
+
+  private FakeCall<?, ?> next(String method) {
+    for (int i = 0; i < 2_000 && cluster.calls.stream().noneMatch(each -> each.is(method)); i++) {
+      cluster.time.pass(1);
+    }
+    return cluster.call(method);
+  }
+
+  private PutResult resultOf(Reply<PutResult> put) {
+    cluster.time.pass(1_000);
+    assertTrue(put.isDone(), "no result after a second");
+    return put.await();
+  }
+
+  private Stream<PutRequest> puts() {
+    return cluster.requests.stream()
+        .filter(PutRequest.class::isInstance)
+        .map(PutRequest.class::cast);
+  }
+
+  private List<WriteId> ids() {
+    return puts().map(WriteId::in).toList();
+  }
+
+  @Test
+  void aWriteAtAFrozenMemberGoesToAnotherWithTheSameId() {
+    Reply<PutResult> put = put();
+    next("Put").member.suffer(Fault.FROZEN);
+    resultOf(put);
+    assertEquals(List.of(ids().get(0), ids().get(0)), ids());
+  }
+
+  @Test
+  void writesShareOneTicketKeepTheirOrderAndUseTheirSlotsAgain() {
+    for (int round = 0; round < 2; round++) {
+      List<Reply<PutResult>> all =
+          Stream.of("a", "b", "c").map(value -> client.kv().put("k", value)).toList();
+      all.forEach(this::resultOf);
+    }
+    assertEquals(
+        "abcabc", puts().map(put -> put.getValue().toStringUtf8()).collect(Collectors.joining()));
+    assertEquals(1, cluster.count(Empty.class));
+    assertEquals(6, ids().stream().distinct().count());
+    assertEquals(3, ids().stream().map(WriteId::slot).distinct().count());
+  }
+
+  @Test
+  void anIdleClientRenewsItsTicketBeforeItWrites() {
+    resultOf(put());
+    cluster.time.pass(31_000);
+    resultOf(put());
+    assertEquals(List.of(1L, 2L), ids().stream().map(WriteId::position).toList());
+  }
+
+  @Test
+  void aRefusedRetryLeavesTheOutcomeUnknown() {
+    for (Status refusal : List.of(EXPIRED, Status.PERMISSION_DENIED)) {
+      Reply<PutResult> put = put();
+      next("Put").end(Status.UNAVAILABLE);
+      next("Put").end(refusal);
+      assertThrows(OutcomeUnknownException.class, () -> resultOf(put));
+    }
+    assertEquals(4, ids().size());
+  }
+
+  @Test
+  void aRecordedErrorIsTheTrueResultAlsoAfterALostResponse() {
+    Reply<PutResult> put = put();
+    next("Put").end(Status.UNAVAILABLE);
+    next("Put").end(Status.NOT_FOUND.withDescription(Leases.NOT_FOUND));
+    assertThrows(InvalidRequestException.class, () -> resultOf(put));
+  }
+
+  @Test
+  void aRetryThatMeetsAServerWithoutTheFeatureKeepsItsId() {
+    Reply<PutResult> put = put();
+    next("Put").end(Status.UNAVAILABLE);
+    next("Put").end(Status.UNIMPLEMENTED);
+    resultOf(put);
+    assertEquals(List.of(ids().get(0), ids().get(0), ids().get(0)), ids());
+  }
+
+  @Test
+  void aRefusedFirstAttemptStartsOverWithANewIdAndThenWithNone() {
+    Reply<PutResult> put = put();
+    next("Put").end(EXPIRED);
+    cluster.epoch = 8;
+    next("Put").end(EXPIRED);
+    resultOf(put);
+    assertEquals(8, ids().get(1).epoch());
+    assertNull(ids().get(2));
+  }
+
+  @Test
+  void behindAProxyThatDoesNotRouteTicketsAWriteIsSentOnceWithoutAnId() {
+    Reply<PutResult> put = put();
+    next("Ticket").end(Status.UNKNOWN.withDescription("HTTP status code 405"));
+    next("Put").end(Status.UNAVAILABLE);
+    assertThrows(OutcomeUnknownException.class, () -> resultOf(put));
+    assertEquals(Collections.singletonList(null), ids());
+  }
+
+  @Test
+  void aRunningClientBeginsToUseIdsWhenItsClusterHasThem() {
+    cluster.epoch = 0;
+    resultOf(put());
+    cluster.epoch = 7;
+    cluster.time.pass(120_000);
+    resultOf(put());
+    assertNull(ids().get(0));
+    assertNotNull(ids().get(1));
+  }
+}
