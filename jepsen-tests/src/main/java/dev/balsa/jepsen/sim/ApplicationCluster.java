@@ -2,6 +2,7 @@ package dev.balsa.jepsen.sim;
 
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.View;
+import dev.balsa.server.state.apply.ClusterFormat;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -26,6 +27,9 @@ public final class ApplicationCluster {
   private final long seed;
   private final SimSettings settings;
   private final TraceFilter filter;
+
+  /** False in a quarter of the runs, so that recipes also meet writes with an unknown outcome. */
+  private final boolean finishesUpgrade;
 
   /** The events of applications, which outlast a restore. */
   private final Schedule outside = new Schedule();
@@ -55,6 +59,7 @@ public final class ApplicationCluster {
   public ApplicationCluster(long seed, Needs needs, PrintWriter trace) {
     this.seed = seed;
     settings = settings(seed, needs);
+    finishesUpgrade = needs.standard() || !SimRandom.of(seed, "format").oneIn(4);
     filter =
         new TraceFilter(
             trace, EnumSet.of(Kind.FAULT, Kind.MEMBER, Kind.CLIENT), -1, 0, Long.MAX_VALUE);
@@ -106,13 +111,23 @@ public final class ApplicationCluster {
     if (!open) {
       users.enable();
     }
-    while (!isHealthy() || !(open || users.isEnabled())) {
+    if (finishesUpgrade) {
+      new UpgradeFinisher(world).attempt();
+    }
+    while (!isHealthy()
+        || !(open || users.isEnabled())
+        || (finishesUpgrade && !hasLatestFormat())) {
       if (!step(60 * SECOND)) {
         throw new BrokenPromiseException(
             BrokenPromiseException.Promise.LIVENESS, "convergence", world.statuses());
       }
     }
     world.operator.start();
+  }
+
+  private boolean hasLatestFormat() {
+    return world.members().stream()
+        .allMatch(each -> each.api().cluster().format() == ClusterFormat.LATEST);
   }
 
   /** Starts the faults of the members, their disks and their network. */

@@ -25,7 +25,8 @@ final class UpgradeFinisher {
     }
   }
 
-  private void attempt() {
+  /** Tries until the format is raised. */
+  void attempt() {
     for (Machine machine : world.machines) {
       if (machine.serves() && machine.leads() && !machine.api().cluster().etcdMode().isOn()) {
         if (machine.api().cluster().format() == ClusterFormat.LATEST) {

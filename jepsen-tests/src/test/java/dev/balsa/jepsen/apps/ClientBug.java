@@ -45,6 +45,8 @@ enum ClientBug {
   EXECUTED_BUT_REFUSED("no-effect", WorkloadKind.CACHE, ClientBug::refusedPuts),
   VALUE_NOT_SENT("write-lost", WorkloadKind.CACHE, ClientBug::valueNotSent),
   ADDITION_REPEATED("counted-twice", WorkloadKind.COUNTER, ClientBug::repeatedAdditions),
+  RETRY_AT_OLDER_SERVER("write-twice", WorkloadKind.WRITES, WriteBugs::retriesAtOlderServer),
+  RESTORE_WITHOUT_RECORDS("write-twice", WorkloadKind.WRITES, WriteBugs::restoreWithoutRecords),
   SHORT_LEASES("expired-early", WorkloadKind.EXPIRY, ClientBug::shortLeases),
   RESULT_TOO_HIGH("counter-result", WorkloadKind.COUNTER, ClientBug::doubledCells),
   CELL_WITHOUT_LEASE("counter-splits", WorkloadKind.EXPIRY, ClientBug::cellWithoutLease),
@@ -79,6 +81,8 @@ enum ClientBug {
         switch (this) {
           case LONG_RENEWALS, OWNER_OUTSTAYS_LEASE, LOSS_TOLD_IN_TURN -> EnumSet.of(AppFault.STALL);
           case RENEWAL_COUNTED_FROM_ANSWER, GRANT_COUNTED_FROM_ANSWER -> EnumSet.of(AppFault.STALL);
+          case RETRY_AT_OLDER_SERVER -> EnumSet.of(AppFault.LOSS);
+          case RESTORE_WITHOUT_RECORDS -> EnumSet.of(AppFault.RESTORE);
           case WALL_CLOCK_IGNORED -> EnumSet.of(AppFault.SLEEP);
           case ATTEMPTS_FORGOTTEN -> EnumSet.of(AppFault.KILL, AppFault.THROW);
           default -> Set.of();
@@ -277,6 +281,11 @@ enum ClientBug {
   /** The client takes a transaction for refused, and sends it again. */
   private static Plant repeatedAdditions() {
     return new Tampering() {
+      @Override
+      Object request(Object real) {
+        return WriteBugs.withoutId(real);
+      }
+
       @Override
       Status status(Object response, Status real) {
         return response instanceof TxnResponse txn && txn.getSucceeded()

@@ -42,6 +42,9 @@ enum PlantedBug {
   COMMITTED_TOO_EARLY("committed-prefix"),
   REFUSED_AND_PASSED_ON,
   TRANSACTIONS_NOT_AUDITED("audit"),
+  LATE_ATTEMPT_EXECUTED("exactly-once"),
+  SNAPSHOT_WITHOUT_WRITE_RECORDS,
+  WRITE_RECORDS_LOST_IN_A_CRASH,
   SNAPSHOT_WITHOUT_DATES("revision-date");
 
   private static final long OFTEN_MILLIS = 300;
@@ -77,6 +80,9 @@ enum PlantedBug {
       case REFUSED_AND_PASSED_ON -> new RefusedAndPassedOn();
       case LEASE_TIME_RESTARTED -> new PlantedOmissions.NoLeaseCheckpoints();
       case TRANSACTIONS_NOT_AUDITED -> new PlantedOmissions.TransactionsNotAudited();
+      case LATE_ATTEMPT_EXECUTED -> new PlantedRepetitions.LateAttemptExecuted();
+      case SNAPSHOT_WITHOUT_WRITE_RECORDS -> new PlantedRepetitions.SnapshotWithoutRecords();
+      case WRITE_RECORDS_LOST_IN_A_CRASH -> new PlantedRepetitions.RecordsLostInACrash();
       case SNAPSHOT_WITHOUT_DATES -> new PlantedOmissions.SnapshotWithoutDates();
     };
   }
@@ -88,6 +94,8 @@ enum PlantedBug {
   SimSettings settings(long seed) {
     if (this == TRANSACTIONS_NOT_AUDITED) {
       return SimSettings.draw(seed, new SimDeployment(Set.of(SimFeature.AUDIT), Set.of()));
+    } else if (this == WRITE_RECORDS_LOST_IN_A_CRASH) {
+      return new SimSettings(seed, EnumSet.of(Fault.BLACKOUT), 10 * OFTEN_MILLIS, 0);
     } else if (this == LEASE_TIME_RESTARTED) {
       return new SimSettings(seed, EnumSet.of(Fault.TRANSFER), 3 * OFTEN_MILLIS, 0);
     }

@@ -1,0 +1,64 @@
+package dev.balsa.jepsen.apps;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import dev.balsa.api.PutResponse;
+import dev.balsa.api.WriteId;
+import io.grpc.Status;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Planted bugs that let the client's retry of a write take effect again. */
+final class WriteBugs {
+  private WriteBugs() {}
+
+  static Object withoutId(Object request) {
+    Message message = (Message) request;
+    return WriteId.in(message) == null
+        ? request
+        : message.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build();
+  }
+
+  /** Retries reach a server without the feature, which executes them. */
+  static Plant retriesAtOlderServer() {
+    Set<WriteId> seen = new HashSet<>();
+    return new Tampering() {
+      @Override
+      Object request(Object real) {
+        return seen.add(WriteId.in((Message) real)) ? real : withoutId(real);
+      }
+    };
+  }
+
+  /**
+   * A restored cluster has no records of the earlier writes, but accepts their tickets. Responses
+   * get lost until then, so that there are retries.
+   */
+  static Plant restoreWithoutRecords() {
+    return new Tampering() {
+      private AppRun run;
+
+      @Override
+      Object response(AppRun current, Object real) {
+        run = current;
+        return real;
+      }
+
+      @Override
+      Status status(Object response, Status real) {
+        return response instanceof PutResponse && run.nemesis.restoredNanos() < 0
+            ? Status.UNAVAILABLE
+            : real;
+      }
+
+      @Override
+      Object request(Object real) {
+        WriteId id = WriteId.in((Message) real);
+        return id == null || run.nemesis.restoredNanos() < 0
+            ? real
+            : new WriteId(id.epoch(), id.position(), ~id.slot(), id.sequence())
+                .addTo((Message) real);
+      }
+    };
+  }
+}
