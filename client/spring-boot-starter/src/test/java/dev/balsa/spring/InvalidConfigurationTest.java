@@ -1,6 +1,7 @@
 package dev.balsa.spring;
 
 import static dev.balsa.spring.LocalInstances.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -202,7 +203,11 @@ public class InvalidConfigurationTest {
         put(app, "fails", "when ready");
       }
       correctWhileTheStartWaits(instances, "nightly", "0 0 4 * * *");
-      correctWhileTheStartWaits(instances, "fails", "never");
+      String printed =
+          LocalInstances.printedBy(
+              () ->
+                  assertDoesNotThrow(() -> correctWhileTheStartWaits(instances, "fails", "never")));
+      assertTrue(printed.contains("correct its key below config/"), printed);
     }
   }
 

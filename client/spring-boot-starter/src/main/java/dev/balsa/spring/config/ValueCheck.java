@@ -20,7 +20,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -45,7 +45,9 @@ record ValueCheck(ConfigurableListableBeanFactory factory) {
           }
         };
     forEachValue(check);
-    if (factory.containsBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME)) {
+    if (!factory
+        .getBeansOfType(ScheduledAnnotationBeanPostProcessor.class, false, false)
+        .isEmpty()) {
       cronPlaceholders().forEach(text -> check.accept(text, () -> checkCron(text)));
     }
     return failures;

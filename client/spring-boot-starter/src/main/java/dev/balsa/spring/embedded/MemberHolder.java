@@ -37,6 +37,7 @@ public final class MemberHolder implements AutoCloseable {
   private EmbeddedBalsa balsa;
   private Optional<EarlyLog> earlyLog = Optional.empty();
   private boolean loggingReady;
+  private volatile boolean loggingEnded;
   private boolean closed;
 
   MemberHolder() {}
@@ -78,6 +79,9 @@ public final class MemberHolder implements AutoCloseable {
   public void runUntil(CompletableFuture<?> event, String error) {
     Duration limit;
     synchronized (this) {
+      if (loggingEnded) {
+        earlyLog.orElseThrow().loggingHasEnded();
+      }
       earlyLog.orElseThrow().printWarnings();
       limit = Objects.requireNonNullElse(startedWith.startTimeout(), CORRECTION_TIMEOUT);
       earlyLog
@@ -154,6 +158,11 @@ public final class MemberHolder implements AutoCloseable {
   synchronized void loggingIsReady() {
     loggingReady = true;
     earlyLog.ifPresent(EarlyLog::loggingIsReady);
+  }
+
+  /** Called when the context has closed, which shuts Spring Boot's logging down. */
+  void loggingHasEnded() {
+    loggingEnded = true;
   }
 
   /** Returns the member, and starts it at the first call. */

@@ -65,6 +65,7 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
         BEAN,
         () -> {
           if (context.isClosed()) {
+            member.loggingHasEnded();
             member.stop();
           }
         });
