@@ -106,8 +106,13 @@ final class RepeatedWrite {
       outcome = next;
       return true;
     } else if (!outcome.equals(next)) {
-      throw BrokenPromiseException.safety(
-          "exactly-once", request + " is answered with " + outcome + " and with " + next);
+      String text = request + " is answered with " + outcome + " and with " + next;
+      // Not here, where the member would take it for a failure of its connection.
+      world.schedule.forClient(
+          0,
+          () -> {
+            throw BrokenPromiseException.safety("exactly-once", text);
+          });
     }
     world.count("writes answered again");
     return false;
