@@ -21,6 +21,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -52,6 +54,10 @@ class GatewayReadersTest {
   private final AtomicLong skippedNanos = new AtomicLong();
   private final UnreadResponseLimit.Total unread = new UnreadResponseLimit.Total(1 << 20);
   private final List<Socket> sockets = new ArrayList<>();
+
+  /** One thread, so that an answered call shows that every connection has had its turn. */
+  private final EventLoops loops = new EventLoops(1);
+
   private ApiServices api;
   private Server server;
   private ManagedChannel channel;
@@ -73,11 +79,17 @@ class GatewayReadersTest {
     api = new ApiServices(replica.api(), ApiSettings.DEFAULT, new Metrics(), clock);
     HttpPages pages = new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics());
     server =
-        SmallPort.start(
-            new Connections(null, 16 << 20),
-            api,
-            api.services(),
-            Http1Settings.of(HttpPolicy.DEFAULT, api, pages, unread));
+        SmallPort.builder(
+                new Connections(null, 16 << 20),
+                api,
+                api.services(),
+                Http1Settings.of(HttpPolicy.DEFAULT, api, pages, unread))
+            .channelType(
+                Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+            .bossEventLoopGroup(loops.group())
+            .workerEventLoopGroup(loops.group())
+            .build()
+            .start();
     channel =
         NettyChannelBuilder.forAddress(server.getListenSockets().get(0)).usePlaintext().build();
   }
@@ -89,6 +101,7 @@ class GatewayReadersTest {
     }
     channel.shutdownNow();
     server.shutdownNow();
+    loops.close();
     replica.close();
   }
 

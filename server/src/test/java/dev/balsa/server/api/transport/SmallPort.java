@@ -24,6 +24,14 @@ final class SmallPort {
       List<ServerServiceDefinition> fast,
       Http1Settings http)
       throws IOException {
+    return builder(connections, api, fast, http).build().start();
+  }
+
+  static NettyServerBuilder builder(
+      Connections connections,
+      ApiServices api,
+      List<ServerServiceDefinition> fast,
+      Http1Settings http) {
     PortRules rules =
         new PortRules(
             true,
@@ -39,8 +47,6 @@ final class SmallPort {
         .directExecutor()
         .flowControlWindow(RequestWindows.USUAL_BYTES)
         .maxInboundMetadataSize(32 << 10) // as in a real port
-        .addServices(api.services().stream().map(GrpcJavaCall::adapt).toList())
-        .build()
-        .start();
+        .addServices(api.services().stream().map(GrpcJavaCall::adapt).toList());
   }
 }
