@@ -2,6 +2,7 @@ package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -128,6 +129,10 @@ public class SampleTest {
       assertSame(checkout.getContextView(), call.getParentObservation().getContextView());
       MeterRegistry meters = app.getBean(MeterRegistry.class);
       assertEquals(2, meters.get("grpc.client").tag("rpc.method", "Put").timer().count());
+
+      BalsaClient client = app.getBean(BalsaClient.class);
+      client.maintenance().status(client.endpoints().get(0)).await();
+      assertNull(meters.find("grpc.client").tag("rpc.method", "Status").timer());
     }
   }
 
