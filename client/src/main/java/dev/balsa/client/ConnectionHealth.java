@@ -26,6 +26,7 @@ final class ConnectionHealth {
   private volatile boolean leaderless;
   private volatile boolean probing;
   private volatile boolean midMessage;
+  private volatile boolean severalMembers;
   private volatile long memberId;
   private volatile long term;
   private volatile long aliveAt;
@@ -99,8 +100,10 @@ final class ConnectionHealth {
   void answeredBy(ResponseHeader header) {
     if (header.getMemberId() != 0
         && (header.getMemberId() != memberId || header.getRaftTerm() > term)) {
-      if (memberId != 0) {
+      if (memberId == header.getMemberId()) {
         disturbedAt = clock.now();
+      } else if (memberId != 0) {
+        severalMembers = true;
       }
       memberId = header.getMemberId();
       term = header.getRaftTerm();
@@ -196,7 +199,7 @@ final class ConnectionHealth {
   /** Whether the policy repeats work that waits on this connection; see {@link Wait}. */
   boolean strands(Work work, long askedAt, int copies, boolean answering, long bytes) {
     long waited = clock.since(Math.max(askedAt, transferAt));
-    boolean disturbed = health == Health.SUSPECT || disturbedAt >= askedAt;
+    boolean disturbed = health == Health.SUSPECT || disturbedAt >= askedAt || severalMembers;
     return clock.policy().repeats(new Wait(work, waited, copies, disturbed, answering, bytes));
   }
 }

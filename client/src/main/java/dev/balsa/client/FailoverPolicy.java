@@ -11,8 +11,9 @@ package dev.balsa.client;
  *   <li>A connection is <em>doubted</em> and probed when a call fails or is late. It is
  *       <em>suspect</em> when the probe fails or is late, too.
  *   <li>New work takes the healthiest connection. A write waits a while for a healthy one.
- *   <li>Late work that may be repeated goes to a healthy connection if its own has been suspect
- *       since, or has shown another member or term. A stream is late by its own answers alone.
+ *   <li>Late work that may be repeated goes to a healthy connection if its own has been suspect or
+ *       seen an election since, or leads to several members. A stream is late by its own answers
+ *       alone.
  *   <li>While no connection is healthy, the client opens spare ones, ever more rarely.
  *   <li>None of this fails a call. Only a connection without life is closed under its calls.
  * </ol>
@@ -111,7 +112,8 @@ record FailoverPolicy(long silenceLimit, long latency) {
    *
    * @param waited since the question, or the last part of a large message on the connection
    * @param copies how often this work has been sent; at least 1
-   * @param disturbed whether the connection has been suspect since, or shown another member or term
+   * @param disturbed whether the connection has been suspect or seen an election since, or leads to
+   *     several members
    * @param answering whether the answer has begun to arrive
    */
   record Wait(
@@ -211,7 +213,8 @@ record FailoverPolicy(long silenceLimit, long latency) {
   boolean repeats(Wait wait) {
     // A copy costs less than a closed connection, so an upload gets less time here.
     long waited = wait.waited() - wait.requestBytes() / (4 * UPLOAD_BYTES_PER_MILLI);
-    long limit = patience() * wait.copies();
+    // Grows slowly, because a proxy may send the first copies to the same silent member.
+    long limit = patience() * ((wait.copies() + 1) / 2);
     boolean stranded = wait.disturbed() && waited >= (wait.answering() ? 8 * limit : limit);
     return switch (wait.work()) {
       case PINNED -> false;

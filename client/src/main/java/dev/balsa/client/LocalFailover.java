@@ -72,6 +72,7 @@ final class LocalFailover {
 
   private void update() {
     updateUnfinished = false;
+    boolean finished = false;
     try {
       move();
       UnavailableException outage = calls.permanentOutage();
@@ -79,9 +80,11 @@ final class LocalFailover {
         watches.endAll(outage);
         calls.endpoints().wakeAll();
       }
-    } catch (Throwable thrown) {
-      updateUnfinished = true;
-      throw thrown;
+      finished = true;
+    } finally {
+      if (!finished) {
+        updateUnfinished = true;
+      }
     }
   }
 

@@ -152,7 +152,8 @@ class FailoverPolicyTest {
                   any.flag(),
                   any.of(SIZES));
           boolean repeats = POLICY.repeats(wait);
-          boolean late = wait.work() != Work.PINNED && wait.waited() >= 300L * wait.copies();
+          boolean late =
+              wait.work() != Work.PINNED && wait.waited() >= (wait.copies() == 9 ? 1_500 : 300);
           implies(repeats, late, wait);
           implies(repeats && wait.work() == Work.READ, wait.disturbed(), wait);
           implies(

@@ -134,16 +134,17 @@ class RequestFailoverTest {
     assertAtMost(100, 3);
   }
 
-  @Test
-  void behindAProxyThatBalancesEachCallReadsGetPastAFrozenMember() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void behindAProxyThatBalancesEachCallReadsGetPastAFrozenMember(int first) {
     AtomicInteger turn = new AtomicInteger();
     cluster.routesCalls = true;
     cluster.route = url -> cluster.members.get(turn.incrementAndGet() % 3);
     connect(cluster.client(URLS[0]));
-    turn.set(0);
+    turn.set(first);
     cluster.members.get(0).suffer(Fault.FROZEN);
     for (int i = 0; i < 9; i++) {
-      assertEquals(Optional.empty(), within(1_000, client.kv().get("k")));
+      assertEquals(Optional.empty(), within(1_100, client.kv().get("k")));
     }
   }
 

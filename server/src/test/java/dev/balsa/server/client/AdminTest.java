@@ -141,6 +141,7 @@ class AdminTest extends OnEachServer {
     root.auth().deleteUser("bob").await();
     ann.kv().put("shop/a", "4").await();
     assertEquals(List.of("shop/a=1", "shop/a=2", "shop/b=3", "shop/a=4"), seen.awaitChanges(4));
+    seen.watcher().close(); // its checks would log in, too
     lease.detach();
   }
 
