@@ -46,6 +46,10 @@ public final class FencedLock implements Lock {
     private Hold(HeldLock lock) {
       this.lock = lock;
     }
+
+    boolean isHeld() {
+      return lock.isHeld();
+    }
   }
 
   private final String name;
@@ -116,6 +120,9 @@ public final class FencedLock implements Lock {
       }
       hold.count = Math.incrementExact(hold.count);
       return true;
+    }
+    if (nanos == FOREVER) {
+      queue.refuseDeadlock();
     }
     WaitLimit limit = new WaitLimit(environment.nanoTime(), nanos, false);
     while (true) {

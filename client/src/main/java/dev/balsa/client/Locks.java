@@ -1,9 +1,6 @@
 package dev.balsa.client;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -62,8 +59,7 @@ public final class Locks {
   private final Watches watches;
   private final QueueWatches queues;
   private final SessionPool sessions;
-  private final Map<Map.Entry<String, Thread>, FencedLock.Hold> holds =
-      Collections.synchronizedMap(new HashMap<>());
+  private final ThreadLocks threads = new ThreadLocks();
 
   Locks(ClientRuntime calls, Kv kv, Watches watches, QueueWatches queues, SessionPool sessions) {
     this.calls = calls;
@@ -80,6 +76,7 @@ public final class Locks {
    *
    * @param ttl how long the lock stays held after its owner died
    * @throws BalsaException if the lock could not be acquired; the function has not run then
+   * @throws IllegalStateException if this thread holds the lock, and would wait for itself
    */
   public <T extends @Nullable Object> T withLock(
       String name, Duration ttl, Function<? super HeldLock, ? extends T> work) {
@@ -158,7 +155,7 @@ public final class Locks {
    * @param ttl how long the lock stays held after its owner's process died
    */
   public FencedLock reentrant(String name, Duration ttl) {
-    return new FencedLock(name, ttl, lock(name), holds, calls.environment());
+    return new FencedLock(name, ttl, lock(name), threads.reentrant(), calls.environment());
   }
 
   /** Returns a mutex: a lock with one holder at a time. */
@@ -199,6 +196,6 @@ public final class Locks {
   }
 
   private NamedLock named(String name, QueuePolicy policy, Bytes value) {
-    return new NamedLock(calls, queues, sessions, name, policy, value);
+    return new NamedLock(calls, queues, sessions, threads, name, policy, value);
   }
 }

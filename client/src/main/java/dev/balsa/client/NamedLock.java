@@ -24,6 +24,7 @@ public final class NamedLock {
   private final ClientRuntime calls;
   private final QueueWatches queues;
   private final SessionPool sessions;
+  private final ThreadLocks threads;
   private final String name;
   private final QueuePolicy policy;
   private final Bytes value;
@@ -32,12 +33,14 @@ public final class NamedLock {
       ClientRuntime calls,
       QueueWatches queues,
       SessionPool sessions,
+      ThreadLocks threads,
       String name,
       QueuePolicy policy,
       Bytes value) {
     this.calls = calls;
     this.queues = queues;
     this.sessions = sessions;
+    this.threads = threads;
     this.name = name;
     this.policy = policy;
     this.value = value;
@@ -46,9 +49,15 @@ public final class NamedLock {
   /** Runs a function under the lock, as {@link Locks#withLock} does under a mutex. */
   public <T extends @Nullable Object> T withLock(
       Duration ttl, Function<? super HeldLock, ? extends T> work) {
+    refuseDeadlock();
     try (HeldLock lock = acquire(ttl).await()) {
-      return work.apply(lock);
+      return threads.run(name, policy, lock, work);
     }
+  }
+
+  /** See {@link ThreadLocks#refuseDeadlock}. */
+  void refuseDeadlock() {
+    threads.refuseDeadlock(name, policy);
   }
 
   /** Runs asynchronous work under the lock, as {@link Locks#withLockAsync} does under a mutex. */
