@@ -1,8 +1,10 @@
 package dev.balsa.testkit;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.Faults;
+import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.util.List;
 import java.util.Optional;
@@ -13,9 +15,11 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
@@ -33,9 +37,11 @@ public final class BalsaExtension
         BeforeEachCallback,
         AfterEachCallback,
         AfterAllCallback,
+        InvocationInterceptor,
         ParameterResolver {
 
   private static final String SERVER = "server";
+  private static final String FIXTURE = "fixture";
 
   /**
    * Starts a server from the builder; null if the annotation of the test class has the settings.
@@ -52,6 +58,23 @@ public final class BalsaExtension
     this.starter = builder::start;
   }
 
+  /** The data with which the tests of a class start. */
+  private interface Fixture {
+    Fixture EMPTY = SharedServerReset.EMPTY::apply;
+
+    void restore(EmbeddedBalsa balsa);
+
+    static Fixture of(EmbeddedBalsa balsa) {
+      try {
+        return SharedServerReset.toCurrentData(balsa.client())::apply;
+      } catch (BalsaException e) { // the first test needs no reset, so it can still run
+        return any -> {
+          throw new IllegalStateException("cannot read the data that @BeforeAll has stored", e);
+        };
+      }
+    }
+  }
+
   /**
    * A running server. Tests that share it run one after another, even if JUnit runs tests in
    * parallel.
@@ -62,13 +85,15 @@ public final class BalsaExtension
 
     // Guarded by turn.
     private String test;
-    private boolean used;
+
+    /** What the server holds; null once a test may have changed it. */
+    private Fixture intact = Fixture.EMPTY;
 
     private Running(EmbeddedBalsa balsa) {
       this.balsa = balsa;
     }
 
-    private void begin(String next) {
+    private void begin(String next, Fixture fixture) {
       if (turn.isHeldByCurrentThread()) { // it would wait for the test that waits for it
         throw new IllegalStateException(
             "JUnit runs this test inside another one that shares its server and waits for parallel"
@@ -76,10 +101,11 @@ public final class BalsaExtension
       }
       turn.lock();
       test = next;
-      if (used) {
-        SharedServerReset.empty(balsa);
+      boolean isIntact = fixture.equals(intact);
+      intact = null;
+      if (!isIntact) {
+        fixture.restore(balsa);
       }
-      used = true;
     }
 
     private void end(String last) {
@@ -98,12 +124,38 @@ public final class BalsaExtension
   }
 
   @Override
+  public void interceptBeforeAllMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> method,
+      ExtensionContext context)
+      throws Throwable {
+    Running running = find(context).orElse(null);
+    if (running == null) {
+      invocation.proceed();
+      return;
+    }
+    try {
+      running.begin(context.getUniqueId(), fixture(context));
+      invocation.proceed();
+      running.intact = Fixture.of(running.balsa);
+      store(context).put(FIXTURE, running.intact);
+    } finally {
+      running.end(context.getUniqueId());
+    }
+  }
+
+  /** The fixture of the test's class, or else of the nearest enclosing one. */
+  private Fixture fixture(ExtensionContext context) {
+    return store(context).getOrDefault(FIXTURE, Fixture.class, Fixture.EMPTY);
+  }
+
+  @Override
   public void beforeEach(ExtensionContext context) {
     Optional<Running> running = find(context);
     if (running.isEmpty()) {
       start(context);
     } else if (isShared(context)) {
-      running.get().begin(context.getUniqueId());
+      running.get().begin(context.getUniqueId(), fixture(context));
     }
   }
 

@@ -39,9 +39,10 @@ public @interface BalsaTest {
   int members() default 1;
 
   /**
-   * Whether all tests of the class share one server, which is emptied and repaired between tests.
-   * Use this if the program under test keeps its connection open. Revisions keep increasing from
-   * test to test.
+   * Whether all tests of the class share one server, which is repaired between tests, and reset to
+   * the keys that {@code @BeforeAll} has stored. Keys with a lease do not return once they are
+   * gone. Use this if the program under test keeps its connection open. Revisions keep increasing
+   * from test to test.
    */
   boolean shared() default false;
 
