@@ -27,6 +27,7 @@ final class ClusterAssembler {
     ShiftedClock clock = new ShiftedClock();
     MemberStates states = new MemberStates(settings);
     List<EmbeddedMember> members = new ArrayList<>();
+    DeferredStarts starts = new DeferredStarts(settings, members, states);
     for (int i = 0; i < settings.size(); i++) {
       BalsaConfig config = configs.get(i);
       MemberStorage storage =
@@ -35,7 +36,8 @@ final class ClusterAssembler {
               : settings.breakable()
                   ? new FaultInjectingStorage(settings, config.name(), network, clock)
                   : new HeapStorage(settings, config.name(), network);
-      EmbeddedMember member = new EmbeddedMember(settings, all.get(i), config, storage, states);
+      EmbeddedMember member =
+          new EmbeddedMember(settings, all.get(i), config, storage, states, starts);
       members.add(member);
       states.set(member, EmbeddedState.STARTING, Optional.empty());
     }

@@ -34,6 +34,7 @@ public final class EmbeddedMember {
   private final BalsaConfig config;
   private final MemberStorage storage;
   private final MemberStates states;
+  private final DeferredStarts starts;
   private final QuorumMonitor quorum;
 
   /** The in-process address; null where clients in this JVM have to use the port. */
@@ -67,12 +68,14 @@ public final class EmbeddedMember {
       Addresses addresses,
       BalsaConfig config,
       MemberStorage storage,
-      MemberStates states) {
+      MemberStates states,
+      DeferredStarts starts) {
     this.settings = settings;
     this.addresses = addresses;
     this.config = config;
     this.storage = storage;
     this.states = states;
+    this.starts = starts;
     quorum = new QuorumMonitor(settings, monitor());
   }
 
@@ -168,12 +171,16 @@ public final class EmbeddedMember {
    * Starts the member again and returns when it serves clients. Without a majority of running
    * members it waits, until it is stopped or the start timeout has passed.
    *
+   * <p>You can start the stopped members of one {@link EmbeddedBalsa} in turn, unless you have set
+   * a start timeout: while too many others are stopped, this returns at once in the state {@code
+   * STARTING}, and the call that completes the majority returns when all of them serve clients.
+   *
    * @throws IllegalStateException if it is running, unless it has just restarted by itself
    * @throws java.io.UncheckedIOException if it cannot start, or is stopped before it serves
    *     clients; the message is one readable line
    */
   public void start() {
-    settings.startAll(List.of(this));
+    starts.start(this);
   }
 
   /**
@@ -351,6 +358,7 @@ public final class EmbeddedMember {
   }
 
   private void rememberOthers(BalsaServer running) {
+    starts.stopping(this, running.memberApi().cluster());
     if (settings.hasRemoteMembers()) {
       fallback = FallbackUrls.of(running.memberApi().cluster());
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -38,7 +39,7 @@ class GivenUpStartTest {
 
   @Test
   void closingEndsAStartThatWaitsForAMajority() throws Exception {
-    EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(2).start();
+    EmbeddedBalsa balsa = twoThatWait().start();
     balsa.members().forEach(EmbeddedMember::stop);
     CompletableFuture<Void> start = startAlone(balsa.member(0));
     balsa.close();
@@ -48,7 +49,7 @@ class GivenUpStartTest {
 
   @Test
   void stoppingEndsAStartThatWaitsForAMajorityAndTheNextOneServes() throws Exception {
-    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(2).breakable().start()) {
+    try (EmbeddedBalsa balsa = twoThatWait().breakable().start()) {
       balsa.client().kv().put("a", "1").await();
       balsa.members().forEach(EmbeddedMember::stop);
       CompletableFuture<Void> start = startAlone(balsa.member(0));
@@ -60,6 +61,11 @@ class GivenUpStartTest {
       balsa.faults().repair();
       assertEquals("1", balsa.client().kv().get("a").await().orElseThrow().valueText());
     }
+  }
+
+  /** Without a timeout, the start of a single member would return at once. */
+  private static EmbeddedBalsa.Builder twoThatWait() {
+    return EmbeddedBalsa.builder().members(2).startTimeout(Duration.ofHours(1));
   }
 
   private static void assertGivenUp(CompletableFuture<Void> start) {

@@ -1,0 +1,82 @@
+package dev.balsa.embedded;
+
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Lets one thread start the stopped members of a cluster in turn. A member serves nobody without a
+ * majority, and waiting for one would keep the caller from starting the others. So its start is put
+ * off until that of the member that completes the majority. Thread-safe.
+ */
+final class DeferredStarts {
+  private final EmbeddedSettings settings;
+  private final List<EmbeddedMember> members;
+  private final MemberStates states;
+  private final Set<EmbeddedMember> deferred = new LinkedHashSet<>();
+
+  /** The voters that each member knew when it last ran. */
+  private final Map<EmbeddedMember, List<Long>> voters = new ConcurrentHashMap<>();
+
+  DeferredStarts(EmbeddedSettings settings, List<EmbeddedMember> members, MemberStates states) {
+    this.settings = settings;
+    this.members = members;
+    this.states = states;
+  }
+
+  static List<Long> votersIn(ClusterView cluster) {
+    return cluster.members().stream().filter(each -> !each.learner()).map(MemberInfo::id).toList();
+  }
+
+  /** Notes that a member is about to stop. */
+  void stopping(EmbeddedMember member, ClusterView cluster) {
+    if (members.size() > 1) { // a single member may be stopping for lack of memory
+      voters.put(member, votersIn(cluster));
+    }
+  }
+
+  /** Starts a member together with those that have waited for it, or lets it wait, too. */
+  void start(EmbeddedMember member) {
+    settings.startAll(dueWith(member));
+  }
+
+  private synchronized List<EmbeddedMember> dueWith(EmbeddedMember member) {
+    deferred.removeIf(each -> each.state() != EmbeddedState.STARTING); // stopped or repaired since
+    boolean idle = !deferred.add(member) || isDown(member);
+    if (idle && lacksMajority(member) && settings.startTimeout().isEmpty() && !states.isClosed()) {
+      states.set(member, EmbeddedState.STARTING, Optional.empty());
+      return List.of();
+    }
+    List<EmbeddedMember> due = List.copyOf(deferred);
+    deferred.clear();
+    return due;
+  }
+
+  /** Voters in other processes count as running, because the caller does not start them. */
+  private boolean lacksMajority(EmbeddedMember member) {
+    List<Long> known =
+        members.stream()
+            .flatMap(each -> each.serving().stream())
+            .map(server -> votersIn(server.memberApi().cluster()))
+            .findFirst()
+            .orElse(voters.getOrDefault(member, List.of()));
+    long down =
+        members.stream()
+            .filter(each -> each != member && known.contains(each.id()) && isDown(each))
+            .count();
+    return down > 0 && known.size() - down <= known.size() / 2;
+  }
+
+  /** Whether only the application can make the member run again. */
+  private static boolean isDown(EmbeddedMember member) {
+    EmbeddedState state = member.state();
+    return state != EmbeddedState.RUNNING
+        && state != EmbeddedState.STARTING
+        && !member.recoversFrom(state);
+  }
+}

@@ -1,0 +1,36 @@
+package dev.balsa.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.embedded.EmbeddedState;
+import dev.balsa.embedded.Faults;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A test stops a whole cluster, and starts its members one after another. */
+@BalsaTest(members = 3)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class StartInTurnTest {
+
+  @Test
+  void membersServeOnceAMajorityHasBeenStarted(EmbeddedBalsa balsa, Faults faults) {
+    balsa.client().kv().put("a", "1").await();
+    balsa.member(0).stop();
+    balsa.members().forEach(faults::kill);
+
+    balsa.member(2).start();
+    balsa.member(2).stop(); // so it no longer counts
+    balsa.member(0).start();
+    assertEquals(EmbeddedState.STARTING, balsa.member(0).state());
+    balsa.member(1).start();
+    assertEquals(
+        List.of(true, true, false),
+        balsa.members().stream().map(EmbeddedMember::isRunning).toList());
+    balsa.member(2).start();
+
+    assertEquals("1", balsa.client().kv().get("a").await().orElseThrow().valueText());
+  }
+}
