@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.ScheduleOffset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -152,7 +153,7 @@ final class ExpiryLeasePool {
 
   private SharedLease find(long ttlSeconds) {
     long nanos = calls.environment().nanoTime();
-    long millis = calls.environment().wallMillis();
+    long millis = wallMillis();
     for (SharedLease each :
         open.subMap(ttlSeconds, false, longestLease(ttlSeconds), true).values()) {
       long age = each.ageMillis(nanos, millis);
@@ -166,7 +167,7 @@ final class ExpiryLeasePool {
 
   private SharedLease add(long seconds) {
     long nanos = calls.environment().nanoTime();
-    long millis = calls.environment().wallMillis();
+    long millis = wallMillis();
     open.values()
         .removeIf(
             each -> each.ageMillis(nanos, millis) >= TimeUnit.SECONDS.toMillis(MAX_SLACK_SECONDS));
@@ -177,6 +178,11 @@ final class ExpiryLeasePool {
     lease.fail = thrown -> granted(lease, null, Reply.failureOf(thrown));
     open.put(seconds, lease);
     return lease;
+  }
+
+  /** A test that advances the servers' clock ages the leases, too. */
+  private long wallMillis() {
+    return calls.environment().wallMillis() + ScheduleOffset.millisIn(calls.environment());
   }
 
   private void grant(SharedLease lease) {

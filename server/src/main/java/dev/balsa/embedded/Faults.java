@@ -108,23 +108,25 @@ public final class Faults {
    * Advances the clock of all members at once, so that leases expire and timeouts elapse. Time
    * never goes back.
    *
+   * <p>When the method returns, the leases whose time is over have ended with their keys, and a
+   * scheduled compaction is done, on every member that the leader reaches. That includes leases
+   * that a client keeps alive, because it gets no chance to renew them. Watchers receive the events
+   * on their own threads, as always. During an election, the method first waits for the new leader;
+   * if the faults leave no majority, nothing expires.
+   *
    * <p>The scheduled jobs of this cluster's own clients follow the clock. The method returns when
    * the runs that have become due have succeeded or failed, but waits for 30 s at most. A run that
    * was already under way loses its lease, and is repeated.
-   *
-   * <p>A lease that a client keeps alive survives only if a keep-alive arrives before the leader
-   * looks at its clock, which is a matter of chance. To end a lease for certain, use {@link
-   * #expireLease}.
-   *
-   * <p>A new lease counts from when the leader applies its grant, which may be after a follower has
-   * answered. Ask for its remaining time first to be sure that it has started.
    */
   public void advanceClock(Duration by) {
     if (by.isNegative()) {
       throw new IllegalArgumentException("the clock cannot be moved backwards: " + by);
     }
+    ClockBarrier barrier = new ClockBarrier(settings, members, network);
+    barrier.await(); // a lease's time starts only when a leader has applied its grant
     clock.advance(by.toNanos());
     members.forEach(member -> breakable(member).onClockChanged());
+    barrier.await();
     jobTime.advance(by).completeOnTimeout(null, MAX_CATCH_UP_SECONDS, TimeUnit.SECONDS).join();
   }
 

@@ -108,7 +108,8 @@ final class LocalNetwork {
     return open && hosts.get(self.memberId()) == self ? readyHost(id) : null;
   }
 
-  private boolean isOpen(long from, long to) {
+  /** Whether messages pass in this direction. */
+  boolean isOpen(long from, long to) {
     return cuts.isEmpty() || !cuts.contains(new Way(from, to));
   }
 

@@ -86,6 +86,12 @@ interface MemberStorage {
     /** Pauses all work of the member, like a suspended process. Returns when it stands still. */
     void pause();
 
+    /** Whether the member is paused. */
+    boolean isPaused();
+
+    /** Completes at the member's next tick, just before its periodic tasks run. */
+    CompletableFuture<Void> nextTick();
+
     /** Resumes the member. */
     void resume();
 

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How far a test has advanced the time by which jobs are due. The client's leases and timeouts do
- * not follow it. Thread-safe.
+ * How far a test has advanced the time by which jobs are due and keys expire. The client's renewals
+ * and timeouts do not follow it. Thread-safe.
  */
 public final class ScheduleOffset {
 

@@ -3,6 +3,7 @@ package dev.balsa.server.member.leases;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Lease requests that do not go through the log. Thread-safe; no method blocks. */
 public interface LeaseApi {
@@ -37,5 +38,13 @@ public interface LeaseApi {
    */
   default int[] expiringLeases() {
     return null;
+  }
+
+  /**
+   * Counts the leases whose time is over but which have not been revoked yet. Fails unless this
+   * member leads. For tests, because the apply thread looks at every lease.
+   */
+  default void overdueLeases(LongConsumer count, Consumer<EtcdError> failed) {
+    failed.accept(EtcdError.NO_LEADER);
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
 /**
  * Handles lease requests: on the leader from the {@link LeaseExpiryTracker}, elsewhere by
@@ -207,6 +208,24 @@ public final class LocalLeases implements LeaseApi {
   @Override
   public int[] expiringLeases() {
     return tracker.isPrimary() ? tracker.listing().expiring(environment.clock().nanoTime()) : null;
+  }
+
+  @Override
+  public void overdueLeases(LongConsumer count, Consumer<EtcdError> failed) {
+    LongConsumer task =
+        now -> {
+          if (tracker.isPrimary()) {
+            count.accept(LongStream.of(tracker.ids()).filter(id -> isOverdue(id, now)).count());
+          } else {
+            failed.accept(EtcdError.NO_LEADER);
+          }
+        };
+    barrier.await(() -> onApply(failed, task), failed);
+  }
+
+  /** Asking for the remaining time gives an inherited lease its deadline. */
+  private boolean isOverdue(long id, long nowNanos) {
+    return tracker.remainingSeconds(id, nowNanos) == 0 && tracker.isOver(id, nowNanos);
   }
 
   @Override
