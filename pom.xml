@@ -23,6 +23,7 @@
     <module>client</module>
     <module>client/bom</module>
     <module>server</module>
+    <module>server/testkit</module>
     <module>client/spring-boot-starter</module>
     <module>tools</module>
     <module>tools/bench</module>
@@ -145,6 +146,8 @@
     <jacoco-maven-plugin.version>0.8.16</jacoco-maven-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
+    <!-- Relocates the libraries in balsa-testkit. -->
+    <maven-shade-plugin.version>3.6.1</maven-shade-plugin.version>
     <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
     <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
 
@@ -179,7 +182,7 @@
     <test.jvms>1</test.jvms>
     <!-- The phase in which the dependency rules are enforced. -->
     <checks.phase>validate</checks.phase>
-    <!-- The phase that builds source and Javadoc jars, so that package and verify do not wait for them. -->
+    <!-- The phase that builds source and Javadoc jars and balsa-testkit, so that package and verify do not wait for them. -->
     <attach.phase>install</attach.phase>
     <!-- A mistake in a comment fails a release, but not a user's install. TidyTest checks that public types have Javadoc. -->
     <javadoc.checks>none</javadoc.checks>

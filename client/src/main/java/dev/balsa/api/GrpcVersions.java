@@ -15,6 +15,7 @@ import java.util.Optional;
 public final class GrpcVersions {
 
   private static final String CORE = "io.grpc.internal.GrpcUtil";
+  private static final String OLDEST = "1.62.2";
 
   private GrpcVersions() {}
 
@@ -46,19 +47,46 @@ public final class GrpcVersions {
     }
   }
 
+  /**
+   * Warns if a transport of the application, such as jetcd's, has another version than gRPC's core.
+   * Balsa works then, but the application's calls may fail with a {@link LinkageError}.
+   */
+  public static void warnOfOtherTransports() {
+    warnOf("grpc-netty", of("io.grpc.netty.NettyChannelBuilder"));
+    warnOf("grpc-okhttp", of("io.grpc.okhttp.OkHttpChannelBuilder"));
+  }
+
+  private static void warnOf(String artifact, String version) {
+    String core = version.isEmpty() ? "" : of(CORE);
+    if (!core.isEmpty() && !core.equals(version)) {
+      String cause =
+          "gRPC's artifacts have different versions (grpc-core %s, %s %s), so jetcd and other users of %2$s may fail.\n"
+              .formatted(core, artifact, version);
+      System.getLogger(GrpcVersions.class.getName())
+          .log(System.Logger.Level.WARNING, cause + remedy(version));
+    }
+  }
+
   private static String advice(String core, String transport, LinkageError cause) {
+    return "gRPC's artifacts do not fit together (grpc-core %s, grpc-netty-shaded %s), so no gRPC server can start in this JVM: %s\n"
+            .formatted(
+                core.isEmpty() ? "unknown" : core,
+                transport.isEmpty() ? "unknown" : transport,
+                cause)
+        + remedy(core.isEmpty() ? "VERSION" : core);
+  }
+
+  /** Recommends the application's own version, unless that is too old for Balsa. */
+  private static String remedy(String own) {
+    boolean tooOld = own.matches("1\\.([1-5]?\\d|6[01])\\..*");
     return """
-        gRPC's artifacts do not fit together (grpc-core %s, grpc-netty-shaded %s), so no gRPC server can start in this JVM: %s
-        Give all of them one version, 1.62 or newer. In Maven:
+        If only your tests use Balsa, depend on dev.balsa:balsa-testkit instead, which changes no version.
+        Otherwise give all of them one version, 1.62 or newer. In Maven:
           <dependencyManagement><dependencies><dependency>
-            <groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>%4$s</version><type>pom</type><scope>import</scope>
+            <groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>%1$s</version><type>pom</type><scope>import</scope>
           </dependency></dependencies></dependencyManagement>
         In Gradle:
-          implementation(enforcedPlatform("io.grpc:grpc-bom:%4$s"))"""
-        .formatted(
-            core.isEmpty() ? "unknown" : core,
-            transport.isEmpty() ? "unknown" : transport,
-            cause,
-            core.isEmpty() ? "VERSION" : core);
+          implementation(enforcedPlatform("io.grpc:grpc-bom:%1$s"))"""
+        .formatted(tooOld ? OLDEST : own);
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.GrpcVersions;
 import dev.balsa.api.NettyDefaults;
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
@@ -53,6 +54,7 @@ final class ChannelBuilder implements AutoCloseable {
     GrpcCompatibility.complete();
     MachineName.settle();
     otherTransport = GrpcCompatibility.needOtherTransport();
+    GrpcVersions.warnOfOtherTransports();
     if (otherTransport) {
       GrpcCompatibility.warnOfConflict();
     }

@@ -49,6 +49,8 @@ class ReadmeTest {
     assertEquals(2, examples.size());
     assertPrints("server/docs/testing.md", examples.get(0));
     assertPrints("server/docs/testing.md", examples.get(1));
+    Path jetcd = root().resolve("server/src/test/java/dev/balsa/testkit/JetcdExampleTest.java");
+    assertPrints("server/docs/testing.md", examples(jetcd).get(0));
   }
 
   private static void assertPrints(String page, String example) throws IOException {

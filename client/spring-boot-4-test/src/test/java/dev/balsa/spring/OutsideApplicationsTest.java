@@ -41,6 +41,11 @@ class OutsideApplicationsTest {
   }
 
   @Test
+  void theTestKitLeavesAnApplicationsLibrariesAlone() throws Exception {
+    assertSucceeds("../bin/test-dependency");
+  }
+
+  @Test
   void theSampleApplicationRunsAsAFatJar() throws Exception {
     assertSucceeds("../bin/sample-application");
   }

@@ -26,6 +26,7 @@ public final class RocksVersion {
       return Optional.of(
           """
           the RocksDB on the class path (org.rocksdb:rocksdbjni) is missing or too old: %s
+          With balsa-testkit, add org.rocksdb:rocksdbjni:%2$s to the test dependencies.
           Another library, such as Kafka Streams 3, may have chosen it. Choose Balsa's version. In Maven:
             <dependencyManagement><dependencies><dependency>
               <groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>%2$s</version>

@@ -1,7 +1,9 @@
 package dev.balsa.server.bootstrap;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
 import dev.balsa.api.GrpcVersions;
+import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.backend.RocksVersion;
 import dev.balsa.server.platform.env.NetworkLibraries;
 import dev.balsa.server.platform.errors.Causes;
@@ -26,6 +28,8 @@ public final class LibraryCheck {
    */
   public static void require(boolean ports, boolean files, Path own) {
     requireProtobuf();
+    requireMatchingClient();
+    GrpcVersions.warnOfOtherTransports();
     if (ports) { // the check initializes Netty, which looks for its libraries only once
       NetworkLibraries.load(own);
     }
@@ -33,6 +37,15 @@ public final class LibraryCheck {
     conflict = conflict.or(() -> files ? RocksVersion.conflict() : Optional.empty());
     if (conflict.isPresent()) {
       throw new IllegalStateException(conflict.get());
+    }
+  }
+
+  /** In balsa-testkit, the server needs the client's classes that use the relocated protobuf. */
+  private static void requireMatchingClient() {
+    if (!MessageLite.class.isAssignableFrom(PutRequest.class)) {
+      throw new IllegalStateException(
+          "balsa-testkit has its own copy of balsa-client, and the application has another:"
+              + " replace dev.balsa:balsa-testkit with dev.balsa:balsa-server in the tests");
     }
   }
 
