@@ -180,6 +180,8 @@
     <test.all.variants>false</test.all.variants>
     <!-- The number of JVMs that run a module's tests. Modules raise it if they are built alone or if their tests mostly wait. -->
     <test.jvms>1</test.jvms>
+    <!-- Tests write their logs to target/surefire-reports, and Maven prints only each module's total and its failures. -->
+    <test.quiet>true</test.quiet>
     <!-- The phase in which the dependency rules are enforced. -->
     <checks.phase>validate</checks.phase>
     <!-- The phase that builds source and Javadoc jars and balsa-testkit, so that package and verify do not wait for them. -->
@@ -504,6 +506,11 @@
             <environmentVariables>
               <BALSA_JAVA_OPTS>${test.jvm.compiler}</BALSA_JAVA_OPTS>
             </environmentVariables>
+            <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
+            <!-- Two lines for each class. Switching printSummary off would also remove the totals. -->
+            <statelessTestsetInfoReporter>
+              <disable>${test.quiet}</disable>
+            </statelessTestsetInfoReporter>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>

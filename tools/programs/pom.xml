@@ -52,7 +52,7 @@
               <skip>${maven.test.skip}</skip>
               <target>
                 <taskdef name="skipped-tests" classname="dev.balsa.programs.SkippedTests" classpath="${project.build.testOutputDirectory}"/>
-                <skipped-tests record="${test.programs.record}"/>
+                <skipped-tests root="${maven.multiModuleProjectDirectory}" record="${test.programs.record}"/>
               </target>
             </configuration>
           </execution>

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.env.ClientEnvironment;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,7 @@ class FullHeapTimerTest {
   /** It needs a new JVM, in which no error has been handled yet. */
   @Test
   void theTimerSurvivesTheFirstFullHeapOfItsProcess() throws Exception {
+    Path errors = Files.createTempFile("full-heap", ".log");
     Process child =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -45,13 +47,15 @@ class FullHeapTimerTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Application.class.getName())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .redirectError(errors.toFile())
             .start();
     try {
       assertTrue(child.waitFor(1, TimeUnit.MINUTES), "the application hangs");
       assertEquals(0, child.exitValue(), "the timer has stopped");
     } finally {
       child.destroyForcibly();
+      System.err.print(Files.readString(errors)); // into the test's log
+      Files.delete(errors);
     }
   }
 

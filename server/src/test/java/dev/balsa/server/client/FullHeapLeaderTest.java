@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ class FullHeapLeaderTest extends OnEachServer {
 
   @Test
   void aLeaderThatLostItsLeaseOnAFullHeapEndsItsTermAndWinsAnother() throws Exception {
+    Path errors = Files.createTempFile("full-heap", ".log");
     Process leader =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -26,7 +28,7 @@ class FullHeapLeaderTest extends OnEachServer {
                 System.getProperty("java.class.path"),
                 FullHeapLeader.class.getName(),
                 server.endpoints()[0])
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .redirectError(errors.toFile())
             .start();
     try {
       assertTrue(leader.waitFor(1, TimeUnit.MINUTES), "the first term has not ended");
@@ -34,6 +36,8 @@ class FullHeapLeaderTest extends OnEachServer {
       assertEquals(List.of("leading", "leading again"), output.lines().toList());
     } finally {
       leader.destroyForcibly();
+      System.err.print(Files.readString(errors)); // into the test's log
+      Files.delete(errors);
     }
   }
 }

@@ -8,9 +8,11 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,11 +20,18 @@ import java.util.TreeSet;
 /**
  * The record of the tests that a build has skipped for lack of a program. All test JVMs append to
  * one file. Maven runs this class as an Ant task before the tests, so that its output ends with a
- * summary, also if a module fails.
+ * summary, also if a module fails. The {@link FailedTests} come just before it.
  */
 public final class SkippedTests {
 
   private Path record;
+  private FailedTests failed;
+
+  /** The task's attribute: the checkout. */
+  public void setRoot(String directory) {
+    long startMillis = ManagementFactory.getRuntimeMXBean().getStartTime();
+    failed = new FailedTests(Path.of(directory), Instant.ofEpochMilli(startMillis));
+  }
 
   /** The task's attribute: the file of the record. */
   public void setRecord(String file) {
@@ -40,6 +49,7 @@ public final class SkippedTests {
       // Maven has closed its own streams by now.
       PrintStream out =
           new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
+      out.print(failed.summary());
       if (Files.exists(record)) {
         out.print(summary(record));
       }
