@@ -45,6 +45,7 @@ import org.springframework.boot.actuate.scheduling.ScheduledTasksEndpoint;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -189,6 +190,22 @@ class BalsaScheduledTest {
       assertTrue(context.getBeanFactory().containsSingleton("job"));
       assertNull(context.getBean(BehindInterfaces.class).cleanup.ran.get());
       assertFalse(context.getBeanFactory().containsSingleton("unrelated"));
+    }
+  }
+
+  static class WithUnusedBean {
+    @Bean
+    @Lazy
+    Runnable export() {
+      throw new IllegalStateException("this instance has no credentials for the export");
+    }
+  }
+
+  @Test
+  void aLazyBeanThatOnlySharesAnInterfaceWithAJobCannotFailTheStart() throws Exception {
+    try (var context = application("", Cleanup.class, WithUnusedBean.class)) {
+      context.refresh();
+      assertNull(context.getBean(Cleanup.class).ran.get());
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -49,13 +50,25 @@ final class LazyJobBeans {
     if (!declared.isEmpty() && AutoConfigurationPackages.has(beans)) {
       packages.addAll(AutoConfigurationPackages.get(beans));
     }
-    for (Class<?> withJobs : classesWithJobs(packages)) {
-      declared.forEach(
-          (bean, type) -> {
-            if (type.isAssignableFrom(withJobs)) {
-              beans.getBean(bean);
-            }
-          });
+    List<Class<?>> withJobs = classesWithJobs(packages);
+    declared.forEach(
+        (bean, type) -> {
+          if (withJobs.stream().anyMatch(type::isAssignableFrom)) {
+            create(bean);
+          }
+        });
+  }
+
+  /** The bean may have no job, and may be lazy because this instance cannot create it. */
+  private void create(String candidate) {
+    try {
+      beans.getBean(candidate);
+    } catch (BeanCreationException e) {
+      System.getLogger(JobLifecycle.class.getName())
+          .log(
+              System.Logger.Level.ERROR,
+              "cannot create the lazy bean " + candidate + "; if it has jobs, they do not run",
+              e);
     }
   }
 
