@@ -139,7 +139,7 @@ public final class Jobs {
       throw new IllegalStateException(
           "a live instance has the job "
               + name
-              + "; remove it from the application first, or pause it");
+              + "; remove it from the application first. To stop its runs, pause it instead");
     }
   }
 }
