@@ -30,6 +30,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
@@ -104,6 +105,14 @@ public class InvalidConfigurationTest {
 
     @Scheduled(cron = "${hourly:-}")
     void hourly() {}
+
+    /** A start's own write is no correction. */
+    @Autowired
+    void storeVersion(BalsaClient client, @Value("${version:}") String version) {
+      if (!version.isEmpty()) {
+        client.kv().put("config/version", version).await();
+      }
+    }
 
     @Bean
     ApplicationRunner runner() {
@@ -201,6 +210,7 @@ public class InvalidConfigurationTest {
         await("false", () -> String.valueOf(health(app).contains("rejected")));
         put(app, "nightly", "0 4 * * *");
         put(app, "fails", "when ready");
+        put(app, "version", "7");
       }
       correctWhileTheStartWaits(instances, "nightly", "0 0 4 * * *");
       String printed =

@@ -167,6 +167,16 @@ public class SettingsPrecedenceTest {
   }
 
   @Test
+  void aStoredPlaceholderThatMakesASettingCircularIsRejected() throws Exception {
+    write("application", "spring.config.import=balsa:circle/", "balsa.zone=${site:}");
+    try (var app = run()) {
+      staging.client().kv().put("circle/site", "${balsa.zone}").await();
+      LocalInstances.await(
+          "balsa.zone", () -> app.getBean(ImportStatus.class).rejected().toString());
+    }
+  }
+
+  @Test
   void noMemberStartsIfAFileWithItsSettingsIsMissing() throws IOException {
     write("application", IMPORT, "balsa.embedded.directory=${here}/laptop");
     write("application-prod", "spring.config.import=missing.properties");

@@ -21,10 +21,12 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindException;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.ConstructorBound;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -94,8 +96,12 @@ final class BeanRebinder {
   private void checkValues() {
     Map<String, String> before = failingValues;
     Map<String, String> now = new TreeMap<>(new ValueCheck(context.getBeanFactory()).failures());
-    ImportSettings.changedByStore(context.getEnvironment())
-        .forEach(name -> now.put(name, "it is needed to read the store, so it cannot be stored"));
+    try {
+      ImportSettings.changedByStore(context.getEnvironment())
+          .forEach(name -> now.put(name, "it is needed to read the store, so it cannot be stored"));
+    } catch (BindException e) {
+      now.put(e.getName().toString(), NestedExceptionUtils.getMostSpecificCause(e).toString());
+    }
     failingValues = now;
     failingValues.forEach(
         (value, reason) -> {

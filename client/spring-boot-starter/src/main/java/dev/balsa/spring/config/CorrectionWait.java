@@ -2,6 +2,8 @@ package dev.balsa.spring.config;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Watch;
+import dev.balsa.client.WatchEvent;
+import dev.balsa.client.WatchListener;
 import dev.balsa.client.Watcher;
 import dev.balsa.spring.embedded.MemberHolder;
 import java.util.ArrayList;
@@ -47,6 +49,12 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
       return;
     }
     CompletableFuture<Void> changed = new CompletableFuture<>();
+    WatchListener onChange =
+        batch -> {
+          if (!batch.events().stream().allMatch(CorrectionWait::keepsTheValue)) {
+            changed.complete(null);
+          }
+        };
     List<BalsaClient> clients = new ArrayList<>();
     try {
       for (StorePropertySource source : sources) {
@@ -54,13 +62,19 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
         clients.add(client);
         long seen = Math.max(source.firstRevision(), source.firstRevisionWithKeys());
         Watch since = Watch.prefix(source.resource().prefix).fromRevision(seen + 1);
-        Watcher watcher = client.watches().listen(since, batch -> changed.complete(null));
+        Watcher watcher = client.watches().listen(since.withPrevious(), onChange);
         var unused = watcher.ended().whenComplete((end, why) -> changed.complete(null));
       }
       member.runUntil(changed, message(failure));
     } finally {
       clients.forEach(BalsaClient::close);
     }
+  }
+
+  /** Such a write corrects nothing, and an application may make it at every start. */
+  private static boolean keepsTheValue(WatchEvent event) {
+    return event.isPut()
+        && event.previous().filter(old -> old.value().equals(event.kv().value())).isPresent();
   }
 
   /**
