@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Lease;
-import dev.balsa.client.Put;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.Faults;
 import java.time.Duration;
@@ -33,7 +32,7 @@ class OrdersTest {
   void ordersOutliveTheLeader(BalsaClient client, EmbeddedBalsa balsa, Faults faults) {
     client.kv().put("order/1", "paid").await();
     faults.kill(balsa.leader().orElseThrow());
-    client.kv().put(Put.of("order/2", "paid").idempotent()).await();
+    client.kv().put("order/2", "paid").await();
     assertEquals("paid", client.kv().get("order/1").await().orElseThrow().valueText());
   }
 
