@@ -61,8 +61,9 @@ final class WriteIdentity {
       id = null;
     }
     if (id == null && refusals < MAX_REFUSALS && !mayHaveHadEffect) {
-      waited = !waited; // first, because the ticket may arrive at once
-      if (waited && !calls.tickets().isReady(later, leftNanos)) {
+      boolean resumed = waited;
+      waited = true; // first, because the ticket may arrive at once
+      if (!calls.tickets().isReady(later, leftNanos, resumed)) {
         return false;
       }
       waited = false;

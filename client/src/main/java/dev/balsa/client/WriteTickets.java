@@ -6,6 +6,8 @@ import dev.balsa.client.env.Recovery;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -15,7 +17,8 @@ import java.util.function.Consumer;
  *
  * <p>A write that finds the ticket old has it renewed in the background. If the ticket is twice as
  * old, the write waits for the new one. If none comes, it goes on with the old one, which is safe,
- * or without an ID. The answer that a cluster lacks the feature ages in the same way.
+ * or without an ID; it gives up on an ID only when its time is nearly over or the request for the
+ * ticket was refused. The answer that a cluster lacks the feature ages in the same way.
  */
 final class WriteTickets {
   private static final long TICKET_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -25,6 +28,11 @@ final class WriteTickets {
 
   private static final long UNSUPPORTED_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+  /** With less time left, a write no longer waits for a ticket whose request has timed out. */
+  private static final long LAST_CHANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+  private static final String PROXY_PAGE = "HTTP status code";
+
   private final ClientRuntime calls;
   private final BiConsumer<BytesValue, Throwable> onAnswer = this::answered;
   private final Consumer<Throwable> onThrow = this::aborted;
@@ -33,13 +41,18 @@ final class WriteTickets {
   /** The last IDs of the free slots. The newest is used first, so that few slots have records. */
   private final ArrayDeque<WriteId> freeSlots = new ArrayDeque<>();
 
-  /** A write stays here until it is sent, so that later ones do not overtake it. */
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  /**
+   * A write stays here until it is sent, so that later ones do not overtake it. Linked, because an
+   * ArrayDeque that fails to grow in a full heap looks empty.
+   */
+  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   private WriteId ticket;
   private long answeredNanos;
+  private long askEndNanos;
   private long freshNanos;
   private long nextSlot;
+  private boolean timedOut;
   private boolean asking;
   private boolean resuming;
 
@@ -52,20 +65,28 @@ final class WriteTickets {
    * Returns whether a write can {@link #take} its ID now.
    *
    * @param later is run otherwise, when it can; must not throw
-   * @param leftNanos the time that the write has left, of which it waits for half at most
+   * @param leftNanos the time that the write has left, of which a request for a ticket gets half
+   * @param resumed whether it has waited just now
    */
-  boolean isReady(Runnable later, long leftNanos) {
+  boolean isReady(Runnable later, long leftNanos, boolean resumed) {
     Duration timeout = Duration.ofNanos(leftNanos / 2);
     boolean ready;
     boolean asks;
     synchronized (this) {
-      long ageNanos = calls.nanoTime() - answeredNanos;
-      ready = ageNanos < 2 * freshNanos && waiting.isEmpty();
+      long now = calls.nanoTime();
+      long ageNanos = now - answeredNanos;
+      boolean cannotWait = asking && askEndNanos - now >= leftNanos;
+      boolean inTurn = resumed || waiting.isEmpty();
+      boolean insists = ticket == null && timedOut && leftNanos > LAST_CHANCE_NANOS;
+      ready = cannotWait || (inTurn && !insists && (resumed || ageNanos < 2 * freshNanos));
       if (!ready) {
         waiting.add(later);
       }
-      asks = ageNanos >= freshNanos && !asking;
-      asking |= asks;
+      asks = (ageNanos >= freshNanos || (insists && inTurn)) && !asking;
+      if (asks) {
+        asking = true;
+        askEndNanos = now + timeout.toNanos();
+      }
     }
     if (asks) {
       Recovery.guard(WriteTickets::ask, this, timeout, onThrow);
@@ -96,10 +117,18 @@ final class WriteTickets {
       } else {
         freshNanos = NOT_YET_NANOS;
       }
+      timedOut = isTimeout(failure);
       answeredNanos = calls.nanoTime();
       asking = false;
     }
     calls.pause(0, this::resume); // not on a connection's thread, because an interceptor may block
+  }
+
+  /** A proxy's page does not count, because it may be the answer to every request for a ticket. */
+  private static boolean isTimeout(Throwable failure) {
+    return failure instanceof BalsaException
+        && failure.getMessage().startsWith("request timed out")
+        && !failure.getMessage().contains(PROXY_PAGE);
   }
 
   /** Sends the writes that wait now. Later ones get another turn, after the timer's other tasks. */
@@ -116,9 +145,14 @@ final class WriteTickets {
         resuming = left > 0;
       }
     }
-    if (count > 0 && firstWaiting() != null) {
+    if (count > 0 && needsAnotherTurn()) {
       calls.pause(0, this::resume);
     }
+  }
+
+  /** If a ticket is on its way, its arrival begins the next turn. */
+  private synchronized boolean needsAnotherTurn() {
+    return !waiting.isEmpty() && !asking;
   }
 
   private synchronized Runnable firstWaiting() {
@@ -154,7 +188,7 @@ final class WriteTickets {
   /** A proxy that does not route the service may answer with any page. That is no outage. */
   static RetryDecision revise(RetryDecision decision, Status status) {
     String text = String.valueOf(status.getDescription());
-    return text.startsWith("HTTP status code") && status.getCode() != Status.Code.UNAVAILABLE
+    return text.startsWith(PROXY_PAGE) && status.getCode() != Status.Code.UNAVAILABLE
         ? new RetryDecision(RetryDecision.Advice.FINAL, new InvalidRequestException(text, null))
         : decision;
   }

@@ -12,6 +12,8 @@ import dev.balsa.api.WriteId;
 import dev.balsa.api.WriteMethods;
 import dev.balsa.client.FakeCluster.Fault;
 import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -89,6 +91,36 @@ class ExactlyOnceTest {
     assertEquals(1, cluster.count(Empty.class));
     assertEquals(6, ids().stream().distinct().count());
     assertEquals(3, ids().stream().map(WriteId::slot).distinct().count());
+  }
+
+  @Test
+  void aFirstWriteGetsAnIdAlsoIfAnElectionTakesMostOfItsTimeout() {
+    try (BalsaClient hurried =
+        cluster.client(FakeCluster.URLS).requestTimeout(Duration.ofSeconds(2)).build()) {
+      cluster.time.pass(1_510);
+      cluster.members.forEach(each -> each.suffer(Fault.FROZEN));
+      Reply<PutResult> put = hurried.kv().put("k", "v");
+      cluster.time.pass(1_300);
+      cluster.members.forEach(each -> each.suffer(Fault.NONE));
+      next("Put").end(Status.UNAVAILABLE);
+      resultOf(put);
+      assertEquals(List.of(ids().get(0), ids().get(0)), ids());
+    }
+  }
+
+  @Test
+  void writesThatGetNoTicketEndInTime() {
+    try (BalsaClient hurried =
+        cluster.client(FakeCluster.URLS).requestTimeout(Duration.ofSeconds(2)).build()) {
+      cluster.time.pass(1_510);
+      cluster.members.forEach(each -> each.suffer(Fault.FROZEN));
+      List<Reply<PutResult>> puts = new ArrayList<>();
+      for (int i = 0; i < 60; i++) {
+        puts.add(hurried.kv().put("k", "v"));
+        cluster.time.pass(100);
+        assertTrue(i < 22 || puts.get(i - 22).isDone(), "write " + (i - 22));
+      }
+    }
   }
 
   @Test
