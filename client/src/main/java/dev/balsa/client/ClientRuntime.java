@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Empty;
+import dev.balsa.api.CallerContext;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
@@ -9,6 +10,7 @@ import dev.balsa.api.WireExtension;
 import dev.balsa.api.WriteMethods;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
+import io.grpc.ClientInterceptor;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -219,6 +221,15 @@ final class ClientRuntime {
 
   RequestQueue requestQueue() {
     return requestQueue;
+  }
+
+  /** This thread's context, with what interceptors add to it. */
+  Context callerContext() {
+    Context context = Context.current();
+    for (ClientInterceptor each : settings.interceptors()) {
+      context = each instanceof CallerContext source ? source.capture(context) : context;
+    }
+    return context;
   }
 
   WriteTickets tickets() {

@@ -106,7 +106,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     int depth =
         !withToken || target != null ? CallbackExecutor.URGENT : CallbackExecutor.depthHere();
     delivery = new ReplyDelivery<>(calls, reply, result, depth);
-    Context callers = withToken ? Context.current() : Context.ROOT;
+    Context callers = withToken ? calls.callerContext() : Context.ROOT;
     context = callers.equals(Context.ROOT) ? callers : callers.fork();
   }
 

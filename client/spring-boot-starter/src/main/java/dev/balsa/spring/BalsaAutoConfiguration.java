@@ -1,11 +1,6 @@
 package dev.balsa.spring;
 
 import dev.balsa.client.BalsaClient;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.MethodDescriptor;
 import io.micrometer.core.instrument.binder.grpc.ObservationGrpcClientInterceptor;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Map;
@@ -91,22 +86,7 @@ public class BalsaAutoConfiguration {
     @Bean
     @Order(Ordered.HIGHEST_PRECEDENCE) // the application's can override it
     BalsaClientCustomizer observedBalsaClient(ObjectProvider<ObservationRegistry> registry) {
-      return client ->
-          registry.ifAvailable(
-              found ->
-                  client.interceptors(
-                      new WithoutProbes(new ObservationGrpcClientInterceptor(found))));
-    }
-  }
-
-  /** Skips {@code Status}, with which the client probes its connections every few seconds. */
-  private record WithoutProbes(ClientInterceptor observer) implements ClientInterceptor {
-    @Override
-    public <Q, A> ClientCall<Q, A> interceptCall(
-        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-      return method.getFullMethodName().equals("etcdserverpb.Maintenance/Status")
-          ? next.newCall(method, options)
-          : observer.interceptCall(method, options, next);
+      return client -> registry.ifAvailable(found -> client.interceptors(new ObservedCalls(found)));
     }
   }
 

@@ -117,12 +117,12 @@ public class SampleTest {
   void everyCallIsMeteredAndTracedAsAChildOfTheCurrentSpan() {
     try (ConfigurableApplicationContext app = run()) {
       Shop shop = app.getBean(Shop.class);
-      shop.order("bob", 1);
       Tracer tracer = new Tracer(new LinkedBlockingQueue<>());
       ObservationRegistry registry = app.getBean(ObservationRegistry.class);
       registry.observationConfig().observationHandler(tracer);
       Observation checkout = Observation.start("checkout", registry);
-      checkout.scoped(() -> shop.order("ada", 3));
+      checkout.scoped(() -> shop.order("ada", 3)); // waits for a ticket, so another thread sends it
+      shop.order("bob", 1);
 
       Observation.Context call = tracer.ended().remove();
       assertEquals("etcdserverpb.KV/Put", call.getContextualName());

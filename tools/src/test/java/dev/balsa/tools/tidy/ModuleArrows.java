@@ -43,6 +43,9 @@ final class ModuleArrows implements Rule {
                   "dev.balsa.spring",
                   "dev.balsa.client",
                   "dev.balsa.embedded",
+                  // For the interceptor that observes calls.
+                  "dev.balsa.api.CallerContext",
+                  "io.grpc.",
                   "org.springframework.",
                   "io.prometheus.metrics.model.",
                   "io.micrometer.",

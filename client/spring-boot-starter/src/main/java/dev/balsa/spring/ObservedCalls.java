@@ -1,0 +1,52 @@
+package dev.balsa.spring;
+
+import dev.balsa.api.CallerContext;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.micrometer.core.instrument.binder.grpc.ObservationGrpcClientInterceptor;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import java.util.Set;
+
+/**
+ * Observes each call as a child of its caller's observation, whichever thread sends it. It leaves
+ * out the client's probes, and its tickets, which etcd answers with an error.
+ */
+final class ObservedCalls implements ClientInterceptor, CallerContext {
+  private static final Set<String> UNOBSERVED =
+      Set.of(
+          "etcdserverpb.Maintenance/Status",
+          "etcdserverpb.Cluster/MemberList",
+          "balsa.Writes/Ticket");
+
+  private final Context.Key<Observation> parents = Context.key("balsa-observation");
+  private final ObservationRegistry registry;
+  private final ClientInterceptor observer;
+
+  ObservedCalls(ObservationRegistry registry) {
+    this.registry = registry;
+    observer = new ObservationGrpcClientInterceptor(registry);
+  }
+
+  @Override
+  public Context capture(Context current) {
+    Observation parent = registry.getCurrentObservation();
+    return parent == null ? current : current.withValue(parents, parent);
+  }
+
+  @Override
+  public <Q, A> ClientCall<Q, A> interceptCall(
+      MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+    if (UNOBSERVED.contains(method.getFullMethodName())) {
+      return next.newCall(method, options);
+    }
+    Observation parent = parents.get();
+    return parent == null || parent.equals(registry.getCurrentObservation())
+        ? observer.interceptCall(method, options, next)
+        : parent.scoped(() -> observer.interceptCall(method, options, next));
+  }
+}
