@@ -29,10 +29,10 @@ jobs:
           sudo apt-get install -y --no-install-recommends etcd-server etcd-client logrotate strace
       - name: Build the previous release for the rollback test
         run: |
-          git worktree add "$RUNNER_TEMP/previous" 153499a5
+          git worktree add "$RUNNER_TEMP/previous" 9eacf4c7
           mvn -B -ntp -q -f "$RUNNER_TEMP/previous" -DskipTests package
       - run: mvn -B -ntp verify -Pextended -Dfuzz.seed=random -Dbalsa.previous="$RUNNER_TEMP/previous"
-      - name: Upgrade from the last release with an older cluster format, and go back to it
+      - name: Upgrade from the last release with the first cluster format, and go back to it
         run: |
           git worktree add "$RUNNER_TEMP/older" 182f6760
           mvn -B -ntp -q -f "$RUNNER_TEMP/older" -DskipTests package
