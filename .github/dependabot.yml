@@ -30,6 +30,10 @@ updates:
       - dependency-name: com.google.googlejavaformat:*
       - dependency-name: org.springframework.boot:*
         update-types: [version-update:semver-major]
+  - package-ecosystem: gomod
+    directory: /tools/bench/src/test/go
+    schedule:
+      interval: monthly
   - package-ecosystem: github-actions
     directory: /
     schedule:

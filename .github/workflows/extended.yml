@@ -22,12 +22,16 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - name: Install etcd for the tests that compare with it
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: tools/bench/src/test/go/go.mod
+          cache-dependency-path: tools/bench/src/test/go/go.sum
+      - name: Install the programs that tests need
         run: |
-          sudo systemctl mask etcd
+          sudo systemctl mask etcd haproxy
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends etcd-server etcd-client logrotate strace
-      - name: Build the previous release for the rollback test
+          sudo apt-get install -y --no-install-recommends etcd-server etcd-client haproxy logrotate strace python3-etcd3 python3-etcd3gw
+      - name: Build the previous release for the rollback test and the ordinary days
         run: |
           git worktree add "$RUNNER_TEMP/previous" 9eacf4c7
           mvn -B -ntp -q -f "$RUNNER_TEMP/previous" -DskipTests package

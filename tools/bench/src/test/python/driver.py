@@ -106,6 +106,7 @@ class Application:
         self.log_in = log_in
         self.connection = log_in()
         self.logging_in = threading.Lock()
+        self.opening = threading.Lock()
         self.watches: list[Watch] = []
         self.lock: object = None
 
@@ -133,8 +134,11 @@ class Application:
                     call.add(*pair)
             case ["watch", prefix, revision, previous]:
                 watch = Watch(call, prefix, int(revision), previous == "true")
-                self.watches.append(watch)
-                self.open(watch)
+                with self.opening:
+                    # Neither library notices a refused watch: a read checks the token.
+                    self.send(lambda c: c.list("nothing", False))
+                    self.watches.append(watch)
+                    self.open(watch)
                 return
             case ["lease", key, ttl]:
                 call.count = self.send(lambda c: c.grant(int(ttl)))
@@ -160,8 +164,6 @@ class Application:
         call.report()
 
     def open(self, watch: Watch) -> None:
-        # Neither library notices that a watch is refused, so a read checks the token.
-        self.send(lambda c: c.list("nothing", False))
         watch.ended = False
         self.connection.watch(watch)
         watch.deliver([])
@@ -198,7 +200,9 @@ def serve(connect: Connect) -> None:
         try:
             if words[0] == "connect":
                 host, port = words[1].split(",")[0].split(":")
-                applications[client] = Application(lambda: connect(host, int(port), words[2]))
+                applications[client] = Application(
+                    lambda: connect(host, int(port), words[2])
+                )
                 call.report()
             else:
                 applications[client].execute(call, list(words))

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from typing import Any
 
-import etcd3  # type: ignore[import]
+import etcd3
 
 import driver
 
@@ -16,7 +16,9 @@ OPTIONS = [
 
 class GrpcConnection:
     def __init__(self, host: str, port: int, password: str) -> None:
-        self.client = etcd3.client(host, port, user="root", password=password, grpc_options=OPTIONS)
+        self.client = etcd3.client(
+            host, port, user="root", password=password, grpc_options=OPTIONS
+        )
 
     def put(self, key: str, value: str, lease: int = 0) -> None:
         self.client.put(key, value, lease)
@@ -36,9 +38,14 @@ class GrpcConnection:
                 # The library would reopen its stream in a busy loop.
                 self.client.close()
             else:
-                watch.deliver((event.mod_revision, event.key, event.value, event.prev_value) for event in response.events)
+                watch.deliver(
+                    (event.mod_revision, event.key, event.value, event.prev_value)
+                    for event in response.events
+                )
 
-        self.client.add_watch_prefix_callback(watch.prefix, receive, start_revision=watch.revision, prev_kv=watch.previous)
+        self.client.add_watch_prefix_callback(
+            watch.prefix, receive, start_revision=watch.revision, prev_kv=watch.previous
+        )
 
     def grant(self, ttl: int) -> int:
         return int(self.client.lease(ttl).id)

@@ -1,11 +1,12 @@
 """The driver of etcd3gw, OpenStack's client for the JSON gateway."""
 
 import base64
+import traceback
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Any
 
-import etcd3gw  # type: ignore[import]
+import etcd3gw
 
 import driver
 
@@ -17,7 +18,9 @@ class EventCallback:
     def __call__(self, event: dict[str, Any]) -> None:
         kv = event["kv"]
         previous = base64.b64decode(event.get("prev_kv", {}).get("value", ""))
-        self.watch.deliver([(int(kv["mod_revision"]), kv["key"], kv.get("value", b""), previous)])
+        self.watch.deliver(
+            [(int(kv["mod_revision"]), kv["key"], kv.get("value", b""), previous)]
+        )
 
 
 def reporting_its_end(read: Callable[[object, EventCallback], None]) -> object:
@@ -28,7 +31,9 @@ def reporting_its_end(read: Callable[[object, EventCallback], None]) -> object:
             read(response, callback)
             callback.watch.end("the end of the response")
         except Exception as error:
-            callback.watch.end(error)
+            *_, (frame, _) = traceback.walk_tb(error.__traceback__)
+            # If the server has sent an error, only the reader's variable shows it.
+            callback.watch.end(frame.f_locals.get("payload", error))
 
     return wrapped
 
@@ -49,10 +54,19 @@ class GatewayConnection:
 
     def list(self, prefix: str, by_value: bool) -> Iterable[tuple[bytes, bytes]]:
         order = ("ascend", "value") if by_value else ()
-        return [(kv["key"], value) for value, kv in self.client.get_prefix(prefix, *order)]
+        return [
+            (kv["key"], value) for value, kv in self.client.get_prefix(prefix, *order)
+        ]
 
     def watch(self, watch: driver.Watch) -> None:
-        etcd3gw.watch.Watcher(self.client, watch.prefix, EventCallback(watch), range_end=watch.prefix + "~", start_revision=watch.revision, prev_kv=watch.previous)
+        etcd3gw.watch.Watcher(
+            self.client,
+            watch.prefix,
+            EventCallback(watch),
+            range_end=watch.prefix + "~",
+            start_revision=watch.revision,
+            prev_kv=watch.previous,
+        )
 
     def grant(self, ttl: int) -> int:
         return int(self.client.lease(ttl).id)

@@ -1,0 +1,84 @@
+package dev.balsa.tools.days;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import picocli.CommandLine;
+
+/**
+ * Balsa serves what etcd and the previous release serve to other people's clients. {@code
+ * -Dbalsa.previous=DIRECTORY} names a built checkout of that release.
+ */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
+class OrdinaryDaysTest {
+
+  @Test
+  void jetcdLosesNothingInARestart() {
+    assertServed(
+        List.of(
+            "--clients=jetcd",
+            "--days=restart",
+            "--members=1",
+            "--without-etcd",
+            "--flag=--bcrypt-cost=4",
+            "--workloads=many-watches,bursts,catch-up,large-values,leases,locks,steady-writes"));
+  }
+
+  @Test
+  @Tag("extended")
+  @Needs(Program.ETCD)
+  void jetcdIsServedOnEveryDay() {
+    assertServedOnEveryDay(Library.JETCD);
+  }
+
+  @Test
+  @Tag("extended")
+  @Needs({Program.ETCD, Program.GO})
+  void theGoClientIsServedOnEveryDay() {
+    assertServedOnEveryDay(Library.GO);
+  }
+
+  @Test
+  @Tag("extended")
+  @Needs({Program.ETCD, Program.PYTHON3_ETCD3GW})
+  void etcd3gwIsServedOnEveryDay() {
+    assertServedOnEveryDay(Library.ETCD3GW);
+  }
+
+  @Test
+  @Tag("extended")
+  @Needs({Program.ETCD, Program.PYTHON3_ETCD3})
+  void pythonEtcd3IsServedOnEveryDay() {
+    assertServedOnEveryDay(Library.PYTHON_ETCD3);
+  }
+
+  private static void assertServedOnEveryDay(Library library) {
+    List<String> arguments = new ArrayList<>(List.of("--quick", "--clients=" + library));
+    String previous = System.getProperty("balsa.previous", "");
+    if (!previous.isEmpty()) {
+      arguments.add("--earlier=" + previous);
+    }
+    assertServed(arguments);
+  }
+
+  private static void assertServed(List<String> arguments) {
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output);
+    CommandLine command =
+        new CommandLine(new OrdinaryDays(Path.of("../.."))).setOut(writer).setErr(writer);
+    assertEquals(0, command.execute(arguments.toArray(String[]::new)), output::toString);
+  }
+}
