@@ -1,5 +1,7 @@
 package dev.balsa.tools.days;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import java.io.IOException;
@@ -120,7 +122,7 @@ public final class OrdinaryDays implements Callable<Integer> {
   private void compare(Library library, Day day) throws IOException, InterruptedException {
     Path balsa = launcher(tested);
     Path release = earlier == null ? balsa : launcher(earlier);
-    Path etcd = withoutEtcd ? null : Program.ETCD.path();
+    Path etcd = withoutEtcd || !suitsEtcd(library, day) ? null : Program.ETCD.path();
     Map<Workload, Outcome> own = run(library, day, day == Day.UPGRADE ? release : balsa, balsa);
     boolean skips = quick && own.values().stream().allMatch(Outcome::isServed);
     Map<Workload, Outcome> ofRelease =
@@ -149,6 +151,17 @@ public final class OrdinaryDays implements Callable<Integer> {
           before.ifPresent(each -> printFailure("earlier", each));
           original.ifPresent(each -> printFailure("etcd", each));
         });
+  }
+
+  /**
+   * The Go client shows its stale token when it logs in again, which etcd 3.4.23 refuses for ever.
+   */
+  private static boolean suitsEtcd(Library library, Day day) throws IOException {
+    if (library != Library.GO || day == Day.QUIET) {
+      return true;
+    }
+    Process etcd = new ProcessBuilder(Program.ETCD.path().toString(), "--version").start();
+    return !new String(etcd.getInputStream().readAllBytes(), UTF_8).contains("Version: 3.4.");
   }
 
   private Path launcher(Path checkout) {
