@@ -19,6 +19,8 @@ class GrpcConnection:
         self.client = etcd3.client(
             host, port, user="root", password=password, grpc_options=OPTIONS
         )
+        # gRPC refuses call credentials without TLS. The token is in the metadata, too.
+        self.client.call_credentials = self.client.watcher._credentials = None
 
     def put(self, key: str, value: str, lease: int = 0) -> None:
         self.client.put(key, value, lease)

@@ -42,7 +42,9 @@ final class ChartCluster implements AutoCloseable {
     }
     flags.addAll(moreFlags);
     // Unlike a pod, a member shares its cores with others, which would starve its background reads.
-    String options = "-Xmx256m -XX:ThreadPriorityPolicy=0 " + System.getenv().getOrDefault("BALSA_JAVA_OPTS", "");
+    String options =
+        "-Xmx256m -XX:ThreadPriorityPolicy=0 "
+            + System.getenv().getOrDefault("BALSA_JAVA_OPTS", "");
     for (int i = 0; i < size; i++) {
       List<String> own = new ArrayList<>(flags);
       own.addAll(List.of("--name=m" + i, "--initial-advertise-peer-urls=" + peers.get(i)));

@@ -10,7 +10,7 @@ enum Verdict {
   SERVED,
   /** It was served, but took over twice the CPU time of the earlier release. */
   SLOWER,
-  /** It failed, although a reference served it or there is none. */
+  /** It failed, and no reference shows that it has to. */
   BROKEN,
   /** It failed with every reference, too, so the cause is in the client or in etcd's design. */
   UNSERVED;
@@ -21,7 +21,10 @@ enum Verdict {
   static Verdict of(Day day, Outcome tested, Optional<Outcome> earlier, Optional<Outcome> etcd) {
     if (!tested.isServed()) {
       List<Outcome> references = Stream.concat(earlier.stream(), etcd.stream()).toList();
-      return references.isEmpty() || references.stream().anyMatch(Outcome::isServed)
+      // A quiet day excuses nothing, or a driver that does not work would pass.
+      return day == Day.QUIET
+              || references.isEmpty()
+              || references.stream().anyMatch(Outcome::isServed)
           ? BROKEN
           : UNSERVED;
     }

@@ -18,12 +18,21 @@ class VerdictTest {
     return Verdict.of(Day.QUIET, tested, Optional.ofNullable(earlier), Optional.ofNullable(etcd));
   }
 
+  private static Verdict ofFailedRestart(Outcome earlier, Outcome etcd) {
+    return Verdict.of(Day.RESTART, FAILED, Optional.ofNullable(earlier), Optional.ofNullable(etcd));
+  }
+
   @Test
   void aFailureIsExcusedOnlyIfEveryReferenceFailsToo() {
-    assertEquals(Verdict.BROKEN, verdict(FAILED, served(1), FAILED));
-    assertEquals(Verdict.BROKEN, verdict(FAILED, FAILED, served(1)));
-    assertEquals(Verdict.BROKEN, verdict(FAILED, null, null));
-    assertEquals(Verdict.UNSERVED, verdict(FAILED, FAILED, FAILED));
+    assertEquals(Verdict.BROKEN, ofFailedRestart(served(1), FAILED));
+    assertEquals(Verdict.BROKEN, ofFailedRestart(FAILED, served(1)));
+    assertEquals(Verdict.BROKEN, ofFailedRestart(null, null));
+    assertEquals(Verdict.UNSERVED, ofFailedRestart(FAILED, FAILED));
+  }
+
+  @Test
+  void aQuietDayExcusesNoFailure() {
+    assertEquals(Verdict.BROKEN, verdict(FAILED, FAILED, FAILED));
   }
 
   @Test
