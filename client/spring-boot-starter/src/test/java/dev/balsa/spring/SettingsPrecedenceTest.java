@@ -22,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.context.config.ConfigDataNotFoundException;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -180,7 +179,8 @@ public class SettingsPrecedenceTest {
   void noMemberStartsIfAFileWithItsSettingsIsMissing() throws IOException {
     write("application", IMPORT, "balsa.embedded.directory=${here}/laptop");
     write("application-prod", "spring.config.import=missing.properties");
-    assertThrows(ConfigDataNotFoundException.class, () -> run(PROD).close());
+    String message = assertThrows(RuntimeException.class, () -> run(PROD).close()).getMessage();
+    assertTrue(message.matches(".*via location 'missing.properties'.* move the value .*"), message);
     assertFalse(Files.exists(directory.resolve("laptop")));
   }
 

@@ -53,7 +53,15 @@ final class ConfigPreview {
       // The name of a profile may be a placeholder for a stored value.
       Map<String, Object> own = Map.of(IN_PREVIEW, true, "spring.profiles.validate", false);
       copy.getPropertySources().addFirst(new MapPropertySource(IN_PREVIEW, own));
-      load(copy, context);
+      try {
+        load(copy, context);
+      } catch (RuntimeException e) { // else Spring Boot blames the store, or skips an optional one
+        throw new IllegalStateException(
+            "cannot load the other configuration, which the balsa: import reads first: "
+                + e.getMessage()
+                + ". If that import needs a stored value, move the value out of the store, or mark that import optional:",
+            e);
+      }
       loaded = copy;
     }
     return loaded;
