@@ -109,7 +109,7 @@ class PagesTest {
   @Test
   void theExampleInTheReadmeCompiles() {
     Examples examples = new Examples(IMPORTS, "");
-    examples.addBlocks(ROOT.resolve("README.md"), "Three ways to use it");
+    examples.addBlocks(ROOT.resolve("README.md"), "An example");
     assertCompile(examples, 1);
   }
 
