@@ -48,6 +48,8 @@ public final class Delete implements Op {
   /**
    * Marks the request as safe to repeat, so that the client may resend it when a response is lost.
    * The result may then count no deleted keys although the first attempt deleted some.
+   *
+   * <p>You need this only where writes do not take effect exactly once; see {@link Kv}.
    */
   public Delete idempotent() {
     return new Delete(request, true);

@@ -15,7 +15,7 @@ import java.util.function.Function;
  *
  * <pre>{@code
  * long revision = client.kv().put("greeting", "hello").await().revision();
- * client.kv().put(Put.of("greeting", "hi").idempotent()).await();
+ * client.kv().put(Put.of("greeting", "hi").returningPrevious()).await();
  * String now = client.kv().get("greeting").await().orElseThrow().valueText();
  * GetResult then = client.kv().get(Get.prefix("greet").atRevision(revision)).await();
  * }</pre>

@@ -9,7 +9,7 @@ import java.util.List;
  * A request to store a value under a key. Immutable: each method returns a new instance.
  *
  * <pre>{@code
- * Put.of("session", "alive").withLease(lease).idempotent()
+ * Put.of("session", "alive").withLease(lease)
  * }</pre>
  */
 public final class Put implements Op {
@@ -111,6 +111,8 @@ public final class Put implements Op {
   /**
    * Marks the request as safe to repeat, so that the client may resend it when a response is lost.
    * The key's version and revision may then increase twice.
+   *
+   * <p>You need this only where writes do not take effect exactly once; see {@link Kv}.
    */
   public Put idempotent() {
     return new Put(request, true, ttlSeconds);

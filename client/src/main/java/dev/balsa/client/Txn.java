@@ -66,6 +66,8 @@ public final class Txn implements Op {
   /**
    * Marks the transaction as safe to repeat, so that the client may resend it when a response is
    * lost. The result is that of the last execution.
+   *
+   * <p>You need this only where writes do not take effect exactly once; see {@link Kv}.
    */
   public Txn idempotent() {
     return new Txn(conditions, success, failure, true);
