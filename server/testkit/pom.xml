@@ -24,6 +24,13 @@
       <!-- Not passed on to applications. -->
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <!-- The relocated SLF4J cannot find the application's provider, and would warn about that. -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>${slf4j.version}</version>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>
