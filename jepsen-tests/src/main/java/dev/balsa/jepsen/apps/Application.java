@@ -86,6 +86,7 @@ final class Application {
     }
     new ProcessEnvironment(process, url -> new SimChannel(this, route(url))).applyTo(builder);
     process.note(home == null ? "starts" : "starts with the member " + home.url);
+    run.plant.configure(builder);
     client = builder.build();
   }
 

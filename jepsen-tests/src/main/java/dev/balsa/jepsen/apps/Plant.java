@@ -1,5 +1,6 @@
 package dev.balsa.jepsen.apps;
 
+import dev.balsa.client.BalsaClient;
 import io.grpc.ClientCall;
 import java.util.concurrent.Executor;
 
@@ -8,6 +9,8 @@ import java.util.concurrent.Executor;
  * that. By default, everything passes unchanged.
  */
 class Plant {
+
+  void configure(BalsaClient.Builder builder) {}
 
   <Q, A> ClientCall<Q, A> call(AppRun run, ClientCall<Q, A> real) {
     return real;

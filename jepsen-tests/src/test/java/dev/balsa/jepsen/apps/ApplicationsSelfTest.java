@@ -23,7 +23,13 @@ class ApplicationsSelfTest {
   /** These are found within the first virtual seconds. */
   @ParameterizedTest
   @EnumSource(
-      names = {"UNSEEN_READERS", "TRUNCATED_TOKEN", "EXECUTED_BUT_REFUSED", "ADDITION_REPEATED"})
+      names = {
+        "UNSEEN_READERS",
+        "TRUNCATED_TOKEN",
+        "EXECUTED_BUT_REFUSED",
+        "ADDITION_REPEATED",
+        "PREVIOUS_FORGOTTEN"
+      })
   void aPlantedBugIsFoundByItsCheck(ClientBug bug) throws InterruptedException {
     assertFound(bug);
   }

@@ -47,6 +47,7 @@ enum ClientBug {
   ADDITION_REPEATED("counted-twice", WorkloadKind.COUNTER, ClientBug::repeatedAdditions),
   RETRY_AT_OLDER_SERVER("write-twice", WorkloadKind.WRITES, WriteBugs::retriesAtOlderServer),
   RESTORE_WITHOUT_RECORDS("write-twice", WorkloadKind.WRITES, WriteBugs::restoreWithoutRecords),
+  PREVIOUS_FORGOTTEN("write-result", WorkloadKind.WRITES, WriteBugs::previousForgotten),
   SHORT_LEASES("expired-early", WorkloadKind.EXPIRY, ClientBug::shortLeases),
   RESULT_TOO_HIGH("counter-result", WorkloadKind.COUNTER, ClientBug::doubledCells),
   CELL_WITHOUT_LEASE("counter-splits", WorkloadKind.EXPIRY, ClientBug::cellWithoutLease),

@@ -8,7 +8,7 @@ import io.grpc.Status;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Planted bugs that let the client's retry of a write take effect again. */
+/** Planted bugs that let the client's retry of a write take effect again, or falsify its result. */
 final class WriteBugs {
   private WriteBugs() {}
 
@@ -17,6 +17,16 @@ final class WriteBugs {
     return WriteId.in(message) == null
         ? request
         : message.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build();
+  }
+
+  /** The response to a put lacks the value that it has replaced. */
+  static Plant previousForgotten() {
+    return new Tampering() {
+      @Override
+      Object response(AppRun run, Object real) {
+        return real instanceof PutResponse put ? put.toBuilder().clearPrevKv().build() : real;
+      }
+    };
   }
 
   /** Retries reach a server without the feature, which executes them. */

@@ -1,0 +1,66 @@
+package dev.balsa.jepsen.apps;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.jepsen.sim.SeedResult;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.logging.LogManager;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Losing one member fails no request, and delays none for long, on any simulated network. */
+class FailoverDelaysTest {
+
+  @BeforeAll
+  static void silence() {
+    LogManager.getLogManager().reset(); // the logs of members and clients would hide the findings
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10, FREEZE",
+    "4, BALANCER ISOLATE",
+    "4, PROXY CRASH GOAWAY",
+    "2, PROXY IDLE SLOW",
+    "9, GOAWAY NAT"
+  })
+  void noRequestFailsOrWaitsLong(long seed, String faults) throws InterruptedException {
+    Set<AppFault> chosen = EnumSet.noneOf(AppFault.class);
+    Arrays.stream(faults.split(" ", -1)).map(AppFault::valueOf).forEach(chosen::add);
+    assertClean(new AppSettings(seed, Set.of(), chosen));
+  }
+
+  @Test
+  @Tag("extended")
+  void noRequestFailsOrWaitsLongInTheFirstSeeds() throws InterruptedException {
+    for (long seed = 1; seed <= 100; seed++) {
+      assertClean(AppSettings.drawFailover(seed));
+    }
+  }
+
+  @Test
+  void aClientThatNoticesSilenceLateIsFound() throws InterruptedException {
+    Plant patient =
+        new Plant() {
+          @Override
+          void configure(BalsaClient.Builder builder) {
+            builder.silenceLimit(Duration.ofSeconds(10));
+          }
+        };
+    var settings = new AppSettings(10, Set.of(), Set.of(AppFault.FREEZE));
+    String finding = String.valueOf(new AppRun(settings, patient, null).run().broken());
+    assertTrue(finding.contains("-delay: "), finding);
+  }
+
+  private static void assertClean(AppSettings settings) throws InterruptedException {
+    SeedResult result = new AppRun(settings, new Plant(), null).run();
+    assertTrue(result.isClean(), () -> ApplicationsMain.failure(settings, result));
+  }
+}
