@@ -39,8 +39,11 @@ record FailoverPolicy(long silenceLimit, long latency) {
   /** A thread may have chosen a connection just before it was replaced. */
   private static final long LINGER = 1_000;
 
-  /** Nothing arrives during an upload, so it gets the time that a link of 1 Mbit/s needs. */
-  private static final long UPLOAD_BYTES_PER_MILLI = 125;
+  /** Nothing arrives during an upload, so it gets the time that the slowest link needs. */
+  private static final long SLOW_BYTES_PER_MILLI = 10;
+
+  /** One copy of an upload at worst doubles its time, so only that is sent sooner. */
+  private static final long USUAL_BYTES_PER_MILLI = 500;
 
   enum Health {
     HEALTHY,
@@ -193,7 +196,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
     } else if (phase != Phase.OPEN && facts.load() == Load.NONE) {
       return inPhase >= LINGER ? Step.CLOSE : Step.KEEP;
     }
-    long silent = facts.silent() - facts.requestBytes() / UPLOAD_BYTES_PER_MILLI;
+    long silent = facts.silent() - facts.requestBytes() / SLOW_BYTES_PER_MILLI;
     if (facts.load() == Load.STREAMS) {
       silent = Math.max(silent, facts.idle() - 3 * silenceLimit);
     }
@@ -211,8 +214,8 @@ record FailoverPolicy(long silenceLimit, long latency) {
 
   /** Whether waiting work is sent again, provided that some connection is healthy. */
   boolean repeats(Wait wait) {
-    // A copy costs less than a closed connection, so an upload gets less time here.
-    long waited = wait.waited() - wait.requestBytes() / (4 * UPLOAD_BYTES_PER_MILLI);
+    long rate = wait.copies() == 1 ? USUAL_BYTES_PER_MILLI : SLOW_BYTES_PER_MILLI;
+    long waited = wait.waited() - wait.requestBytes() / rate;
     // Grows slowly, because a proxy may send the first copies to the same silent member.
     long limit = patience() * ((wait.copies() + 1) / 2);
     boolean stranded = wait.disturbed() && waited >= (wait.answering() ? 8 * limit : limit);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class FailoverPolicyTest {
 
   private static final FailoverPolicy POLICY = new FailoverPolicy(2_500, 0);
-  private static final Long[] TIMES = {0L, 200L, 300L, 1_000L, 2_400L, 2_500L, 5_000L, 90_000L};
+  private static final Long[] TIMES = {0L, 200L, 300L, 1_000L, 2_400L, 2_500L, 5_000L, 200_000L};
   private static final Long[] EVENTS = {NEVER, 0L, 100L, 1_000L, 2_400L, 2_500L};
   private static final Long[] SIZES = {0L, 1L << 20};
 
@@ -103,7 +103,7 @@ class FailoverPolicyTest {
           Step step = POLICY.judgeLife(phase, inPhase, facts);
           boolean fails = step == Step.CLOSE && facts.load() != Load.NONE;
           boolean former = phase == Phase.REPLACED || phase == Phase.DRAINING;
-          boolean dead = phase != Phase.CONNECTING && silent == 90_000 && inPhase > 0;
+          boolean dead = phase != Phase.CONNECTING && silent == 200_000 && inPhase > 0;
           boolean endsByItself =
               phase == Phase.DRAINING && facts.load() == Load.REQUESTS && facts.addressWorks();
           implies(fails, facts.idle() >= 2_500 && !endsByItself, phase, facts);
@@ -154,13 +154,15 @@ class FailoverPolicyTest {
           boolean repeats = POLICY.repeats(wait);
           boolean late =
               wait.work() != Work.PINNED && wait.waited() >= (wait.copies() == 9 ? 1_500 : 300);
+          implies(
+              repeats && wait.copies() > 1 && wait.requestBytes() > 0, wait.waited() > 5_000, wait);
           implies(repeats, late, wait);
           implies(repeats && wait.work() == Work.READ, wait.disturbed(), wait);
           implies(
               late && wait.disturbed() && !wait.answering() && wait.requestBytes() == 0,
               repeats,
               wait);
-          implies(late && wait.work() != Work.READ && wait.waited() == 90_000, repeats, wait);
+          implies(late && wait.work() != Work.READ && wait.waited() == 200_000, repeats, wait);
           implies(busy.repeats(wait), repeats && wait.waited() > 2_000, wait);
         });
   }
@@ -201,13 +203,13 @@ class FailoverPolicyTest {
               waited,
               spares);
           implies(opens && addresses > 1, waited > 2_000, phase, health, waited, spares);
-          implies(trouble && waited == 90_000, opens, phase, health, spares);
+          implies(trouble && waited == 200_000, opens, phase, health, spares);
         });
   }
 
   @Test
   void patienceFollowsALastingLatencyButNotOneOutlier() {
-    assertTrue(POLICY.after(90_000).patience() < 500);
+    assertTrue(POLICY.after(200_000).patience() < 500);
     FailoverPolicy policy = POLICY;
     for (int i = 0; i < 20; i++) {
       policy = policy.after(2_000);

@@ -195,9 +195,9 @@ class RequestFailoverTest {
 
   @Test
   void aLargeRequestHasTimeToCrossASlowLink() {
-    connect(cluster.client(URLS[0]));
-    cluster.connections.get(0).busyUntil = time.now() + 8_000;
-    assertEquals(2, within(8_100, client.kv().put("k", "v".repeat(1 << 20))).revision());
+    connect(cluster.client(URLS[0]).requestTimeout(Duration.ofMinutes(1)));
+    cluster.connections.get(0).busyUntil = time.now() + 40_000;
+    assertEquals(2, within(40_100, client.kv().put("k", "v".repeat(1 << 20))).revision());
   }
 
   @Test
