@@ -126,7 +126,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   /**
    * Makes the server send its revision. A progress request also advances quiet watches past the
    * next compaction, but gets no answer while a watch lags or starts in the future. A request to
-   * create a watch with an id that is in use always gets one, and has no effect.
+   * create a watch with an id that is in use always gets one.
    *
    * @param progress whether a progress request may be used
    * @param reached the highest revision that the server has reported
@@ -258,7 +258,12 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   private void checked(WatchResponse response) {
     if (response.getCreated()) {
       creating.remove();
-      if (!response.getCanceled() && !watchers.containsKey(response.getWatchId())) {
+      boolean inUse = watchers.containsKey(response.getWatchId());
+      if (response.getCanceled() && inUse) {
+        // So etcd before 3.4.22 and 3.5.6 refuses an expired token. It then mutes that watch.
+        streams.calls.tokens().refused(token);
+        giveUp("the auth token is no longer valid", null);
+      } else if (!response.getCanceled() && !inUse) {
         sendCancel(response.getWatchId()); // the server had just ended the watch with that id
       }
     } else if (!response.getCanceled() && !progressRequests.isEmpty()) {
@@ -289,6 +294,9 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   private void canceled(WatchResponse response) {
     Watcher watcher = watchers.remove(response.getWatchId());
     if (watcher != null) {
+      if (response.getCompactRevision() > 0) {
+        sendCancel(response.getWatchId()); // until then, etcd answers no progress request
+      }
       streams.refused(this, watcher, response);
     }
   }

@@ -33,6 +33,9 @@ final class WatchStreamCheck {
   private boolean asked;
   private boolean passed;
 
+  /** The member that serves the stream. Another call to its address may reach another one. */
+  private volatile long memberId;
+
   // Written by the threads that receive a status.
   private final AtomicLong expected = new AtomicLong();
   private volatile String version;
@@ -62,6 +65,7 @@ final class WatchStreamCheck {
       waitingSince = NEVER;
     }
     reached = Math.max(reached, revision);
+    memberId = response.getHeader().getMemberId();
     passed |= !forWatch;
     asked = false;
   }
@@ -115,16 +119,15 @@ final class WatchStreamCheck {
   }
 
   private void askForStatus(Endpoint member) {
-    var unused =
-        calls.status(member).whenComplete((status, failure) -> learn(member, status, failure));
+    var unused = calls.status(member).whenComplete(this::learn);
   }
 
-  private void learn(Endpoint member, StatusResponse status, Throwable failure) {
+  private void learn(StatusResponse status, Throwable failure) {
     if (status == null) {
       statusRefused = failure instanceof NotAllowedException;
       return;
     }
-    if (member == connection.endpoint()) {
+    if (status.getHeader().getMemberId() == memberId) {
       version = status.getVersion();
     }
     if (calls.settings().requireLeader()) {

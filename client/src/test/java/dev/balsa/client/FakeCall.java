@@ -26,6 +26,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -48,12 +49,18 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
   /** The next revision of each watch. */
   private final Map<Long, Long> watches = new TreeMap<>();
 
+  /** As in etcd, these watches count as lagging until the client cancels them. */
+  private final List<Long> compacted = new ArrayList<>();
+
   private long latestStart;
   private List<ClientStreamTracer> tracers;
   private Listener<A> listener;
 
   /** Whether the network drops all of this call. */
   boolean forgotten;
+
+  /** Whether new watches are refused as by etcd 3.5.5, which also mutes the watch with that id. */
+  boolean tokenExpired;
 
   FakeCall(
       FakeCluster cluster,
@@ -122,14 +129,16 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
     if (request instanceof WatchRequest watch) {
       if (watch.hasCreateRequest()) {
         create(watch.getCreateRequest());
-      } else if (watch.hasProgressRequest() && latestStart <= member.revision()) {
+      } else if (watch.hasCancelRequest()) {
+        compacted.remove(Long.valueOf(watch.getCancelRequest().getWatchId()));
+      } else if (compacted.isEmpty() && latestStart <= member.revision()) {
         respond(about(-1).build());
       }
     } else if (request instanceof StatusRequest) {
       respond(
           StatusResponse.newBuilder()
               .setHeader(member.header())
-              .setVersion(cluster.version)
+              .setVersion(member.version)
               .setLeader(member.knowsLeader() ? 1 : 0)
               .build());
     } else if (request instanceof RangeRequest) {
@@ -165,12 +174,17 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
   private void create(WatchCreateRequest create) {
     long id = create.getWatchId();
     long start = create.getStartRevision();
-    if (watches.containsKey(id)) {
+    if (tokenExpired) {
+      watches.remove(id);
+      respond(about(id).setCreated(true).setCanceled(true).build());
+      return;
+    } else if (watches.containsKey(id)) {
       respond(about(-1).setCreated(true).setCanceled(true).build());
       return;
     }
     respond(about(id).setCreated(true).build());
     if (start > 0 && start < cluster.compacted) {
+      compacted.add(id);
       respond(about(id).setCanceled(true).setCompactRevision(cluster.compacted).build());
     } else {
       latestStart = Math.max(latestStart, start);

@@ -27,6 +27,7 @@ final class FakeCluster {
     private long faultAt;
     private long lastRevision;
     Fault fault = Fault.NONE;
+    String version = "3.6.0";
 
     private Member(int id) {
       this.id = id;
@@ -68,7 +69,6 @@ final class FakeCluster {
   boolean routesCalls;
 
   boolean unreadableCertificate;
-  String version = "3.6.0";
   long revision = 1;
   long compacted;
 

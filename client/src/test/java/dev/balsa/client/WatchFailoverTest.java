@@ -125,11 +125,42 @@ class WatchFailoverTest {
   @ParameterizedTest
   @CsvSource({"3.3.27,2", "3.4.23,2", "3.4.31,101", "3.5.7,2", "3.5.13,101", "3.7.0,101"})
   void progressIsNotRequestedWhereItCanOvertakeEvents(String version, long next) {
-    cluster.version = version;
+    cluster.members.forEach(each -> each.version = version);
     Watcher watcher = watch(cluster.client(URLS));
     cluster.revision = 100;
     time.pass(10_000);
     assertEquals(next, watcher.nextRevision());
+  }
+
+  @Test
+  void theVersionOfAnotherMemberBehindTheSameAddressDoesNotAllowProgressRequests() {
+    cluster.routesCalls = true;
+    cluster.members.get(0).version = "3.5.7";
+    Watcher watcher = watch(cluster.client(URLS[0]));
+    cluster.route = url -> cluster.members.get(1);
+    cluster.revision = 100;
+    time.pass(10_000);
+    assertEquals(2, watcher.nextRevision());
+  }
+
+  @Test
+  void aWatchOnAnOlderEtcdOutlastsTheTokenOfItsStream() {
+    cluster.members.forEach(each -> each.version = "3.5.5");
+    watch(cluster.client(URLS));
+    cluster.call("Watch").tokenExpired = true;
+    time.pass(10_000);
+    assertEventWithin(100);
+  }
+
+  @Test
+  void aCompactedWatchDoesNotHoldBackTheProgressOfTheOthers() {
+    Watcher quiet = watch(cluster.client(URLS));
+    cluster.revision = 100;
+    cluster.compacted = 50;
+    Watcher late = client.watches().listen(Watch.key("k").fromRevision(5), batch -> {});
+    time.pass(10_000);
+    assertTrue(late.ended().isCompletedExceptionally());
+    assertEquals(101, quiet.nextRevision());
   }
 
   @Test
