@@ -15,6 +15,7 @@ import dev.balsa.server.api.top.UsageFilter;
 import dev.balsa.server.api.top.UsageMeter;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberStatus;
+import dev.balsa.server.platform.env.LimitedExecutor;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Authority;
@@ -55,6 +56,7 @@ final class ConsoleApi {
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
   private final MemberApi memberApi;
+  private final LimitedExecutor background;
   private final ConsoleSettings settings;
   private final MetricsHistory metricsHistory;
   private final UsageMeter usage;
@@ -69,6 +71,7 @@ final class ConsoleApi {
     this.audit = audit;
     this.usage = usage;
     this.memberApi = memberApi;
+    this.background = new LimitedExecutor(memberApi.background());
     this.settings = settings;
     this.metricsHistory = metricsHistory;
   }
@@ -408,7 +411,7 @@ final class ConsoleApi {
     EtcdError refused = refusal(request, rule);
     if (refused != null) {
       reply.accept(refusal(refused));
-    } else if (!memberApi.background().execute(() -> answer(answer, reply))) {
+    } else if (!background.execute(() -> answer(answer, reply))) {
       reply.accept(
           ConsoleResponse.error(
               429, RESOURCE_EXHAUSTED, EtcdError.REQUEST_TOO_MANY_REQUESTS.text()));

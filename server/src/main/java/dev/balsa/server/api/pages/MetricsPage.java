@@ -1,6 +1,7 @@
 package dev.balsa.server.api.pages;
 
 import dev.balsa.server.platform.env.BackgroundExecutor;
+import dev.balsa.server.platform.env.LimitedExecutor;
 import dev.balsa.server.platform.metrics.Metrics;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -20,7 +21,7 @@ final class MetricsPage implements HttpPage {
   private final Metrics metrics;
 
   MetricsPage(BackgroundExecutor background, Metrics metrics) {
-    this.background = background;
+    this.background = new LimitedExecutor(background);
     this.metrics = metrics;
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.server.api.pages;
 
 import dev.balsa.server.platform.env.BackgroundExecutor;
+import dev.balsa.server.platform.env.LimitedExecutor;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,7 +35,7 @@ final class PprofPages {
   private final FlightRecording recording = new FlightRecording();
 
   PprofPages(BackgroundExecutor background) {
-    this.background = background;
+    this.background = new LimitedExecutor(background);
   }
 
   Map<String, OperatorPages.Page> pages() {
