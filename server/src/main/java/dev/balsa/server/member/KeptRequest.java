@@ -7,7 +7,7 @@ import dev.balsa.server.state.apply.CommandKind;
  * A request that may have to be proposed again. One with values is kept only in its log entry, as
  * which it counts among the writes in progress.
  */
-final class KeptRequest {
+public final class KeptRequest {
   private final CommandKind kind;
 
   /** The request, or the entry that contains it. */
@@ -15,20 +15,20 @@ final class KeptRequest {
 
   private boolean isEntry;
 
-  KeptRequest(CommandKind kind, byte[] body) {
+  public KeptRequest(CommandKind kind, byte[] body) {
     this.kind = kind;
     this.bytes = body;
   }
 
   /** See {@link CommandReply#encoded}. */
-  void encoded(byte[] entry) {
+  public void encoded(byte[] entry) {
     if (kind == CommandKind.PUT || kind == CommandKind.TXN) {
       bytes = entry;
       isEntry = true;
     }
   }
 
-  byte[] body() {
+  public byte[] body() {
     return isEntry ? CommandCodec.bodyOf(bytes) : bytes;
   }
 }

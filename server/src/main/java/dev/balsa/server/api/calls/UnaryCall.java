@@ -70,6 +70,8 @@ public final class UnaryCall implements OpenCall {
   /** The step that waits in a queue; null until one does. */
   private volatile AtomicReference<?> queued;
 
+  private int pauses;
+
   /** What a write holds until its response is read. */
   private record Executed(WireMessage outline, ResultReader reader, AtomicBoolean over) {}
 
@@ -218,6 +220,11 @@ public final class UnaryCall implements OpenCall {
       kept.set(null);
     }
     return kept::get;
+  }
+
+  /** Returns the number of the next pause of a {@link ShortageWait}. */
+  int countPause() {
+    return ++pauses;
   }
 
   /** Lets go of what {@link #whileOpen} keeps. */

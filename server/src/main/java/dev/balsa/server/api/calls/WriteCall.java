@@ -13,10 +13,7 @@ import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.RequestParser;
 import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.CallIdentity;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * One write, from the proposal to the response.
@@ -31,11 +28,6 @@ import java.util.function.Supplier;
  * </pre>
  */
 public final class WriteCall implements CommandReply {
-
-  /** The pauses of a write that finds no room, which take five seconds in all. */
-  private static final long PAUSE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
-
-  private static final int MAX_PAUSES = 20;
 
   private final ApiContext context;
   private final CommandKind kind;
@@ -53,8 +45,6 @@ public final class WriteCall implements CommandReply {
   /** Whether the command carries the caller's identity; written before the command is proposed. */
   private boolean authenticated;
 
-  private int pauses;
-
   private WriteCall(
       ApiContext context,
       CommandKind kind,
@@ -70,9 +60,18 @@ public final class WriteCall implements CommandReply {
     this.response = response;
   }
 
-  /** Whether the store's quota has room for this many bytes; otherwise fails the call. */
-  public static boolean hasRoom(ApiContext context, long costBytes, UnaryCall call) {
-    return costBytes == 0 || call.isValid(context.writes().quotaError(costBytes));
+  /**
+   * Whether the store's quota has room for this many bytes. Otherwise the call fails or, if a
+   * compaction will make room, the method gets its request again later.
+   */
+  public static boolean hasRoom(
+      ApiContext context, long costBytes, UnaryCall call, UnaryMethod method, byte[] request) {
+    EtcdError full = costBytes == 0 ? null : context.writes().quotaError(costBytes);
+    if (full != null
+        && !ShortageWait.repeats(call, full, () -> method.serveOrFail(request, call))) {
+      call.fail(full);
+    }
+    return full == null;
   }
 
   /**
@@ -202,7 +201,7 @@ public final class WriteCall implements CommandReply {
           && !authenticated
           && !context.authorizer().isAuthDisabled()) {
         proposeAuthenticated();
-      } else if (failed.error() != EtcdError.REQUEST_TOO_MANY_REQUESTS || !proposeLater()) {
+      } else if (!ShortageWait.repeats(call, failed.error(), this::propose)) {
         call.fail(failed.error());
       }
     } else if (late) {
@@ -210,22 +209,5 @@ public final class WriteCall implements CommandReply {
     } else {
       call.answer(response.apply(outcome)); // an exception here ends the call: continueOnLoop
     }
-  }
-
-  /**
-   * Repeats a write for which the member had no room, because etcd's clients do not. The transport
-   * counts the request meanwhile.
-   *
-   * @return false if it has waited long enough, or comes from a client in this JVM, which repeats
-   *     it
-   */
-  private boolean proposeLater() {
-    Runnable step = () -> call.continueOnLoop(this::propose);
-    Supplier<Runnable> open = call.whileOpen(step);
-    return ++pauses <= MAX_PAUSES
-        && call.loop()
-            .runLater(
-                () -> Optional.ofNullable(open.get()).ifPresent(Runnable::run),
-                pauses * PAUSE_STEP_NANOS);
   }
 }

@@ -11,6 +11,8 @@ import dev.balsa.mvcc.OpResult;
 import dev.balsa.mvcc.ResultReader;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.member.AuthenticatedProposals;
+import dev.balsa.server.member.CommandReply;
+import dev.balsa.server.member.KeptRequest;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.member.leases.LeaseReply;
@@ -25,6 +27,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 
 /**
  * Calls to a replica that return futures. A failed call completes with the exception of its {@link
@@ -51,12 +54,22 @@ public final class ReplicaCalls {
   private final MemberApi memberApi;
   private final CallIdentity identity;
   private final AuthenticatedProposals onBehalf;
+  private final BiPredicate<EtcdError, Runnable> repeats;
+
+  /** Calls whose writes do not wait for room. */
+  public ReplicaCalls(MemberApi memberApi, Credentials credentials) {
+    this(memberApi, credentials, (error, step) -> false);
+  }
 
   /**
    * @param credentials of the client: every call and every watch needs its permissions; a token may
    *     expire between two calls
+   * @param repeats whether it will run the step that repeats a write after this error; if the
+   *     client leaves before that, the write's future never completes
    */
-  public ReplicaCalls(MemberApi memberApi, Credentials credentials) {
+  public ReplicaCalls(
+      MemberApi memberApi, Credentials credentials, BiPredicate<EtcdError, Runnable> repeats) {
+    this.repeats = repeats;
     this.memberApi = memberApi;
     this.identity = new CallIdentity(memberApi.authority(), credentials);
     this.onBehalf = new AuthenticatedProposals(memberApi.writes(), memberApi.authority(), identity);
@@ -82,14 +95,10 @@ public final class ReplicaCalls {
     if (request.getCompareList().stream().anyMatch(compare -> compare.getKey().isEmpty())) {
       return CompletableFuture.failedFuture(EtcdError.EMPTY_KEY.asException());
     }
-    EtcdError full = memberApi.writes().quotaError(TxnCost.puts(request));
-    if (full != null) {
-      return CompletableFuture.failedFuture(full.asException());
-    }
     CompletableFuture<CommandOutcome> done = new CompletableFuture<>();
     // Added first, so that it runs on the apply thread, before a compaction can remove anything.
     CompletableFuture<OpResult.TxnResult> result = done.thenApply(this::withReads);
-    propose(CommandKind.TXN, request.toByteArray(), done);
+    propose(CommandKind.TXN, request.toByteArray(), TxnCost.puts(request), done);
     return result;
   }
 
@@ -111,20 +120,16 @@ public final class ReplicaCalls {
       return CompletableFuture.failedFuture(EtcdError.EMPTY_KEY.asException());
     }
     byte[] body = DeleteRangeRequest.newBuilder().setKey(key).build().toByteArray();
-    return propose(CommandKind.DELETE_RANGE, body)
+    return propose(CommandKind.DELETE_RANGE, body, 0)
         .thenApply(outcome -> (OpResult.DeleteResult) ((CommandOutcome.Executed) outcome).result());
   }
 
   /** Grants a lease with an id chosen by the server; returns the id. */
   public CompletableFuture<Long> grantLease(long ttlSeconds) {
-    EtcdError full = memberApi.writes().quotaError(TxnCost.LEASE_BYTES);
-    if (full != null) {
-      return CompletableFuture.failedFuture(full.asException());
-    }
     long ttl = Math.max(ttlSeconds, memberApi.leases().minLeaseTtlSeconds());
     long id = Math.max(1, memberApi.writes().nextRequestId() & Long.MAX_VALUE);
     byte[] body = LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build().toByteArray();
-    return propose(CommandKind.LEASE_GRANT, body)
+    return propose(CommandKind.LEASE_GRANT, body, TxnCost.LEASE_BYTES)
         .thenApply(outcome -> ((CommandOutcome.LeaseGranted) outcome).id());
   }
 
@@ -181,23 +186,30 @@ public final class ReplicaCalls {
     return done;
   }
 
-  private CompletableFuture<CommandOutcome> propose(CommandKind kind, byte[] body) {
+  private CompletableFuture<CommandOutcome> propose(CommandKind kind, byte[] body, long costBytes) {
     CompletableFuture<CommandOutcome> done = new CompletableFuture<>();
-    propose(kind, body, done);
+    propose(kind, body, costBytes, done);
     return done;
   }
 
-  private void propose(CommandKind kind, byte[] body, CompletableFuture<CommandOutcome> done) {
-    onBehalf.propose(
-        kind,
-        body,
+  private void propose(
+      CommandKind kind, byte[] body, long costBytes, CompletableFuture<CommandOutcome> done) {
+    KeptRequest kept = new KeptRequest(kind, body);
+    CommandReply reply =
         outcome -> {
-          if (outcome instanceof CommandOutcome.Failed failed) {
-            done.completeExceptionally(failed.error().asException());
-          } else {
+          if (!(outcome instanceof CommandOutcome.Failed failed)) {
             done.complete(outcome);
+          } else if (!repeats.test(
+              failed.error(), () -> propose(kind, kept.body(), costBytes, done))) {
+            done.completeExceptionally(failed.error().asException());
           }
-        });
+        };
+    EtcdError full = costBytes == 0 ? null : memberApi.writes().quotaError(costBytes);
+    if (full == null) {
+      onBehalf.propose(kind, body, reply.instead(kept::encoded, reply::done));
+    } else {
+      reply.done(new CommandOutcome.Failed(full));
+    }
   }
 
   /** Executes a linearizable read, in the background. */

@@ -16,6 +16,7 @@ import dev.balsa.api.ResignResponse;
 import dev.balsa.mvcc.OpResult;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.MethodBinder;
+import dev.balsa.server.api.calls.ShortageWait;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.StreamCall;
 import dev.balsa.server.api.calls.UnaryCall;
@@ -25,7 +26,6 @@ import dev.balsa.server.api.recipe.QueueAcquisition;
 import dev.balsa.server.api.recipe.ReplicaCalls;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
-import dev.balsa.server.state.auth.Credentials;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
@@ -52,13 +52,16 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
         .build();
   }
 
-  private ReplicaCalls calls(Credentials credentials) {
-    return new ReplicaCalls(context.memberApi(), credentials);
+  private ReplicaCalls calls(UnaryCall call) {
+    return new ReplicaCalls(
+        context.memberApi(),
+        call.credentials(),
+        (error, step) -> ShortageWait.repeats(call, error, step));
   }
 
   private void campaign(byte[] bytes, UnaryCall call) throws IOException {
     CampaignRequest request = CampaignRequest.parseFrom(bytes);
-    ReplicaCalls calls = calls(call.credentials());
+    ReplicaCalls calls = calls(call);
     ByteString name = request.getName(); // a call that waits must not keep the value
     Supplier<ByteString> value = call.whileOpen(request.getValue());
     QueueAcquisition acquisition = new QueueAcquisition(calls, name);
@@ -133,7 +136,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
       return;
     }
     LeaderKey leader = request.getLeader();
-    ReplicaCalls calls = calls(call.credentials());
+    ReplicaCalls calls = calls(call);
     answer(
         call,
         calls.txn(
@@ -158,7 +161,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
     LeaderRequest request = LeaderRequest.parseFrom(bytes);
     answer(
         call,
-        LeaderWatch.leaderOf(calls(call.credentials()), request.getName()),
+        LeaderWatch.leaderOf(calls(call), request.getName()),
         found -> {
           if (found.kvs().isEmpty()) {
             throw EtcdError.ELECTION_NO_LEADER.asException();
@@ -187,8 +190,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
     // Resigning without being the leader succeeds and changes nothing.
     answer(
         call,
-        calls(call.credentials())
-            .txn(QueueAcquisition.resignation(leader.getKey(), leader.getRev())),
+        calls(call).txn(QueueAcquisition.resignation(leader.getKey(), leader.getRev())),
         result ->
             WireMessage.of(
                 ResignResponse.newBuilder()
@@ -230,7 +232,12 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
       }
       try {
         ByteString name = LeaderRequest.parseFrom(message).getName();
-        watch = new LeaderWatch(calls(call.credentials()), name, call::isReady, this);
+        watch =
+            new LeaderWatch(
+                new ReplicaCalls(context.memberApi(), call.credentials()),
+                name,
+                call::isReady,
+                this);
         call.onEnd(watch::close);
         watch.readLeader();
       } catch (InvalidProtocolBufferException e) {

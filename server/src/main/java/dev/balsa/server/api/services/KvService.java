@@ -185,7 +185,8 @@ final class KvService {
 
   private void put(byte[] bytes, UnaryCall call) throws IOException {
     Op.Put put = new OpDecoder(bytes).put();
-    if (WriteCall.hasRoom(context, TxnCost.of(put), call) && call.isValid(RequestChecks.put(put))) {
+    if (WriteCall.hasRoom(context, TxnCost.of(put), call, this::put, bytes)
+        && call.isValid(RequestChecks.put(put))) {
       WriteCall.propose(
           context, CommandKind.PUT, bytes, call, PermissionCheck.put(bytes), this::executed);
     }
@@ -208,7 +209,7 @@ final class KvService {
     long cost = FlatTxn.cost(bytes, context.settings().maxTxnOps());
     if (cost == FlatTxn.OTHER) {
       generalTxn(bytes, call);
-    } else if (WriteCall.hasRoom(context, cost, call)) {
+    } else if (WriteCall.hasRoom(context, cost, call, this::txn, bytes)) {
       proposeTxn(bytes, call);
     }
   }
@@ -221,7 +222,8 @@ final class KvService {
   private void generalTxn(byte[] bytes, UnaryCall call) throws IOException {
     TxnRequest request = RequestParser.parse(TxnRequest.parser(), bytes);
     EtcdError error = RequestChecks.txn(request, context.settings().maxTxnOps());
-    if (!WriteCall.hasRoom(context, TxnCost.puts(request), call) || !call.isValid(error)) {
+    if (!WriteCall.hasRoom(context, TxnCost.puts(request), call, this::txn, bytes)
+        || !call.isValid(error)) {
       return;
     }
     // The original bytes may have unknown fields that are nested too deeply for other decoders.

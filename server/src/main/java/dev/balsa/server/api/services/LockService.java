@@ -8,13 +8,13 @@ import dev.balsa.api.UnlockRequest;
 import dev.balsa.api.UnlockResponse;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.MethodBinder;
+import dev.balsa.server.api.calls.ShortageWait;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.calls.WaitingCalls;
 import dev.balsa.server.api.recipe.QueueAcquisition;
 import dev.balsa.server.api.recipe.ReplicaCalls;
 import dev.balsa.server.platform.errors.EtcdError;
-import dev.balsa.server.state.auth.Credentials;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -33,14 +33,16 @@ record LockService(ApiContext context, WaitingCalls waiting) {
         .build();
   }
 
-  private ReplicaCalls calls(Credentials credentials) {
-    return new ReplicaCalls(context.memberApi(), credentials);
+  private ReplicaCalls calls(UnaryCall call) {
+    return new ReplicaCalls(
+        context.memberApi(),
+        call.credentials(),
+        (error, step) -> ShortageWait.repeats(call, error, step));
   }
 
   private void lock(byte[] bytes, UnaryCall call) throws IOException {
     LockRequest request = LockRequest.parseFrom(bytes);
-    QueueAcquisition acquisition =
-        new QueueAcquisition(calls(call.credentials()), request.getName());
+    QueueAcquisition acquisition = new QueueAcquisition(calls(call), request.getName());
     if (waiting.add(call, acquisition)) {
       CompletableFuture<QueueAcquisition.Place> unused =
           acquisition
@@ -73,7 +75,7 @@ record LockService(ApiContext context, WaitingCalls waiting) {
   private void unlock(byte[] bytes, UnaryCall call) throws IOException {
     ByteString key = UnlockRequest.parseFrom(bytes).getKey();
     CompletableFuture<Void> unused =
-        calls(call.credentials())
+        calls(call)
             .delete(key)
             .thenAccept(
                 deleted ->

@@ -6,6 +6,7 @@ import dev.balsa.mvcc.View;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.BackgroundQueue;
 import dev.balsa.server.api.calls.ReadPath;
+import dev.balsa.server.api.calls.ShortageWait;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -183,7 +184,10 @@ final class LogInFlow {
 
   private void applied(AuthSnapshot compared, CommandOutcome outcome) {
     if (outcome instanceof CommandOutcome.Failed failed) {
-      call.fail(failed.error());
+      // The password has matched, and that holds as long as users and roles stay the same.
+      if (!ShortageWait.repeats(call, failed.error(), () -> compare(compared, () -> true))) {
+        call.fail(failed.error());
+      }
       return;
     }
     CommandOutcome.LoggedIn in = (CommandOutcome.LoggedIn) outcome;

@@ -76,6 +76,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 class BurstsTest {
   private final AtomicInteger overloads = new AtomicInteger();
+  private final AtomicInteger fullChecks = new AtomicInteger();
   private final CompletableFuture<Void> threadsFree = new CompletableFuture<>();
   private volatile boolean threadsBusy;
   private final DirectReplica replica =
@@ -88,6 +89,11 @@ class BurstsTest {
           } else {
             super.propose(kind, body, caller, reply);
           }
+        }
+
+        @Override
+        public EtcdError quotaError(long costBytes) {
+          return fullChecks.getAndDecrement() > 0 ? EtcdError.REQUEST_TOO_MANY_REQUESTS : null;
         }
 
         @Override
@@ -140,7 +146,7 @@ class BurstsTest {
     HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     byte[] json = ("{\"key\":\"" + "QUFB".repeat(250_000) + "\"}").getBytes(StandardCharsets.UTF_8);
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create(url("range")))
+        HttpRequest.newBuilder(URI.create(url("kv/range")))
             .POST(HttpRequest.BodyPublishers.ofByteArray(json))
             .build();
 
@@ -174,8 +180,42 @@ class BurstsTest {
     assertEquals(2, put(channel, "v"));
 
     overloads.set(2);
-    String answer = HttpCalls.post(url("put"), "{\"key\":\"YQ==\"}", "").body();
+    String answer = HttpCalls.post(url("kv/put"), "{\"key\":\"YQ==\"}", "").body();
     assertTrue(answer.contains("\"revision\":\"3\""), answer);
+  }
+
+  @Test
+  void writesLocksAndElectionsWaitForACompactionAndForAnOverloadedMember() throws Exception {
+    String put = "{'requestPut':{'key':'YQ=='}}";
+    String leader = "{'leader':{'key':'ZS83','rev':7}}";
+
+    assertWaits("lease/grant", "{'ID':7,'TTL':600}", 1);
+    assertWaits("kv/put", "{'key':'YQ=='}", 2);
+    assertWaits("kv/txn", "{'success':[" + put + "]}", 3);
+    assertWaits("kv/txn", "{'success':[{'requestTxn':{'success':[" + put + "]}}]}", 4);
+    assertWaits("lock/lock", "{'name':'bA==','lease':7}", 5);
+    assertWaits("lock/unlock", "{'key':'bC83'}", 6);
+    assertWaits("election/campaign", "{'name':'ZQ==','lease':7}", 7);
+    assertWaits("election/proclaim", leader, 8);
+    assertWaits("election/resign", leader, 9);
+    assertWaits("lock/lock", "{'name':'bA=='}", 10);
+  }
+
+  private void assertWaits(String method, String json, long revision) throws Exception {
+    fullChecks.set(1);
+    overloads.set(1);
+    String answer = HttpCalls.post(url(method), json.replace('\'', '"'), "").body();
+    assertTrue(answer.contains("\"revision\":\"" + revision + "\""), method + ": " + answer);
+  }
+
+  @Test
+  void aLogInWaitsWhileTheMemberIsOverloaded() {
+    new TestUsers(channel).enable();
+    AuthenticateRequest logIn =
+        AuthenticateRequest.newBuilder().setName("root").setPassword("root").build();
+    overloads.set(2);
+
+    assertFalse(AuthGrpc.newBlockingStub(channel).authenticate(logIn).getToken().isEmpty());
   }
 
   @Test
@@ -328,6 +368,6 @@ class BurstsTest {
   }
 
   private String url(String method) {
-    return "http://127.0.0.1:" + server.getPort() + "/v3/kv/" + method;
+    return "http://127.0.0.1:" + server.getPort() + "/v3/" + method;
   }
 }
