@@ -56,6 +56,11 @@ final class HttpAdmission extends ChannelDuplexHandler {
     }
   }
 
+  /** Whether so much of a request has arrived that the rest should wait for its turn. */
+  boolean isRequestLarge() {
+    return arrivedBytes > RequestWindows.USUAL_BYTES;
+  }
+
   private void resume() {
     timeouts.requestResumed();
     channel.config().setAutoRead(true);
@@ -84,6 +89,9 @@ final class HttpAdmission extends ChannelDuplexHandler {
 
   /** A request is complete. */
   void requestArrived() {
+    if (turn != null) {
+      turn.allArrived();
+    }
     memory.release(heldBytes);
     heldBytes = 0;
     arrivedBytes = 0;

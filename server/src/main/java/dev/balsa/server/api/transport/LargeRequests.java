@@ -96,6 +96,11 @@ final class LargeRequests {
       missingBytes -= bytes;
     }
 
+    /** The request is complete, perhaps with fewer bytes than were expected. */
+    void allArrived() {
+      missingBytes = 0;
+    }
+
     /** Ends the turn, or the wait for it. Idempotent. */
     void end() {
       ended = true;

@@ -22,6 +22,9 @@ final class RequestAggregator extends HttpObjectAggregator {
   private final HttpAdmission admission;
   private boolean refused;
 
+  /** Whether the body has no announced length, and has been small so far. */
+  private boolean mayNeedTurn;
+
   RequestAggregator(int maxBodyBytes, HttpAdmission admission) {
     super(maxBodyBytes, true);
     this.admission = admission;
@@ -38,9 +41,13 @@ final class RequestAggregator extends HttpObjectAggregator {
       admission.identify(head.headers());
       long bodyBytes = head.decoderResult().isSuccess() ? HttpUtil.getContentLength(head, 0L) : 0;
       admission.expect(bodyBytes <= maxContentLength() ? bodyBytes : 0);
+      mayNeedTurn = HttpUtil.isTransferEncodingChunked(head);
     }
     if (message instanceof LastHttpContent) {
       admission.requestArrived();
+    } else if (mayNeedTurn && admission.isRequestLarge()) {
+      mayNeedTurn = false;
+      admission.expect(maxContentLength());
     }
     super.channelRead(ctx, message);
   }

@@ -141,13 +141,15 @@ class BurstsTest {
     }
   }
 
-  @Test
-  void largeBodiesOfManyHttpClientsTakeTurns() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void largeBodiesOfManyHttpClientsTakeTurns(boolean chunked) throws Exception {
     HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     byte[] json = ("{\"key\":\"" + "QUFB".repeat(250_000) + "\"}").getBytes(StandardCharsets.UTF_8);
+    HttpRequest.BodyPublisher body = HttpRequest.BodyPublishers.ofByteArray(json);
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(url("kv/range")))
-            .POST(HttpRequest.BodyPublishers.ofByteArray(json))
+            .POST(chunked ? HttpRequest.BodyPublishers.fromPublisher(body) : body)
             .build();
 
     for (var read :
