@@ -44,8 +44,12 @@ enum Workload {
   }
 
   /** Two workloads are about the cost of one request, and their data take long to write. */
+  boolean isHeavy() {
+    return this == LARGE_DELETE || this == SORTED_LIST;
+  }
+
   boolean runsOn(Day day) {
-    return day == Day.QUIET || (this != LARGE_DELETE && this != SORTED_LIST);
+    return day == Day.QUIET || !isHeavy();
   }
 
   @Override

@@ -15,14 +15,14 @@ import java.util.stream.IntStream;
 
 /** The clients and keys of one workload, and its ways to wait for results. */
 final class WorkloadContext implements AutoCloseable {
-  /** Calls count as unanswered when none of them has completed for this long. */
-  private static final int PATIENCE_SECONDS = 60;
-
   /** Applications do not all start in the same instant. */
   private static final int CONNECTING_AT_ONCE = 20;
 
   final Publisher publisher;
   final ExecutorService background = Executors.newSingleThreadExecutor();
+
+  /** Calls count as unanswered when none of them has completed for this long. */
+  private final int patienceSeconds;
 
   private final String prefix;
   private final RealClient.Factory library;
@@ -31,6 +31,7 @@ final class WorkloadContext implements AutoCloseable {
 
   WorkloadContext(
       Workload workload, RealClient.Factory library, List<String> endpoints, Publisher publisher) {
+    this.patienceSeconds = workload.isHeavy() ? 600 : 60;
     this.prefix = workload + "/";
     this.library = library;
     this.endpoints = endpoints;
@@ -119,16 +120,16 @@ final class WorkloadContext implements AutoCloseable {
     List<CompletableFuture<? extends T>> calls = IntStream.range(0, count).mapToObj(call).toList();
     List<T> results = new ArrayList<>();
     List<String> failures = new ArrayList<>();
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(patienceSeconds);
     for (CompletableFuture<? extends T> each : calls) {
       boolean waits = !each.isDone();
       try {
         results.add(each.get(end - System.nanoTime(), TimeUnit.NANOSECONDS));
-        end = waits ? System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS) : end;
+        end = waits ? System.nanoTime() + TimeUnit.SECONDS.toNanos(patienceSeconds) : end;
       } catch (ExecutionException e) {
         failures.add(e.getCause().getMessage());
       } catch (TimeoutException e) {
-        failures.add("still waiting after " + PATIENCE_SECONDS + " s");
+        failures.add("still waiting after " + patienceSeconds + " s");
       }
     }
     if (!failures.isEmpty()) {
