@@ -193,6 +193,8 @@ class Application:
 
 def serve(connect: Connect) -> None:
     """Executes each line of the standard input on a thread of its own."""
+    # Hundreds of threads that wake every 5 ms to ask for the GIL would fill all cores.
+    sys.setswitchinterval(1)
     applications: dict[str, Application] = {}
 
     def execute(call_id: str, client: str, *words: str) -> None:

@@ -13,6 +13,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,8 @@ final class JetcdClient implements RealClient {
                 .endpoints(endpoints.stream().map(each -> "http://" + each).toArray(String[]::new))
                 .user(bytes("root"))
                 .password(bytes(ChartCluster.PASSWORD))
+                // Also the time for a first renewal, in which jetcd has to start Vert.x.
+                .keepaliveTimeout(Duration.ofMinutes(1))
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
         clients.add(client);
