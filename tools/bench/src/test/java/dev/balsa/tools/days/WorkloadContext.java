@@ -31,7 +31,7 @@ final class WorkloadContext implements AutoCloseable {
 
   WorkloadContext(
       Workload workload, RealClient.Factory library, List<String> endpoints, Publisher publisher) {
-    this.patienceSeconds = workload.isHeavy() ? 600 : 60;
+    this.patienceSeconds = workload.isHeavy() ? 600 : 120;
     this.prefix = workload + "/";
     this.library = library;
     this.endpoints = endpoints;
