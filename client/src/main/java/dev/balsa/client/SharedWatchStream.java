@@ -148,6 +148,14 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     call.sendMessage(request.build());
   }
 
+  /** Like {@link #askForRevision}, with a progress request whose answer advances no watch. */
+  void askForUnorderedProgress() {
+    call.sendMessage(
+        WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build());
+  }
+
   /** Ends the stream, so that its watches resume on another one. */
   void giveUp(String reason, Throwable cause) {
     abandon(reason);

@@ -81,16 +81,24 @@ final class WatchStreamCheck {
       checkedAt = clock.now();
     }
     if (due || (owed && connection.health().state() != Health.SUSPECT)) {
-      // A server may leave a progress request unanswered, so the second question is another one.
-      boolean progress = !asked && due && hasReliableProgress(version);
-      asked = true;
-      stream.askForRevision(progress, reached);
+      ask(due);
     }
     if (due || owed || stream.isCreating() || isLeftBehind()) {
       waitingSince = waitingSince == NEVER ? clock.now() : waitingSince;
       connection.health().awaits(waitingSince, 0);
     }
     return due && !statusRefused;
+  }
+
+  private void ask(boolean due) {
+    boolean first = !asked;
+    asked = true;
+    if (first && answersProgressAtOnce(version)) {
+      stream.askForUnorderedProgress(); // unlike a create request, it needs no valid token
+    } else {
+      // A server may leave a progress request unanswered, so the second question is another one.
+      stream.askForRevision(first && due && hasReliableProgress(version), reached);
+    }
   }
 
   /** Whether the client has given the stream's connection up for a better one. */
@@ -141,12 +149,22 @@ final class WatchStreamCheck {
    * @param version null if unknown
    */
   static boolean hasReliableProgress(String version) {
-    if (version == null || version.isEmpty()) {
-      return false;
-    }
+    return version != null && !version.isEmpty() && !isBefore(version, 31, 13);
+  }
+
+  /** Whether a server answers every progress request, even ahead of events. */
+  private static boolean answersProgressAtOnce(String version) {
+    return version != null && !isBefore(version, 0, 0) && isBefore(version, 25, 8);
+  }
+
+  /** Whether a version lacks a change that came with these patch releases of etcd 3.4 and 3.5. */
+  private static boolean isBefore(String version, int patchOf34, int patchOf35) {
     Matcher old = VERSION.matcher(version);
-    return !old.matches()
-        || (old.group(1).equals("5") && Integer.parseInt(old.group(2)) >= 13)
-        || (old.group(1).equals("4") && Integer.parseInt(old.group(2)) >= 31);
+    return old.matches()
+        && switch (old.group(1)) {
+          case "4" -> Integer.parseInt(old.group(2)) < patchOf34;
+          case "5" -> Integer.parseInt(old.group(2)) < patchOf35;
+          default -> true;
+        };
   }
 }

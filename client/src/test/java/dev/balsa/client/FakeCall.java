@@ -131,7 +131,8 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
         create(watch.getCreateRequest());
       } else if (watch.hasCancelRequest()) {
         compacted.remove(Long.valueOf(watch.getCancelRequest().getWatchId()));
-      } else if (compacted.isEmpty() && latestStart <= member.revision()) {
+      } else if (member.version.equals("3.5.5") // answers without regard to its watches
+          || (compacted.isEmpty() && latestStart <= member.revision())) {
         respond(about(-1).build());
       }
     } else if (request instanceof StatusRequest) {

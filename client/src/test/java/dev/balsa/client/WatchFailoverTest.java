@@ -124,7 +124,7 @@ class WatchFailoverTest {
 
   @ParameterizedTest
   @CsvSource({"3.3.27,2", "3.4.23,2", "3.4.31,101", "3.5.7,2", "3.5.13,101", "3.7.0,101"})
-  void progressIsNotRequestedWhereItCanOvertakeEvents(String version, long next) {
+  void progressIsNotTrustedWhereItCanOvertakeEvents(String version, long next) {
     cluster.members.forEach(each -> each.version = version);
     Watcher watcher = watch(cluster.client(URLS));
     cluster.revision = 100;
@@ -150,6 +150,19 @@ class WatchFailoverTest {
     cluster.call("Watch").tokenExpired = true;
     time.pass(10_000);
     assertEventWithin(100);
+  }
+
+  @Test
+  void theChecksOfAnOlderEtcdNeedNoTokenOnceItsVersionIsKnown() {
+    cluster.members.forEach(each -> each.version = "3.5.5");
+    watch(cluster.client(URLS));
+    cluster.revision = 100;
+    cluster.compacted = 100;
+    time.pass(3_000);
+    cluster.call("Watch").tokenExpired = true;
+    time.pass(10_000);
+    assertEventWithin(100);
+    failAgainAndAgain(Fault.CUT_OFF, 2_700);
   }
 
   @Test
