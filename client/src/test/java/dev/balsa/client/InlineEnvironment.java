@@ -10,6 +10,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -24,6 +26,9 @@ final class InlineEnvironment extends SystemEnvironment {
 
   private final InlineServer server;
 
+  /** The timer's tasks without a delay; null once the client is set up. */
+  private Queue<Runnable> setup = new ArrayDeque<>();
+
   private InlineEnvironment(InlineServer server) {
     this.server = server;
   }
@@ -31,8 +36,16 @@ final class InlineEnvironment extends SystemEnvironment {
   static BalsaClient connect(InlineServer server) {
     BalsaClient.Builder builder =
         BalsaClient.builder().endpoints("127.0.0.1:1").executor(Runnable::run);
-    new InlineEnvironment(server).applyTo(builder);
-    return builder.build();
+    InlineEnvironment environment = new InlineEnvironment(server);
+    environment.applyTo(builder);
+    BalsaClient client = builder.build();
+    // The first write needs the timer to learn that the server has no write IDs.
+    var unused = client.leases().revoke(-1);
+    while (!environment.setup.isEmpty()) {
+      environment.setup.remove().run();
+    }
+    environment.setup = null;
+    return client;
   }
 
   @Override
@@ -66,6 +79,9 @@ final class InlineEnvironment extends SystemEnvironment {
     return new Scheduler() {
       @Override
       public Runnable after(long nanos, Runnable task) {
+        if (nanos == 0 && setup != null) {
+          setup.add(task);
+        }
         return () -> {};
       }
 
@@ -93,8 +109,13 @@ final class InlineEnvironment extends SystemEnvironment {
   }
 
   private final class InlineCall<Q, A> extends ClientCall<Q, A> {
+    private final MethodDescriptor<Q, A> method;
     private Listener<A> listener;
     private Q request;
+
+    private InlineCall(MethodDescriptor<Q, A> method) {
+      this.method = method;
+    }
 
     @Override
     public void start(Listener<A> responses, Metadata headers) {
@@ -112,6 +133,10 @@ final class InlineEnvironment extends SystemEnvironment {
 
     @Override
     public void halfClose() {
+      if (method.getFullMethodName().startsWith("balsa.")) {
+        listener.onClose(Status.UNIMPLEMENTED, new Metadata());
+        return;
+      }
       Object response = server.answer(request);
       deliverEvents();
       if (response != null) {
@@ -140,7 +165,7 @@ final class InlineEnvironment extends SystemEnvironment {
       for (ClientStreamTracer.Factory each : options.getStreamTracerFactories()) {
         each.newClientStreamTracer(null, null).outboundHeaders(); // every request arrives
       }
-      return new InlineCall<>();
+      return new InlineCall<>(method);
     }
 
     @Override
