@@ -76,6 +76,9 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
     this.endNanos = endNanos;
   }
 
+  /** See {@link CallAttempts#copies}. */
+  abstract int copies();
+
   /** Called when the server has responded. */
   abstract void answered(A response);
 
@@ -190,18 +193,19 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
 
   @Override
   public final void reportWaits() {
-    connection.health().awaits(sentAt, bytesOf(request));
+    int bytes = bytesOf(request);
+    connection.health().awaits(sentAt + FailoverPolicy.uploadTime(bytes, copies()), bytes);
   }
 
   /**
-   * Whether the policy sends another copy of the request, after this many.
+   * Whether the policy sends another copy of the request.
    *
    * @param copiedAt when the last copy was sent, which may have failed since
    */
-  final boolean isStranded(FailoverPolicy.Work work, int copies, long copiedAt) {
+  final boolean isStranded(FailoverPolicy.Work work, long copiedAt) {
     long since = Math.max(sentAt, copiedAt);
     return !expired
-        && connection.health().strands(work, since, copies, answering, bytesOf(request));
+        && connection.health().strands(work, since, copies(), answering, bytesOf(request));
   }
 
   final boolean isPending() {

@@ -212,10 +212,14 @@ record FailoverPolicy(long silenceLimit, long latency) {
     return facts.sincePing() >= silenceLimit ? Step.CLOSE : Step.KEEP;
   }
 
+  /** For how long no answer is due to a request that has been sent this often. */
+  static long uploadTime(long bytes, int copies) {
+    return bytes / (copies == 1 ? USUAL_BYTES_PER_MILLI : SLOW_BYTES_PER_MILLI);
+  }
+
   /** Whether waiting work is sent again, provided that some connection is healthy. */
   boolean repeats(Wait wait) {
-    long rate = wait.copies() == 1 ? USUAL_BYTES_PER_MILLI : SLOW_BYTES_PER_MILLI;
-    long waited = wait.waited() - wait.requestBytes() / rate;
+    long waited = wait.waited() - uploadTime(wait.requestBytes(), wait.copies());
     // Grows slowly, because a proxy may send the first copies to the same silent member.
     long limit = patience() * ((wait.copies() + 1) / 2);
     boolean stranded = wait.disturbed() && waited >= (wait.answering() ? 8 * limit : limit);

@@ -441,10 +441,13 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
 
     @Override
+    int copies() {
+      return attempts.copies();
+    }
+
+    @Override
     public void failOver() {
-      if (target == null
-          && attempts.isLatest(this)
-          && isStranded(safety().work(), attempts.copies(), copiedAt)) {
+      if (target == null && attempts.isLatest(this) && isStranded(safety().work(), copiedAt)) {
         Recovery.guard(RetryingCall::sendCopy, RetryingCall.this, this, onThrow);
       }
     }
