@@ -177,7 +177,8 @@ class RealNetworksTest {
     Relay link = slowLink(100_000);
     patient(link.port()).kv().put(key, "v".repeat(1_000_000)).await();
     assertEquals(1, version(connect(cluster.clientPorts())));
-    assertTrue(link.connections() <= 3, link.connections() + " connections");
+    // Nothing arrives during an upload, so the client opens spares, with pauses that double.
+    assertTrue(link.connections() <= 8, link.connections() + " connections");
   }
 
   /**
