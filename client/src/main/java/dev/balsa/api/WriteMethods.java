@@ -1,6 +1,5 @@
 package dev.balsa.api;
 
-
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Empty;
 import io.grpc.MethodDescriptor;
