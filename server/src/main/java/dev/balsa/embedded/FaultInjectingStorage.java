@@ -100,7 +100,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   }
 
   @Override
-  public CompletableFuture<Void> nextTick() {
+  public CompletableFuture<?> nextTick() {
     return tick.get();
   }
 

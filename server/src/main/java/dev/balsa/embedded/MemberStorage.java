@@ -90,7 +90,7 @@ interface MemberStorage {
     boolean isPaused();
 
     /** Completes at the member's next tick, just before its periodic tasks run. */
-    CompletableFuture<Void> nextTick();
+    CompletableFuture<?> nextTick();
 
     /** Resumes the member. */
     void resume();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedState;
+import dev.balsa.server.state.apply.ClusterFormat;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -86,7 +87,8 @@ public class EmbeddedMemberTest {
       }
     }
     try (ConfigurableApplicationContext app = run(data(), "--balsa.embedded.finish-upgrade=true")) {
-      while (!Files.exists(directory.resolve("data/member/wal/cluster-format-2"))) {
+      while (!Files.exists(
+          directory.resolve("data/member/wal/cluster-format-" + ClusterFormat.LATEST))) {
         assertEquals(EmbeddedState.RUNNING, app.getBean(EmbeddedBalsa.class).state());
         LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
       }

@@ -39,6 +39,7 @@ class RequestCoverageTest {
           Map.entry("balsactl job run", "needs an application, and reads only a few keys"),
           Map.entry("balsactl job skip", "needs an application, and reads only a few keys"),
           Map.entry("balsactl job pause", "needs an application, and reads only a few keys"),
+          Map.entry("balsactl job delete", "needs an application, and deletes only a few keys"),
           Map.entry("balsactl job resume", "needs an application, and reads only a few keys"),
           Map.entry("balsactl group status", "needs an application, and reads only a few keys"),
           Map.entry("balsactl completion", "sends no request"),
