@@ -3,7 +3,9 @@ package dev.balsa.server.api.calls;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.util.Arrays;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Chooses the status of a call that is turned away in a passing shortage.
@@ -14,10 +16,17 @@ import java.util.Set;
  * keeps etcd's error: programs know that such a write has had no effect.
  */
 public final class ShortageStatus {
+  private static final String LATER = "; try again later";
+
+  private static final Set<String> INTERRUPTED =
+      Arrays.stream(EtcdError.values())
+          .filter(error -> error.code() == Status.Code.UNAVAILABLE && error != EtcdError.NO_LEADER)
+          .map(EtcdError::text)
+          .collect(Collectors.toUnmodifiableSet());
+
   /** The status after which clients repeat a call or resume a stream. */
   public static final Status TRY_AGAIN =
-      Status.UNAVAILABLE.withDescription(
-          EtcdError.REQUEST_TOO_MANY_REQUESTS.text() + "; try again later");
+      Status.UNAVAILABLE.withDescription(EtcdError.REQUEST_TOO_MANY_REQUESTS.text() + LATER);
 
   /** The streams, the reads, and the other calls that one of these clients repeats. */
   private static final Set<String> REPEATABLE =
@@ -58,8 +67,18 @@ public final class ShortageStatus {
     return of(call.getMethodDescriptor().getFullMethodName());
   }
 
-  /** Replaces the error with which all queues of a member refuse work, and keeps any other. */
+  /**
+   * Replaces the error with which all queues of a member refuse work, and those of a log-in that a
+   * restart or an election has interrupted. The Go client logs in before it reopens a watch, and
+   * ends the watch if it knows the error's text. Only a client that has asked for it gets "no
+   * leader".
+   */
   static Status adapt(ServerCall<?, ?> call, Status status) {
+    if (status.getCode() == Status.Code.UNAVAILABLE
+        && "Authenticate".equals(call.getMethodDescriptor().getBareMethodName())
+        && INTERRUPTED.contains(String.valueOf(status.getDescription()))) {
+      return status.withDescription(status.getDescription() + LATER);
+    }
     return EtcdError.REQUEST_TOO_MANY_REQUESTS.text().equals(status.getDescription())
         ? of(call)
         : status;

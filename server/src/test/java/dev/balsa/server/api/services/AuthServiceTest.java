@@ -4,6 +4,7 @@ import static dev.balsa.server.api.services.Calls.fails;
 import static dev.balsa.server.api.services.Calls.putOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -42,6 +43,7 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
@@ -323,5 +325,19 @@ class AuthServiceTest extends AuthEnabledFixture {
       op = RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addSuccess(op)).build();
     }
     return op;
+  }
+
+  @Test
+  void aLogInThatARestartInterruptsHasATextAfterWhichGoResumesItsWatches() {
+    try {
+      for (EtcdError error : List.of(EtcdError.STOPPED, EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL)) {
+        server.replica.writeFailure = error;
+        assertEquals(
+            "UNAVAILABLE: " + error.text() + "; try again later",
+            assertThrows(StatusRuntimeException.class, () -> people.logIn("alice")).getMessage());
+      }
+    } finally {
+      server.replica.writeFailure = null;
+    }
   }
 }
