@@ -269,6 +269,11 @@ class RollbackTest {
 
   private void assertThePreviousReleaseIsRefused() throws Exception {
     launch(2, previous);
+    if (latestFormatOf(previous) > 1) { // it checks its data before it contacts the others
+      await(() -> !members.get(2).isAlive() && log(2).contains("is too new"), () -> log(2));
+      start(2, CURRENT);
+      return;
+    }
     String status = awaitStatus("m2 is too-old");
     assertTrue(status.contains("Survives:    no failure"), status);
     await(() -> (log(0) + log(1)).contains("its release is too old"), () -> "the leader to log it");
