@@ -9,10 +9,13 @@ import dev.balsa.api.LeaseGrantResponse;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseKeepAliveRequest;
 import dev.balsa.api.LeaseKeepAliveResponse;
+import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.PutResponse;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.api.SnapshotRequest;
+import dev.balsa.api.SnapshotResponse;
 import io.grpc.Attributes;
 import io.grpc.Server;
 import io.grpc.ServerTransportFilter;
@@ -59,6 +62,7 @@ final class ScriptedServer {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
             .addTransportFilter(new Disconnects())
+            .addService(new SilentSnapshots())
             .addService(new Keys())
             .addService(new Leases())
             .addService(new Users())
@@ -145,5 +149,11 @@ final class ScriptedServer {
 
   void close() throws InterruptedException {
     server.shutdownNow().awaitTermination();
+  }
+
+  /** Never answers. An unknown method would be refused even before its request is sent. */
+  private static final class SilentSnapshots extends MaintenanceGrpc.MaintenanceImplBase {
+    @Override
+    public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> responses) {}
   }
 }
