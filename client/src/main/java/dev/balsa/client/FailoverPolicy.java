@@ -30,7 +30,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
   /** The time since something that has not happened. */
   static final long NEVER = -1;
 
-  private static final long MIN_PATIENCE = 300;
+  private static final long MIN_LATE_AFTER = 300;
   private static final long MIN_PROBE_PAUSE = 200;
   private static final long MAX_PROBE_PAUSE = 1_000;
   private static final long MAX_WRITE_DELAY = 5_000;
@@ -128,8 +128,8 @@ record FailoverPolicy(long silenceLimit, long latency) {
       long requestBytes) {}
 
   /** After how long an answer is late. It grows on a slow link and with a busy cluster. */
-  long patience() {
-    return Math.max(MIN_PATIENCE, silenceLimit * 3 / 25) + 2 * latency;
+  long lateAfter() {
+    return Math.max(MIN_LATE_AFTER, silenceLimit * 3 / 25) + 2 * latency;
   }
 
   /**
@@ -142,7 +142,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
     long next =
         quickest == NEVER
             ? Math.max(0, latency - 1)
-            : (7 * latency + Math.min(quickest, 2 * patience())) / 8;
+            : (7 * latency + Math.min(quickest, 2 * lateAfter())) / 8;
     return next == latency ? this : new FailoverPolicy(silenceLimit, next);
   }
 
@@ -176,9 +176,9 @@ record FailoverPolicy(long silenceLimit, long latency) {
     if (phase == Phase.CONNECTING) {
       return Step.KEEP;
     } else if (facts.health() == Health.HEALTHY) {
-      return facts.waited() >= patience() ? Step.DOUBT : Step.KEEP;
+      return facts.waited() >= lateAfter() ? Step.DOUBT : Step.KEEP;
     } else if (facts.health() == Health.DOUBTED
-        && Math.min(facts.waited(), facts.unhealthy()) >= patience()) {
+        && Math.min(facts.waited(), facts.unhealthy()) >= lateAfter()) {
       return Step.SUSPECT;
     }
     long pause =
@@ -221,7 +221,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
   boolean repeats(Wait wait) {
     long waited = wait.waited() - uploadTime(wait.requestBytes(), wait.copies());
     // Grows slowly, because a proxy may send the first copies to the same silent member.
-    long limit = patience() * ((wait.copies() + 1) / 2);
+    long limit = lateAfter() * ((wait.copies() + 1) / 2);
     boolean stranded = wait.disturbed() && waited >= (wait.answering() ? 8 * limit : limit);
     return switch (wait.work()) {
       case PINNED -> false;
@@ -232,7 +232,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
 
   /** How often a watch stream has to show that it works and that its member keeps up. */
   long streamCheckInterval() {
-    return Math.max(MIN_PATIENCE, silenceLimit * 18 / 25);
+    return Math.max(MIN_LATE_AFTER, silenceLimit * 18 / 25);
   }
 
   /**
@@ -244,7 +244,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
    */
   boolean opensSpare(Phase phase, Health health, int addresses, long waited, int spares) {
     boolean suspect = phase == Phase.OPEN && health == Health.SUSPECT;
-    long first = (suspect && addresses == 1 ? 1 : 8) * patience();
+    long first = (suspect && addresses == 1 ? 1 : 8) * lateAfter();
     return (suspect || phase == Phase.CONNECTING)
         && waited >= first << Math.min(spares, MAX_DOUBLINGS);
   }

@@ -208,13 +208,13 @@ class FailoverPolicyTest {
   }
 
   @Test
-  void patienceFollowsALastingLatencyButNotOneOutlier() {
-    assertTrue(POLICY.after(200_000).patience() < 500);
+  void theThresholdFollowsALastingLatencyButNotOneOutlier() {
+    assertTrue(POLICY.after(200_000).lateAfter() < 500);
     FailoverPolicy policy = POLICY;
     for (int i = 0; i < 20; i++) {
       policy = policy.after(2_000);
     }
-    assertTrue(policy.patience() > 2_000);
+    assertTrue(policy.lateAfter() > 2_000);
     for (int i = 0; i < 50; i++) {
       policy = policy.after(0);
     }

@@ -32,7 +32,7 @@ final class Publisher implements AutoCloseable {
   private static final RangeRequest ANY_KEY =
       RangeRequest.newBuilder().setKey(bytes("any")).build();
   private static final int MAX_TXN_OPS = 128;
-  private static final int PATIENCE_SECONDS = 120;
+  private static final int MAX_WAIT_SECONDS = 120;
 
   private final ManagedChannel channel;
   private volatile String token;
@@ -116,7 +116,7 @@ final class Publisher implements AutoCloseable {
   }
 
   private <T> T call(Function<KVGrpc.KVBlockingStub, T> request) throws InterruptedException {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS);
     for (String used = token; ; used = null) {
       try {
         token = used == null ? logIn() : used;
@@ -133,7 +133,7 @@ final class Publisher implements AutoCloseable {
 
   private AuthGrpc.AuthBlockingStub auth() {
     return AuthGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(PATIENCE_SECONDS / 2, TimeUnit.SECONDS);
+        .withDeadlineAfter(MAX_WAIT_SECONDS / 2, TimeUnit.SECONDS);
   }
 
   private KVGrpc.KVBlockingStub kv(String used) {
@@ -141,7 +141,7 @@ final class Publisher implements AutoCloseable {
     headers.put(TOKEN, used);
     return KVGrpc.newBlockingStub(channel)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-        .withDeadlineAfter(PATIENCE_SECONDS / 2, TimeUnit.SECONDS);
+        .withDeadlineAfter(MAX_WAIT_SECONDS / 2, TimeUnit.SECONDS);
   }
 
   @Override
