@@ -22,7 +22,12 @@ public final class DirectMemory {
 
   /** Whether this JVM has less direct memory than heap. */
   public static boolean isScarce() {
-    return PlatformDependent.maxDirectMemory() < Runtime.getRuntime().maxMemory();
+    return PlatformDependent.maxDirectMemory() < maxHeapBytes();
+  }
+
+  /** The only place where the client asks the JVM about the size of its heap. */
+  public static long maxHeapBytes() {
+    return Runtime.getRuntime().maxMemory();
   }
 
   /** Sets up a connection that no event loop has yet. */

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.DirectMemory;
 import dev.balsa.api.Event;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchResponse;
@@ -283,7 +284,7 @@ public final class Watcher implements AutoCloseable {
       heldBytes -= weight(whole);
       deliver(whole);
     }
-    if (!held.isEmpty() && heldBytes > Runtime.getRuntime().maxMemory() / 2) {
+    if (!held.isEmpty() && heldBytes > DirectMemory.maxHeapBytes() / 2) {
       long revision = held.get(0).getKv().getModRevision();
       held.clear();
       leaveStream();

@@ -100,7 +100,7 @@ final class LeafVersionCache {
     }
   }
 
-  /** For tests: the total size of the cache. */
+  /** The total size of the cache. */
   long bytes() {
     synchronized (leaves) {
       return bytes;

@@ -54,6 +54,17 @@ public final class PreparedStore implements AutoCloseable {
             Objects.requireNonNull(heapCheck, "heapCheck")));
   }
 
+  /**
+   * Sets how much of an old index slow readers may keep after a compaction; by default, as much as
+   * the caches take.
+   *
+   * @return this store
+   */
+  public PreparedStore limitPinnedBytes(long bytes) {
+    contents.pins.limit(bytes);
+    return this;
+  }
+
   /** Index of the last log entry in the snapshot. */
   public long appliedIndex() {
     return contents.position.appliedIndex();

@@ -27,7 +27,8 @@ final class RevisionPins {
    */
   record Frozen(View view, SnapshotBackend backend, long replacedBytes, Set<PinnedRevision> pins) {}
 
-  private final long maxBytes;
+  private volatile long maxBytes;
+  private volatile long pinnedBytes;
 
   // Guarded by this.
 
@@ -55,6 +56,15 @@ final class RevisionPins {
     this.compactor = compactor;
     this.removing = compactRevision;
     this.maxBytes = maxBytes;
+  }
+
+  void limit(long bytes) {
+    maxBytes = bytes;
+  }
+
+  /** What the frozen views kept when the store last changed. */
+  long pinnedBytes() {
+    return hasFrozen ? pinnedBytes : 0;
   }
 
   PinnedRevision add(long revision, Supplier<View> newest) {
@@ -139,6 +149,7 @@ final class RevisionPins {
         while (!frozen.isEmpty() && keptBytes() > maxBytes) {
           dropOldest();
         }
+        pinnedBytes = frozen.isEmpty() ? 0 : keptBytes();
       }
     }
   }

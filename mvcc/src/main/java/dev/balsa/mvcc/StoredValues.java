@@ -159,4 +159,8 @@ final class StoredValues implements ValueSource {
     recent.offer(sub, kv);
     return kv;
   }
+
+  long cacheBytes() {
+    return recent.bytes() + listed.bytes();
+  }
 }

@@ -1,10 +1,14 @@
 package dev.balsa.embedded;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.DerivedSettings;
+import dev.balsa.server.config.MemorySettings;
 import dev.balsa.server.platform.logging.LoggedThread;
+import dev.balsa.server.platform.memory.JvmHeap;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.storage.store.HeapStoreLocation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,8 +63,8 @@ record EmbeddedSettings(
   /** With its log and index, a store takes twice its size; half of the heap is left to the host. */
   private static final int HEAP_PER_STORED_BYTE = 4;
 
-  /** Keys, leases and watchers of all members together may take a quarter of the heap. */
-  private static final int HEAP_PER_SHARE = 4;
+  /** Larger caches gain nothing for values that are on the heap anyway. */
+  private static final long HEAP_STORE_CACHE_BYTES = 2 * StoreConfig.DEFAULT.recentBytesMax();
 
   /** The map entries and array headers of a record on the heap. */
   private static final int RECORD_OVERHEAD_BYTES = 160;
@@ -127,7 +131,12 @@ record EmbeddedSettings(
 
   /** Returns an empty store. A quota of the application's counts keys and values, as on disk. */
   HeapStoreLocation newHeapStore() {
-    return new HeapStoreLocation(hasHeapQuota() ? RECORD_OVERHEAD_BYTES : 0);
+    Map<String, String> sizes = new LinkedHashMap<>(flags);
+    sizes.keySet().retainAll(MemorySettings.FLAGS);
+    MemoryPlan plan = MemorySettings.plan(embedded(parse(sizes)).build());
+    return new HeapStoreLocation(
+        hasHeapQuota() ? RECORD_OVERHEAD_BYTES : 0,
+        plan.cacheBytes() < HEAP_STORE_CACHE_BYTES ? plan.caches() : StoreConfig.DEFAULT);
   }
 
   /** Whether client ports are open. */
@@ -218,15 +227,13 @@ record EmbeddedSettings(
               .map(each -> each.name() + "=" + each.peerUrl())
               .collect(Collectors.joining(",")));
     }
-    // The rest of the heap is the application's.
-    long heapShare = Runtime.getRuntime().maxMemory() / HEAP_PER_SHARE / size;
-    asked.put("balsa-heap-share-bytes", String.valueOf(heapShare));
+
     if (hasHeapQuota()) {
       asked.put("balsa-auto-disarm", "true");
       asked.put(
           "balsa-early-compaction",
           String.valueOf(!flags.containsKey("auto-compaction-retention")));
-      long share = Runtime.getRuntime().maxMemory() / HEAP_PER_STORED_BYTE / size;
+      long share = JvmHeap.maxBytes() / HEAP_PER_STORED_BYTE / size;
       asked.put(QUOTA, String.valueOf(Math.min(share, BalsaConfig.defaults().quotaBytes())));
     }
     if (joins() || log instanceof FilteredLog) {
@@ -241,9 +248,12 @@ record EmbeddedSettings(
     if (joins()) {
       parsed.warnings().forEach(warning -> log.log(System.Logger.Level.WARNING, "{0}", warning));
     }
-    return derivesAddress()
-        ? parsed.config().toBuilder().set(DerivedSettings.LISTEN_ADDRESS, true).build()
-        : parsed.config();
+    BalsaConfig.Builder config = embedded(parsed);
+    return (derivesAddress() ? config.set(DerivedSettings.LISTEN_ADDRESS, true) : config).build();
+  }
+
+  private BalsaConfig.Builder embedded(CommandLine parsed) {
+    return parsed.config().toBuilder().set(DerivedSettings.EMBEDDED_MEMBERS, (long) size);
   }
 
   static CommandLine parse(Map<String, String> flags) {

@@ -6,6 +6,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.DerivedSettings;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.platform.memory.JvmHeap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -71,7 +72,7 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
       all.put("balsa-early-compaction", String.valueOf(!has("auto-compaction-retention")));
     }
     // The key index is on the host's heap, and grows with the store.
-    long quota = Runtime.getRuntime().maxMemory() / 4;
+    long quota = JvmHeap.maxBytes() / 4;
     all.put(
         "quota-backend-bytes",
         String.valueOf(Math.max(MIN_QUOTA_BYTES, Math.min(MAX_QUOTA_BYTES, quota))));

@@ -31,6 +31,10 @@ final class RecentHistory {
     return first;
   }
 
+  long heapBytes() {
+    return heapBytes;
+  }
+
   void clear(long currentRevision) {
     ranges.clear();
     heapBytes = 0;

@@ -316,6 +316,11 @@ public final class WatchHub {
     return reader == null ? Long.MAX_VALUE : config.maxRevisionBytes();
   }
 
+  /** Returns the bytes of the Java heap that the recent events take. */
+  public long eventBytes() {
+    return recent.heapBytes();
+  }
+
   PreviousValueReader reader() {
     return reader;
   }

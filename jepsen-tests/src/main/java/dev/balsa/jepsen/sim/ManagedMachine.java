@@ -306,7 +306,7 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
         plain.snapshotCatchupEntries(),
         plain.maxRequestBytes(),
         plain.maxPendingRequests(),
-        plain.maxPendingBytes(),
+        plain.memory(),
         plain.maxApplyLag(),
         plain.requestTimeoutNanos(),
         plain.quotaBytes(),

@@ -49,7 +49,8 @@ final class SimBackups {
             DIRECTORY, INTERVAL_NANOS, RETENTION, "3.7.0", Recipients.NONE, BackupMount.NONE);
     ArchiveAgent archive =
         new ArchiveAgent(
-            new ArchiveConfig(DIRECTORY, Machine.WAL, LAG_NANOS, Recipients.NONE, BackupMount.NONE),
+            new ArchiveConfig(
+                DIRECTORY, Machine.WAL, LAG_NANOS, Recipients.NONE, BackupMount.NONE, 8 << 20),
             environment,
             metrics.archive,
             new Source(memberApi),

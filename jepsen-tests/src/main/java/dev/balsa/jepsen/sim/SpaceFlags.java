@@ -42,7 +42,7 @@ record SpaceFlags(long shareBytes, SpaceCompaction mode) implements UnaryOperato
         node.snapshotCatchupEntries(),
         node.maxRequestBytes(),
         node.maxPendingRequests(),
-        node.maxPendingBytes(),
+        node.memory(),
         node.maxApplyLag(),
         node.requestTimeoutNanos(),
         0,

@@ -27,20 +27,25 @@ public final class BulkLoadBackend extends ForwardingBackend {
   }
 
   /**
-   * Opens a directory without history, with sizes that suit this process.
+   * Opens a directory without history, with sizes that suit a heap, of which its buffers take an
+   * eighth.
    *
    * @param encrypted whether the records will be encrypted, so that they cannot be compressed
    * @param workers writes the files; receives about one task for each core at a time
    */
-  public static BulkLoadBackend open(Path directory, boolean encrypted, Executor workers) {
-    RocksConfig config = RocksConfig.forHeap(Runtime.getRuntime().maxMemory());
-    return open(directory, encrypted ? config.withoutCompression() : config, workers);
+  public static BulkLoadBackend open(
+      Path directory, long heapBytes, boolean encrypted, Executor workers) {
+    RocksConfig config = RocksConfig.forHeap(heapBytes);
+    return open(
+        directory, encrypted ? config.withoutCompression() : config, heapBytes / 8, workers);
   }
 
-  static BulkLoadBackend open(Path directory, RocksConfig config, Executor workers) {
+  static BulkLoadBackend open(
+      Path directory, RocksConfig config, long bufferBytes, Executor workers) {
     int fileBytes = Math.toIntExact(config.writeBufferBytes()); // as large as flushed files
     RocksBackend rocks = RocksBackend.open(directory, config);
-    return new BulkLoadBackend(rocks, new TableLoader(rocks, directory, fileBytes, workers));
+    return new BulkLoadBackend(
+        rocks, new TableLoader(rocks, directory, fileBytes, bufferBytes, workers));
   }
 
   @Override

@@ -84,9 +84,9 @@ public final class RocksBackend implements Backend {
     }
   }
 
-  /** Opens a directory with sizes that suit this process's heap, and without scratch space. */
+  /** Opens a directory with the default sizes, and without scratch space. */
   public static RocksBackend open(Path directory) {
-    return open(directory, RocksConfig.forHeap(Runtime.getRuntime().maxMemory()));
+    return open(directory, RocksConfig.DEFAULT);
   }
 
   /**
@@ -95,7 +95,12 @@ public final class RocksBackend implements Backend {
    * @param encrypted whether the records will be encrypted, so that they cannot be compressed
    */
   public static RocksBackend open(Path directory, ScratchSpace.Factory scratch, boolean encrypted) {
-    RocksConfig config = RocksConfig.forHeap(Runtime.getRuntime().maxMemory());
+    return open(directory, RocksConfig.DEFAULT, scratch, encrypted);
+  }
+
+  /** The same with other sizes than the default ones. */
+  public static RocksBackend open(
+      Path directory, RocksConfig config, ScratchSpace.Factory scratch, boolean encrypted) {
     return open(directory, encrypted ? config.withoutCompression() : config, scratch);
   }
 

@@ -26,9 +26,6 @@ import org.rocksdb.Status;
  */
 final class TableLoader {
 
-  /** The buffers may take {@code 1 / HEAP_DIVISOR} of the heap; the key index needs the rest. */
-  private static final int HEAP_DIVISOR = 8;
-
   private static final int FIRST_BUFFER_BYTES = 1 << 20;
 
   private final RocksBackend rocks;
@@ -47,17 +44,17 @@ final class TableLoader {
 
   /**
    * @param fileBytes the size of a file before compression
+   * @param bufferBytes the heap for all files in progress
    */
-  TableLoader(RocksBackend rocks, Path directory, int fileBytes, Executor workers) {
+  TableLoader(
+      RocksBackend rocks, Path directory, int fileBytes, long bufferBytes, Executor workers) {
     this.rocks = rocks;
     this.directory = directory;
     this.fileBytes = fileBytes;
     this.workers = workers;
     this.buffer = ByteBuffer.allocate(Math.min(fileBytes, FIRST_BUFFER_BYTES));
     Runtime jvm = Runtime.getRuntime();
-    this.maxBuffers =
-        Math.max(
-            2, Math.min(jvm.availableProcessors() + 1, jvm.maxMemory() / HEAP_DIVISOR / fileBytes));
+    this.maxBuffers = Math.max(2, Math.min(jvm.availableProcessors() + 1, bufferBytes / fileBytes));
   }
 
   boolean hasRecords() {

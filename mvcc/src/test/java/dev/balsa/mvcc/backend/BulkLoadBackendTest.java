@@ -31,7 +31,7 @@ class BulkLoadBackendTest {
 
   private Backend loading() {
     RocksConfig small = new RocksConfig(FILE_BYTES, 2, 1 << 20, 64);
-    return BulkLoadBackend.open(directory, small, task -> new Thread(task).start());
+    return BulkLoadBackend.open(directory, small, 64 << 20, task -> new Thread(task).start());
   }
 
   private static Backend open(Supplier<Backend> raw, boolean encrypted) {

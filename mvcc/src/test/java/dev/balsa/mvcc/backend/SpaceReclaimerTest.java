@@ -145,7 +145,7 @@ class SpaceReclaimerTest {
 
   @Test
   void spaceIsFreedInARestoredStore() {
-    try (Backend backend = BulkLoadBackend.open(directory, false, Runnable::run)) {
+    try (Backend backend = BulkLoadBackend.open(directory, 1L << 30, false, Runnable::run)) {
       fill(backend, Deletion.NINE_OF_TEN, 2_000);
     }
     try (Backend backend = open(false)) {

@@ -9,6 +9,7 @@ import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.config.MemorySettings;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.HeapProbe;
@@ -106,7 +107,8 @@ public final class BackupSetup implements AutoCloseable {
                 config.walDir(),
                 config.get(BackupSettings.LAG).toNanos(),
                 recipients,
-                mount),
+                mount,
+                MemorySettings.plan(config).archiveChunkBytes()),
             store,
             environment,
             metrics.archive,

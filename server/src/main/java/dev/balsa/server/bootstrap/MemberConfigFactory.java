@@ -13,6 +13,7 @@ import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.LimitSettings;
 import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.config.MemberSettings;
+import dev.balsa.server.config.MemorySettings;
 import dev.balsa.server.config.UnsafeSettings;
 import dev.balsa.server.member.MaintenanceConfig;
 import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
@@ -88,6 +89,7 @@ final class MemberConfigFactory {
                 config.get(LimitSettings.MAX_REQUEST_BYTES),
                 config.quotaBytes() == Long.MAX_VALUE ? 0 : config.quotaBytes(),
                 config.get(MemberSettings.ZONE).strip())
+            .withMemory(MemorySettings.plan(config))
             .withMaintenance(
                 retention(config),
                 config.get(GuardSettings.CORRUPT_CHECK_TIME).toNanos(),
@@ -162,7 +164,7 @@ final class MemberConfigFactory {
         usual.catchUpBytes(),
         usual.messageBytes(),
         usual.recentRevisions(),
-        (int) Math.min(usual.recentBytes(), Runtime.getRuntime().maxMemory() / 16));
+        Math.toIntExact(MemorySettings.plan(config).eventBytes() / 2));
   }
 
   private static String clusterVersion(String version) {

@@ -10,4 +10,12 @@ public final class DerivedSettings {
       Setting.off(
           "balsa-derived-listen-address",
           "The host of the listen URLs was derived from the join list, and is again at each start.");
+
+  /** Set for embedded members, which divide one memory budget among them. */
+  public static final Setting<Long> EMBEDDED_MEMBERS =
+      Setting.of(
+          "balsa-derived-embedded-members",
+          ValueTypes.count(),
+          "0",
+          "The number of members that the application has started together.");
 }

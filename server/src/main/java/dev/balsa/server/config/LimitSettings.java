@@ -22,6 +22,14 @@ public final class LimitSettings {
           "balsa-auto-disarm",
           "Clear this member's NOSPACE alarm automatically once 10% of the quota is free.");
 
+  /** Not in etcd. Read it through {@link MemorySettings#plan}. */
+  public static final Setting<Long> MEMORY_BUDGET_BYTES =
+      Setting.of(
+          "balsa-memory-budget-bytes",
+          ValueTypes.number("BYTES", 0, Long.MAX_VALUE),
+          "0",
+          "Java heap for the whole member; 0 means nearly all of it, or half if embedded.");
+
   /** Not in etcd. 0 derives it from the heap, and a negative value means no limit. */
   public static final Setting<Long> HEAP_SHARE_BYTES =
       Setting.of(
@@ -80,6 +88,7 @@ public final class LimitSettings {
         List.of(
             QUOTA_BACKEND_BYTES,
             AUTO_DISARM,
+            MEMORY_BUDGET_BYTES,
             HEAP_SHARE_BYTES,
             MAX_REQUEST_BYTES,
             MAX_TXN_OPS,

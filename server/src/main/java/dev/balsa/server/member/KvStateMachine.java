@@ -93,6 +93,7 @@ final class KvStateMachine
   private final long tickNanos;
   private long nextTickNanos;
   private volatile WatchStats watchStats;
+  private volatile long eventBytes;
 
   /** As of the last checkpoint, because asking the storage engine may block. */
   private volatile long snapshotBytes;
@@ -336,6 +337,7 @@ final class KvStateMachine
       nextTickNanos = nowNanos + tickNanos;
       watchers.tick(nowNanos / NANOS_PER_MILLI); // progress notifications for idle watchers
       watchStats = watchers.stats();
+      eventBytes = watchers.eventBytes();
       heap.update();
     }
     work += watchers.doWork(); // after the tick, whose messages must not wait for the next turn
@@ -371,5 +373,10 @@ final class KvStateMachine
   /** Watcher statistics, at most one tick old. Any thread. */
   WatchStats watchStats() {
     return watchStats;
+  }
+
+  /** At most one tick old. Any thread. */
+  long eventBytes() {
+    return eventBytes;
   }
 }

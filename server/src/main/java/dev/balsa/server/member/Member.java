@@ -18,6 +18,7 @@ import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.ApplyRules;
 import dev.balsa.server.state.apply.ClusterFormat;
@@ -53,9 +54,6 @@ public final class Member implements AutoCloseable {
    * for election first: etcd draws its timeout from one to two.
    */
   private static final int ETCD_HEAD_START = 2;
-
-  /** The entries under way to a member that lags wait on its heap, however small that is. */
-  private static final long MAX_INFLIGHT_BYTES = 8 << 20;
 
   private static final Log LOG = Log.of(Member.class);
 
@@ -332,7 +330,7 @@ public final class Member implements AutoCloseable {
             .electionTicks(config.electionTicks())
             .electionSpreadTicks(config.electionSpreadTicks())
             .heartbeatTicks(config.heartbeatTicks())
-            .maxInflightBytes(MAX_INFLIGHT_BYTES)
+            .maxInflightBytes(MemoryPlan.INFLIGHT_BYTES)
             .batchedLearners(MemberIds::isObserver)
             .patienceTicks(etcdMode.isOn() ? ETCD_HEAD_START * config.electionTicks() : 0)
             .build();
@@ -346,6 +344,7 @@ public final class Member implements AutoCloseable {
         .requestTimeout(Duration.ofNanos(config.requestTimeoutNanos()))
         .checkpoints(config.snapshotCount(), config.snapshotCatchupEntries())
         .maxPending(config.maxPendingRequests(), config.maxPendingBytes())
+        .logMemory(config.logMemory())
         .shortFirstElection(config.shortFirstElection())
         .build(start.wal(), restored);
   }
@@ -439,6 +438,16 @@ public final class Member implements AutoCloseable {
   /** What the member takes of its share of the heap. */
   public HeapMeter heap() {
     return heap;
+  }
+
+  /** The size of the log entries in the heap. */
+  public long logBytes() {
+    return node.logBytes();
+  }
+
+  /** The size of the events that are kept for watchers. */
+  public long eventBytes() {
+    return machine.eventBytes();
   }
 
   /** Watcher statistics for metrics; at most one tick old. */

@@ -1,7 +1,8 @@
 package dev.balsa.server.member;
 
+import dev.balsa.raft.node.LogMemory;
 import dev.balsa.server.config.AutoCompaction;
-import dev.balsa.server.platform.env.RequestHeap;
+import dev.balsa.server.platform.memory.MemoryPlan;
 
 /**
  * The settings of a running member.
@@ -17,7 +18,7 @@ import dev.balsa.server.platform.env.RequestHeap;
  *     that lag
  * @param maxRequestBytes the largest log entry that a request may produce
  * @param maxPendingRequests requests that may wait for their outcome at once
- * @param maxPendingBytes bytes of such requests
+ * @param memory the sizes of the log in the heap and of such requests
  * @param maxApplyLag committed entries that may wait to be applied before new requests are refused
  * @param requestTimeoutNanos the time after which a request fails, its outcome unknown
  * @param quotaBytes the size of the store beyond which writes are refused; 0 or less for no limit
@@ -35,7 +36,7 @@ public record NodeConfig(
     long snapshotCatchupEntries,
     int maxRequestBytes,
     int maxPendingRequests,
-    long maxPendingBytes,
+    MemoryPlan memory,
     long maxApplyLag,
     long requestTimeoutNanos,
     long quotaBytes,
@@ -62,9 +63,8 @@ public record NodeConfig(
   /** Requests under way at once. */
   public static final int DEFAULT_MAX_PENDING_REQUESTS = 16_384;
 
-  /** Bytes of requests under way at once. */
-  public static final long DEFAULT_MAX_PENDING_BYTES =
-      Math.min(256L << 20, RequestHeap.bytes() / 4);
+  /** For members without flags, as in a simulation, whose course must not depend on the heap. */
+  private static final MemoryPlan USUAL_MEMORY = MemoryPlan.ofServer(1L << 30);
 
   /** The settings that follow from etcd's flags, for a member without a zone. */
   public static NodeConfig of(
@@ -105,7 +105,7 @@ public record NodeConfig(
         snapshotCatchupEntries,
         maxRequestBytes,
         DEFAULT_MAX_PENDING_REQUESTS,
-        Math.max(DEFAULT_MAX_PENDING_BYTES, 2L * maxRequestBytes),
+        USUAL_MEMORY,
         DEFAULT_MAX_APPLY_LAG,
         (5_000 + 2 * electionMillis) * NANOS_PER_MILLI,
         quotaBytes,
@@ -118,6 +118,19 @@ public record NodeConfig(
   /** Returns a copy with other settings for compaction, corruption checks and maintenance. */
   public NodeConfig withMaintenance(
       AutoCompaction otherCompaction, long otherCheckNanos, MaintenanceConfig otherMaintenance) {
+    return with(memory, otherCompaction, otherCheckNanos, otherMaintenance);
+  }
+
+  /** Returns a copy with other sizes. */
+  public NodeConfig withMemory(MemoryPlan otherMemory) {
+    return with(otherMemory, autoCompaction, corruptCheckNanos, maintenance);
+  }
+
+  private NodeConfig with(
+      MemoryPlan otherMemory,
+      AutoCompaction otherCompaction,
+      long otherCheckNanos,
+      MaintenanceConfig otherMaintenance) {
     return new NodeConfig(
         tickNanos,
         heartbeatTicks,
@@ -127,7 +140,7 @@ public record NodeConfig(
         snapshotCatchupEntries,
         maxRequestBytes,
         maxPendingRequests,
-        maxPendingBytes,
+        otherMemory,
         maxApplyLag,
         requestTimeoutNanos,
         quotaBytes,
@@ -135,6 +148,15 @@ public record NodeConfig(
         otherCheckNanos,
         otherMaintenance,
         zone);
+  }
+
+  /** The bytes of the requests that may wait for their outcome at once. */
+  public long maxPendingBytes() {
+    return Math.max(memory.pendingWriteBytes(), 2L * maxRequestBytes);
+  }
+
+  LogMemory logMemory() {
+    return new LogMemory(memory.logBytes(), memory.retainedLogBytes(), memory.replayBytes());
   }
 
   /** Nanoseconds without a leader after which a member campaigns at the earliest. */

@@ -1,5 +1,5 @@
 /**
- * What all other groups build on: time, randomness and threads ({@code env}), {@code logging},
- * {@code metrics}, {@code tracing}, {@code tls}, and etcd's {@code errors}.
+ * What all other groups build on: time, randomness and threads ({@code env}), {@code memory},
+ * {@code logging}, {@code metrics}, {@code tracing}, {@code tls}, and etcd's {@code errors}.
  */
 package dev.balsa.server.platform;

@@ -62,6 +62,7 @@ class SettingsTest {
       balsa-finish-upgrade false
       balsa-founders 0
       balsa-heap-share-bytes 0
+      balsa-memory-budget-bytes 0
       balsa-join ""
       balsa-join-secret-file ""
       balsa-leader-priority 1

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.server.member.space.HeapAlarm;
 import dev.balsa.server.platform.logging.LogTap;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.storage.store.HeapShare;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +19,7 @@ class HeapAlarmTest {
   void aMemberWarnsAtItsStartIfItsHeapIsBelowTheMinimum(long mebibytes, long warnings)
       throws Exception {
     SimulatedMember machine = new SimulatedMember(SEED);
-    machine.heap = HeapShare.of(0, mebibytes << 20);
+    machine.heap = HeapShare.of(MemoryPlan.ofServer(mebibytes << 20));
     try (LogTap log = new LogTap(HeapAlarm.class.getName())) {
       machine.start();
       long found = log.lines.stream().filter(line -> line.contains("raise -Xmx to 64m")).count();

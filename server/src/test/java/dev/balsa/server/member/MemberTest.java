@@ -306,7 +306,7 @@ class MemberTest {
         defaults.snapshotCatchupEntries(),
         defaults.maxRequestBytes(),
         requests,
-        defaults.maxPendingBytes(),
+        defaults.memory(),
         defaults.maxApplyLag(),
         defaults.requestTimeoutNanos(),
         defaults.quotaBytes(),

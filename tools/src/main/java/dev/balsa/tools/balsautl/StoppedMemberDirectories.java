@@ -7,9 +7,11 @@ import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.mvcc.backend.RocksConfig;
 import dev.balsa.raft.Entry;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.errors.DataDamagedException;
+import dev.balsa.server.platform.memory.JvmHeap;
 import dev.balsa.server.state.apply.ApplyRules;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.storage.directory.DataMoves;
@@ -216,7 +218,7 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
   }
 
   Store openToChange(PrintWriter err) throws IOException {
-    RocksBackend stored = RocksBackend.open(store());
+    RocksBackend stored = RocksBackend.open(store(), RocksConfig.forHeap(JvmHeap.maxBytes()));
     return open(stored, readOnly(stored), err, SavedIndex.NONE);
   }
 

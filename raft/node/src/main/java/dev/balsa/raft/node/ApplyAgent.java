@@ -115,8 +115,8 @@ final class ApplyAgent<R, V> implements Agent {
             inbox,
             new CheckpointFlow.Limits(
                 node.settings().checkpointEntries(),
-                LogRetention.MARK_BYTES,
-                LogRetention.MAX_REPLAY_BYTES),
+                node.settings().logMemory().markBytes(),
+                node.settings().logMemory().replayBytes()),
             CheckpointFlow.Replayed.of(restored),
             waker::wake,
             onFailure);

@@ -14,7 +14,7 @@ import java.util.function.LongUnaryOperator;
  * lagging member needs. A snapshot takes time to send and to load; under heavy writes the log would
  * otherwise be cut beyond it before it arrives, and the same would happen to the next snapshot,
  * forever. Both are subject to one limit in bytes, because five thousand large entries could fill
- * the heap; a member that needs more gets another snapshot.
+ * the heap; a member that needs more is served from the disk, or gets another snapshot.
  *
  * <p>That limit also holds between marks, and for what a follower has yet to apply: applied entries
  * give way first, and then it takes no more. The leader does not know the heaps of its followers.
@@ -23,24 +23,6 @@ import java.util.function.LongUnaryOperator;
  * of a second would move to the old generation of the heap, and cause full collections there.
  */
 final class LogRetention {
-
-  /** The most bytes of entries in memory. */
-  static final long MAX_KEPT_BYTES = Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 8);
-
-  /**
-   * The most bytes of log between two marks. The store writes as much to its files at a time
-   * anyway.
-   */
-  static final long MARK_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
-
-  /** The most bytes that are applied beyond the last mark, because a start reads them all. */
-  static final long MAX_REPLAY_BYTES = Runtime.getRuntime().maxMemory() / 4;
-
-  /**
-   * Bytes that may wait to be applied before {@link AckThrottle} slows the leader down. This leaves
-   * room for the entries that are on their way, which would otherwise have to be sent again.
-   */
-  static final long MAX_UNAPPLIED_BYTES = Math.min(MARK_BYTES, MAX_KEPT_BYTES / 2);
 
   /**
    * Ticks between two checks whether entries that were kept for a lagging member are still needed.
@@ -53,6 +35,7 @@ final class LogRetention {
   private final LongPredicate isConnected;
   private final long catchUpEntries;
   private final long maxKeptBytes;
+  private final long retainedBytes;
 
   /** The newest mark: the store has everything up to it on disk. */
   private long marked;
@@ -68,13 +51,14 @@ final class LogRetention {
       LongUnaryOperator snapshotIndex,
       LongPredicate isConnected,
       long catchUpEntries,
-      long maxKeptBytes) {
+      LogMemory memory) {
     this.core = core;
     this.stored = new StoredLog(core);
     this.snapshotIndex = snapshotIndex;
     this.isConnected = isConnected;
     this.catchUpEntries = catchUpEntries;
-    this.maxKeptBytes = maxKeptBytes;
+    this.maxKeptBytes = memory.maxBytes();
+    this.retainedBytes = memory.retainedBytes();
   }
 
   /** Called when the store has everything up to this index on disk. */
@@ -103,9 +87,14 @@ final class LogRetention {
 
   /** Frees a quarter at a time, so that the blocks of the dropped entries are used again. */
   private void makeRoom() {
-    if (stored.memoryBytes() > maxKeptBytes) {
-      core.compactLog(0, Math.min(core.appliedIndex(), leastNeeded()), maxKeptBytes / 4 * 3);
+    if (stored.memoryBytes() > retainedBytes) {
+      core.compactLog(0, Math.min(core.appliedIndex(), leastNeeded()), retainedBytes / 4 * 3);
+      core.compactLog(0, core.appliedIndex(), maxKeptBytes);
     }
+  }
+
+  long bytes() {
+    return stored.memoryBytes();
   }
 
   /** Called at each tick. */

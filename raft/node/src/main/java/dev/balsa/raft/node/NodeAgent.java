@@ -108,7 +108,7 @@ final class NodeAgent<V> implements Agent {
     statusRequests = new StatusRequests(core, timeoutNanos / 2 / settings.tickNanos());
     stalls = new StallDetector(core, log, transfers, electionTicks, listener);
     snapshots = new Snapshots(node, log, apply.checkpoints(), ports);
-    acks = new AckThrottle(apply::unappliedBytes, LogRetention.MAX_UNAPPLIED_BYTES);
+    acks = new AckThrottle(apply::unappliedBytes, settings.logMemory().unappliedBytes());
     sender = messages -> peers.send(acks.filter(guard.stamp(messages)));
     updatePeers(core.members());
   }

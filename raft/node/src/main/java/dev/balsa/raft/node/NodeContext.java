@@ -1,6 +1,7 @@
 package dev.balsa.raft.node;
 
 import dev.balsa.raft.RaftCore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -9,6 +10,7 @@ import java.util.function.Consumer;
  *
  * @param core for the node agent only
  * @param status published by the node agent after each turn that changed it
+ * @param logBytes the size of the entries in memory, published at each tick
  * @param onFailure receives the error that stops the node
  */
 record NodeContext<R, V>(
@@ -19,4 +21,5 @@ record NodeContext<R, V>(
     NodeInbox<V> inbox,
     PendingRequests<R> pending,
     AtomicReference<NodeStatus> status,
+    AtomicLong logBytes,
     Consumer<Throwable> onFailure) {}

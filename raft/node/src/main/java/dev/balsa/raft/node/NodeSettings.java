@@ -12,6 +12,7 @@ record NodeSettings(
     long catchUpEntries,
     int maxPendingRequests,
     long maxPendingBytes,
+    LogMemory logMemory,
     boolean shortFirstElection) {
 
   /** Nanoseconds without a leader after which a member campaigns at the earliest. */

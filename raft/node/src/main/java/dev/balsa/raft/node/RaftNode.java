@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -65,7 +66,16 @@ public final class RaftNode<R, V> implements AutoCloseable {
     RaftCore core = new RaftCore(settings.raft(), environment.random("election"), restored);
     var status = new AtomicReference<>(NodeStatus.UNKNOWN);
     context =
-        new NodeContext<>(settings, environment, core, machine, inbox, pending, status, this::fail);
+        new NodeContext<>(
+            settings,
+            environment,
+            core,
+            machine,
+            inbox,
+            pending,
+            status,
+            new AtomicLong(),
+            this::fail);
     wal = new WalAgent(log, environment, wakeNode, this::fail);
     apply = new ApplyAgent<>(context, restored, wakers.apply());
     inbound = new Inbound(memberId, inbox, wakers.node());
@@ -259,6 +269,11 @@ public final class RaftNode<R, V> implements AutoCloseable {
     return pending.size();
   }
 
+  /** The size of the log entries in memory; at most one tick old. */
+  public long logBytes() {
+    return context.logBytes().get();
+  }
+
   /** Bytes written to the log since the start. */
   public long walBytesWritten() {
     return wal.writtenBytes();
@@ -319,6 +334,7 @@ public final class RaftNode<R, V> implements AutoCloseable {
     private long catchUpEntries = 5_000;
     private int maxPendingRequests = 16_384;
     private long maxPendingBytes = 256L << 20;
+    private LogMemory logMemory = LogMemory.DEFAULT;
     private boolean shortFirstElection = true;
 
     private Builder(RaftConfig raft, StateMachine<R, V> machine) {
@@ -355,6 +371,12 @@ public final class RaftNode<R, V> implements AutoCloseable {
     public Builder<R, V> checkpoints(long everyEntries, long keptEntries) {
       checkpointEntries = everyEntries;
       catchUpEntries = keptEntries;
+      return this;
+    }
+
+    /** The heap for log entries; {@link LogMemory#DEFAULT} by default. */
+    public Builder<R, V> logMemory(LogMemory sizes) {
+      logMemory = sizes;
       return this;
     }
 
@@ -417,6 +439,7 @@ public final class RaftNode<R, V> implements AutoCloseable {
               catchUpEntries,
               maxPendingRequests,
               maxPendingBytes,
+              logMemory,
               shortFirstElection);
       return new RaftNode<>(
           settings,

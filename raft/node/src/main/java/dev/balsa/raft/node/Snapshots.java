@@ -7,6 +7,7 @@ import dev.balsa.raft.RaftStatus;
 import dev.balsa.raft.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Coordinates everything that replaces a part of the log with a store: checkpoints of this member's
@@ -25,6 +26,7 @@ final class Snapshots {
   private final SnapshotSender sender;
   private final StateMachine<?, ?> machine;
   private final LogRetention retention;
+  private final AtomicLong logBytes;
   private final MessageGuard guard;
   private final CatchUpSender catchUp;
   private final CatchUpMonitor monitor;
@@ -42,6 +44,7 @@ final class Snapshots {
 
   Snapshots(NodeContext<?, ?> node, LogWriter log, CheckpointFlow checkpoints, NodePorts ports) {
     this.core = node.core();
+    this.logBytes = node.logBytes();
     this.machine = node.machine();
     this.log = log;
     this.checkpoints = checkpoints;
@@ -56,13 +59,14 @@ final class Snapshots {
             sender::indexOnTheWayTo,
             ports.transport()::isConnected,
             node.settings().catchUpEntries(),
-            LogRetention.MAX_KEPT_BYTES);
+            node.settings().logMemory());
   }
 
   /** Called at each tick. */
   void tick() {
     sender.tick();
     retention.tick();
+    logBytes.set(retention.bytes());
     catchUp.tick();
     if (++ticks % RETENTION_TICKS == 0) {
       retainOnDisk();

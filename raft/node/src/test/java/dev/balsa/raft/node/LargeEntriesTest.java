@@ -20,12 +20,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log of few large entries uses as little memory as one of many small ones. */
 class LargeEntriesTest {
 
   private static final int ENTRY_BYTES = 1_000;
   private static final long KEPT_BYTES = 10 * ENTRY_BYTES;
+  private static final LogMemory MEMORY = new LogMemory(KEPT_BYTES, KEPT_BYTES, 2L * KEPT_BYTES);
 
   @Test
   void largeEntriesCallForACheckpointLongBeforeTheirNumberDoes() {
@@ -63,12 +66,12 @@ class LargeEntriesTest {
   @Test
   void aMemberThatIsAloneKeepsNoAppliedEntriesUntilTheNextMarkEither() {
     RaftCore core = leaderWithEntries(100);
-    new LogRetention(core, null, null, 5_000, KEPT_BYTES).applied();
+    new LogRetention(core, null, null, 5_000, MEMORY).applied();
     assertEquals(core.appliedIndex() + 1, core.firstIndex());
   }
 
   private static long keptBehindAMark(RaftCore core) {
-    LogRetention retention = new LogRetention(core, null, null, 5_000, KEPT_BYTES);
+    LogRetention retention = new LogRetention(core, null, null, 5_000, MEMORY);
     retention.marked(core.status().appliedIndex());
     return core.status().appliedIndex() - core.firstIndex() + 1;
   }
@@ -76,13 +79,14 @@ class LargeEntriesTest {
   @Test
   void aMarkDropsNoEntriesAfterItHoweverLargeTheyAre() {
     RaftCore core = leaderWithEntries(100);
-    LogRetention retention = new LogRetention(core, null, null, 5_000, KEPT_BYTES);
+    LogRetention retention = new LogRetention(core, null, null, 5_000, MEMORY);
     retention.marked(50);
     assertEquals(51, core.firstIndex());
   }
 
-  @Test
-  void forAnObserverThatAnswersButTakesNoEntriesTheLeaderKeepsNoMoreThanItsLimit() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void forAnObserverThatAnswersButTakesNoEntriesTheLeaderKeepsNoMoreThanItsLimit(boolean marks) {
     Members members = new Members(List.of(1L), List.of(2L), List.of(), List.of(), false);
     RaftCore core =
         new RaftCore(RaftConfig.of(1), new SplittableRandom(1), RestoredState.firstStart(members));
@@ -90,12 +94,17 @@ class LargeEntriesTest {
     turn(core);
     core.step(replyOfTheObserver(core, MessageType.APPEND_REPLY, core.appliedIndex()));
     long taken = core.appliedIndex();
-    LogRetention retention = new LogRetention(core, id -> -1, id -> false, 0, KEPT_BYTES);
+    LogRetention retention =
+        new LogRetention(core, id -> -1, id -> false, 0, new LogMemory(KEPT_BYTES, 0, KEPT_BYTES));
     for (int i = 1; i <= 100; i++) {
       core.propose(EntryType.NORMAL, new byte[ENTRY_BYTES]);
       turn(core);
       core.step(replyOfTheObserver(core, MessageType.HEARTBEAT_REPLY, 0));
-      retention.marked(core.appliedIndex());
+      if (marks) {
+        retention.marked(core.appliedIndex());
+      } else {
+        retention.applied();
+      }
       long kept = core.appliedIndex() - core.firstIndex() + 1;
       long missing = core.appliedIndex() - taken;
       if (missing <= KEPT_BYTES / ENTRY_BYTES) {
@@ -108,14 +117,14 @@ class LargeEntriesTest {
   @Test
   void aFollowerDropsAppliedEntriesBeyondItsLimitWithoutWaitingForAMark() {
     RaftCore core = oneOfTwoWithEntries(100);
-    new LogRetention(core, null, null, 5_000, KEPT_BYTES).applied();
+    new LogRetention(core, null, null, 5_000, MEMORY).applied();
     assertEquals(7, core.appliedIndex() - core.firstIndex() + 1);
   }
 
   @Test
   void aFollowerTakesNoMoreEntriesWhileThoseThatItHasToApplyFillItsLimit() {
     RaftCore core = oneOfTwoWithEntries(11, 11, 0);
-    LogRetention retention = new LogRetention(core, null, null, 5_000, KEPT_BYTES);
+    LogRetention retention = new LogRetention(core, null, null, 5_000, MEMORY);
     assertFalse(retention.hasRoom());
     core.applied(core.ready().committed().get(0).index());
     assertTrue(retention.hasRoom());
@@ -124,7 +133,7 @@ class LargeEntriesTest {
   @Test
   void aFollowerWithNothingToApplyTakesTheEntriesThatACommitMayNeed() {
     RaftCore core = oneOfTwoWithEntries(100, 0, 0);
-    assertTrue(new LogRetention(core, null, null, 5_000, KEPT_BYTES).hasRoom());
+    assertTrue(new LogRetention(core, null, null, 5_000, MEMORY).hasRoom());
   }
 
   private static Message replyOfTheObserver(RaftCore core, MessageType type, long index) {

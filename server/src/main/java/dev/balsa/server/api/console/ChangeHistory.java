@@ -22,9 +22,10 @@ final class ChangeHistory {
   /** The size of a window, and the size at which a page ends with its current window. */
   private static final int PAGE_BYTES = 512 << 10;
 
-  /** The room for the changes of one revision; enough for all values of an ordinary request. */
-  private static final long REVISION_BYTES =
-      Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 64);
+  /**
+   * The least room for the changes of one revision; enough for all values of an ordinary request.
+   */
+  static final long REVISION_BYTES = 2 << 20;
 
   /** What a change adds to a response besides its key and its preview. */
   private static final int CHANGE_BYTES = 300;
@@ -62,10 +63,6 @@ final class ChangeHistory {
   private final List<Change> found = new ArrayList<>();
   private long foundBytes;
   private long incomplete;
-
-  ChangeHistory(View view, KeyRange range, int previewBytes) {
-    this(view, range, previewBytes, REVISION_BYTES);
-  }
 
   ChangeHistory(View view, KeyRange range, int previewBytes, long revisionBytes) {
     this.view = view;

@@ -293,7 +293,8 @@ final class ConsoleApi {
     Supplier<JsonElement> answer =
         () -> {
           ChangeHistory.Part part =
-              new ChangeHistory(memberApi.reads().view(), range, preview).read(before, limit);
+              new ChangeHistory(memberApi.reads().view(), range, preview, settings.revisionBytes())
+                  .read(before, limit);
           JsonArray changes = new JsonArray();
           part.changes().forEach(change -> changes.add(change(change)));
           JsonObject json = revisions();

@@ -3,6 +3,7 @@ package dev.balsa.server.api.console;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.HttpSettings;
+import dev.balsa.server.config.MemorySettings;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -15,19 +16,21 @@ import java.util.Set;
  *     without a dot
  * @param apiVersion the version of etcd's API that is reported to clients
  * @param balsaVersion the version of Balsa
+ * @param revisionBytes the room for the changes of one revision
  */
 public record ConsoleSettings(
     boolean readOnly,
     Set<String> origins,
     Set<String> hosts,
     String apiVersion,
-    String balsaVersion) {
+    String balsaVersion,
+    long revisionBytes) {
 
   private static final String ALL = "*";
 
   /** Allows changes, and only calls from this server's own pages. */
   public static final ConsoleSettings DEFAULT =
-      new ConsoleSettings(false, Set.of(), Set.of(), "3.7.0", "test");
+      new ConsoleSettings(false, Set.of(), Set.of(), "3.7.0", "test", ChangeHistory.REVISION_BYTES);
 
   public ConsoleSettings {
     origins = Set.copyOf(origins);
@@ -45,6 +48,12 @@ public record ConsoleSettings(
     hosts.remove(ALL);
     origins.remove(ALL);
     boolean readOnly = config.get(HttpSettings.CONSOLE).equals("read-only");
-    return new ConsoleSettings(readOnly, origins, hosts, config.apiVersion(), balsaVersion);
+    return new ConsoleSettings(
+        readOnly,
+        origins,
+        hosts,
+        config.apiVersion(),
+        balsaVersion,
+        Math.max(ChangeHistory.REVISION_BYTES, MemorySettings.plan(config).readBufferBytes()));
   }
 }

@@ -121,9 +121,9 @@ public final class ArchiveAgent implements Agent {
     this.coordination = coordination;
     coordination.expect();
     this.directory = new ArchiveDirectory(store, Identities.NONE);
-    this.log = new MemberLogReader(environment.disk(), config.log());
+    this.log = new MemberLogReader(environment.disk(), config.log(), config.chunkBytes());
     this.random = environment.random("archive");
-    this.merger = new LogSegmentMerger(directory, member.memberId());
+    this.merger = new LogSegmentMerger(directory, member.memberId(), 2 * config.chunkBytes());
     this.nextPollNanos = environment.clock().nanoTime();
     this.nextAttemptNanos = nextPollNanos;
   }

@@ -18,7 +18,7 @@ import java.util.List;
 final class LogSegmentMerger {
 
   /** Maximum size of a merged file, which is held in memory while it is written. */
-  static final long MAX_BYTES = 2 * MemberLogReader.MAX_BYTES;
+  private final long maxBytes;
 
   private static final Log LOG = Log.of(LogSegmentMerger.class);
 
@@ -28,7 +28,8 @@ final class LogSegmentMerger {
   /** Segments from before this hour are already merged. */
   private Instant done = Instant.EPOCH;
 
-  LogSegmentMerger(ArchiveDirectory directory, long memberId) {
+  LogSegmentMerger(ArchiveDirectory directory, long memberId, long maxBytes) {
+    this.maxBytes = maxBytes;
     this.directory = directory;
     this.memberId = memberId;
   }
@@ -82,7 +83,7 @@ final class LogSegmentMerger {
       long last = group.isEmpty() ? 0 : group.get(group.size() - 1).lastIndex();
       boolean follows = group.isEmpty() || segment.firstIndex() <= last + 1;
       long size = directory.size(segment);
-      if (!follows || bytes + size > MAX_BYTES) {
+      if (!follows || bytes + size > maxBytes) {
         write(group);
         group.clear();
         bytes = 0;

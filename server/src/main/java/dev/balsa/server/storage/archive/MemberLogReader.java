@@ -25,7 +25,7 @@ final class MemberLogReader implements Closeable {
    * Maximum size of entries read ahead; may be exceeded by one entry. Making a chunk of them takes
    * about five times as much heap.
    */
-  static final long MAX_BYTES = Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 96);
+  private final long maxBytes;
 
   private final Disk disk;
   private final Path directory;
@@ -53,7 +53,8 @@ final class MemberLogReader implements Closeable {
   /** The index of the last snapshot that was found to agree with the entries before it. */
   private long checkedSnapshot;
 
-  MemberLogReader(Disk disk, Path directory) {
+  MemberLogReader(Disk disk, Path directory, long maxBytes) {
+    this.maxBytes = maxBytes;
     this.disk = disk;
     this.directory = directory;
   }
@@ -108,7 +109,7 @@ final class MemberLogReader implements Closeable {
   }
 
   private void readAhead(long applied) throws IOException {
-    while (aheadBytes < MAX_BYTES || decided <= taken) {
+    while (aheadBytes < maxBytes || decided <= taken) {
       Entry next = tail.next();
       checkSnapshot();
       if (next == null) {

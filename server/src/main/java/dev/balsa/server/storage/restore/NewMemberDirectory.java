@@ -4,6 +4,7 @@ import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.BulkLoadBackend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
 import dev.balsa.mvcc.backend.RecordCipher;
+import dev.balsa.server.platform.memory.JvmHeap;
 import dev.balsa.server.storage.directory.DataMoves;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.directory.MemberFiles;
@@ -136,7 +137,8 @@ final class NewMemberDirectory implements AutoCloseable {
   Backend openStore(Executor workers) {
     Optional<RecordCipher> cipher = encryption.records();
     boolean encrypts = cipher.isPresent() && cipher.get().encrypts();
-    Supplier<Backend> raw = () -> BulkLoadBackend.open(storeDirectory(), encrypts, workers);
+    Supplier<Backend> raw =
+        () -> BulkLoadBackend.open(storeDirectory(), JvmHeap.maxBytes(), encrypts, workers);
     return cipher.isEmpty() ? raw.get() : EncryptedBackend.open(raw, cipher.get());
   }
 

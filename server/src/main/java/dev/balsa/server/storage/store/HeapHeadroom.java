@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.store;
 
+import dev.balsa.server.platform.memory.JvmHeap;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class HeapHeadroom {
    * @param storeBytes what the store takes already
    */
   public HeapHeadroom(HeapShare share, long storeBytes) {
-    this(share, storeBytes, HeapHeadroom::isFree);
+    this(share, storeBytes, share.embedded() ? JvmHeap::hasRoom : HeapHeadroom::isFree);
   }
 
   HeapHeadroom(HeapShare share, long storeBytes, LongPredicate isFree) {
@@ -83,7 +84,7 @@ public final class HeapHeadroom {
                 && isFree.test(shareBytes - storeBytes + freeBytes + FROM_PEERS_BYTES));
     long ceiling = Math.max(share.ceilingBytes(), shareBytes + freeBytes);
     return fits
-        ? Optional.of(new HeapShare(shareBytes, ceiling, share.heapBytes()))
+        ? Optional.of(new HeapShare(shareBytes, ceiling, share.heapBytes(), share.embedded()))
         : Optional.empty();
   }
 
@@ -98,15 +99,13 @@ public final class HeapHeadroom {
   }
 
   /**
-   * Whether the heap has this much room. The JVM's figures count garbage as used, so they can only
-   * confirm. The first collection after a long time may clear soft references for their age, hence
-   * the second attempt.
+   * Whether the heap of a server has this much room. Its explicit collections are concurrent and
+   * leave garbage behind, so it tries to allocate. The JVM's figures count garbage as used, so they
+   * can only confirm. The first collection after a long time may clear soft references for their
+   * age, hence the second attempt.
    */
   public static boolean isFree(long bytes) {
-    Runtime jvm = Runtime.getRuntime();
-    return jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory() >= 2 * bytes
-        || canAllocate(bytes)
-        || canAllocate(bytes);
+    return JvmHeap.freeBytes() >= 2 * bytes || canAllocate(bytes) || canAllocate(bytes);
   }
 
   /**

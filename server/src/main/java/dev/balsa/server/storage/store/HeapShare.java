@@ -2,8 +2,9 @@ package dev.balsa.server.storage.store;
 
 import dev.balsa.mvcc.HeapUsage;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.LimitSettings;
+import dev.balsa.server.config.MemorySettings;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import java.util.Locale;
 import java.util.function.Consumer;
 
@@ -15,8 +16,9 @@ import java.util.function.Consumer;
  *     are full. It is well above the share, because a member must apply what others accept. A
  *     larger store is kept as long as {@link HeapHeadroom} finds room
  * @param heapBytes the whole heap, which no store can exceed
+ * @param embedded whether the rest of the heap belongs to an application
  */
-public record HeapShare(long bytes, long ceilingBytes, long heapBytes) {
+public record HeapShare(long bytes, long ceilingBytes, long heapBytes, boolean embedded) {
 
   /** No limit; small enough to calculate with. */
   public static final HeapShare UNLIMITED = new HeapShare(1L << 56, 1L << 57);
@@ -25,15 +27,6 @@ public record HeapShare(long bytes, long ceilingBytes, long heapBytes) {
   public static final String REMEDY = "raise -Xmx, or --balsa-heap-share-bytes if you have set it";
 
   private static final long MIB = 1 << 20;
-
-  /** What a large heap needs besides two stores: an old one and a snapshot that replaces it. */
-  private static final long WORKING_BYTES = 128 * MIB;
-
-  /** What an idle member takes, and room for the collector to work in. */
-  private static final long IDLE_BYTES = 24 * MIB;
-
-  /** The newest log entries and the caches take half of the heap, up to this. */
-  private static final long MAX_BUFFER_BYTES = 640 * MIB;
 
   /** The member's tables for expiry take about twice as much as the store's tables of leases. */
   private static final int LEASE_FACTOR = 3;
@@ -47,6 +40,11 @@ public record HeapShare(long bytes, long ceilingBytes, long heapBytes) {
     }
   }
 
+  /** The share of a server. */
+  public HeapShare(long bytes, long ceilingBytes, long heapBytes) {
+    this(bytes, ceilingBytes, heapBytes, false);
+  }
+
   /** A share in a heap that has nothing to spare beyond the ceiling. */
   public HeapShare(long bytes, long ceilingBytes) {
     this(bytes, ceilingBytes, ceilingBytes);
@@ -54,27 +52,14 @@ public record HeapShare(long bytes, long ceilingBytes, long heapBytes) {
 
   /** The configured share of this JVM's heap. */
   public static HeapShare of(BalsaConfig config) {
-    return of(config.get(LimitSettings.HEAP_SHARE_BYTES), Runtime.getRuntime().maxMemory());
+    return config.get(LimitSettings.HEAP_SHARE_BYTES) < 0
+        ? UNLIMITED
+        : of(MemorySettings.plan(config));
   }
 
-  /**
-   * The share for a value of the flag.
-   *
-   * @throws ConfigException if it is larger than the heap
-   */
-  public static HeapShare of(long setting, long heapBytes) {
-    if (setting < 0 || heapBytes == Long.MAX_VALUE) {
-      return UNLIMITED;
-    } else if (setting > heapBytes) {
-      throw new ConfigException(
-          "--balsa-heap-share-bytes is %s, but the Java heap has only %s: lower it, or raise -Xmx"
-              .formatted(text(setting), text(heapBytes)));
-    }
-    long share = setting > 0 ? setting : Math.max(heapBytes / 4, (heapBytes - WORKING_BYTES) / 2);
-    long buffers = Math.min(heapBytes / 2, MAX_BUFFER_BYTES);
-    long usable = Math.min(heapBytes / 4 * 3, heapBytes - buffers - IDLE_BYTES);
-    long ceiling = Math.min(usable, Math.max(2 * share, heapBytes / 2));
-    return new HeapShare(share, Math.max(ceiling, share + share / 4), heapBytes);
+  /** The share that a plan has. */
+  public static HeapShare of(MemoryPlan plan) {
+    return new HeapShare(plan.shareBytes(), plan.ceilingBytes(), plan.heapBytes(), plan.embedded());
   }
 
   /** What may be taken before ordinary writes are refused. */

@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.store;
 
+import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.wal.disk.Directories;
@@ -16,22 +17,29 @@ import java.nio.file.Path;
 public final class HeapStoreLocation extends MemoryStoreLocation {
 
   private final int recordOverhead;
+  private final StoreConfig caches;
 
   /** The store of a member that has never run. */
   public HeapStoreLocation() {
-    this(0);
+    this(0, StoreConfig.DEFAULT);
   }
 
   /**
    * @param recordOverhead bytes that each record adds to the store's size beside its key and value
    */
-  public HeapStoreLocation(int recordOverhead) {
-    this(new MemoryBackend(), recordOverhead);
+  public HeapStoreLocation(int recordOverhead, StoreConfig caches) {
+    this(new MemoryBackend(), recordOverhead, caches);
   }
 
-  private HeapStoreLocation(MemoryBackend backend, int recordOverhead) {
+  private HeapStoreLocation(MemoryBackend backend, int recordOverhead, StoreConfig caches) {
     super(backend);
     this.recordOverhead = recordOverhead;
+    this.caches = caches;
+  }
+
+  @Override
+  protected StoreConfig caches() {
+    return caches;
   }
 
   @Override
@@ -47,7 +55,7 @@ public final class HeapStoreLocation extends MemoryStoreLocation {
 
   @Override
   public synchronized HeapStoreLocation crashed() {
-    return closeInto(new HeapStoreLocation(backend().crashed(), recordOverhead));
+    return closeInto(new HeapStoreLocation(backend().crashed(), recordOverhead, caches));
   }
 
   @Override

@@ -5,8 +5,10 @@ import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.RecordCipher;
 import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.mvcc.backend.RocksConfig;
 import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.platform.memory.JvmHeap;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
@@ -51,7 +53,7 @@ public final class ImportedStore {
     long revision;
     Backend backend =
         cipher.isEmpty()
-            ? RocksBackend.open(directory)
+            ? RocksBackend.open(directory, RocksConfig.forHeap(JvmHeap.maxBytes()))
             : new StoreBackends(() -> cipher, Runnable::run).open(directory);
     try {
       new EtcdImport(from, backend, progress).run(at, members);

@@ -113,7 +113,7 @@ public class MemoryStoreLocation implements StoreLocation {
       }
       received = null;
     }
-    store = Store.open(wrapBackend(backend), StoreConfig.DEFAULT);
+    store = Store.open(wrapBackend(backend), caches());
     return store;
   }
 
@@ -245,7 +245,7 @@ public class MemoryStoreLocation implements StoreLocation {
         byte[] whole = bytes.toByteArray();
         snapshotReceived(whole);
         MemoryBackend copy = read(whole);
-        prepared = PreparedStore.open(wrapBackend(copy), StoreConfig.DEFAULT);
+        prepared = PreparedStore.open(wrapBackend(copy), caches());
         received = copy;
         return prepared;
       }
@@ -255,5 +255,10 @@ public class MemoryStoreLocation implements StoreLocation {
     public void close() {
       // there is only memory
     }
+  }
+
+  /** The sizes of the store's caches. */
+  protected StoreConfig caches() {
+    return StoreConfig.DEFAULT;
   }
 }

@@ -11,6 +11,7 @@ import dev.balsa.mvcc.backend.Reencryption;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.MemorySettings;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
@@ -93,27 +94,13 @@ public final class StoreDirectory implements StoreLocation {
    */
   public StoreDirectory(
       BalsaConfig config, DataEncryption encryption, Consumer<Runnable> background) {
-    this(
-        config.dataDir(),
-        config.memberDir(),
-        DataDirectories.expected(config),
-        encryption,
-        background,
-        IndexFile.MIN_RECORDS,
-        HeapShare.of(config));
+    this(config, encryption, background, IndexFile.MIN_RECORDS);
   }
 
   /** For tests with few keys: saves the key index from this many records on. */
   public static StoreDirectory withSmallIndex(
       BalsaConfig config, DataEncryption encryption, long minIndexRecords) {
-    return new StoreDirectory(
-        config.dataDir(),
-        config.memberDir(),
-        DataDirectories.expected(config),
-        encryption,
-        Runnable::run,
-        minIndexRecords,
-        HeapShare.of(config));
+    return new StoreDirectory(config, encryption, Runnable::run, minIndexRecords);
   }
 
   /**
@@ -128,25 +115,20 @@ public final class StoreDirectory implements StoreLocation {
     }
   }
 
-  /**
-   * @param expected paths that may be in the data directory without a warning to the operator
-   */
-  StoreDirectory(
-      Path dataDir,
-      Path memberDir,
-      Set<Path> expected,
+  private StoreDirectory(
+      BalsaConfig config,
       DataEncryption encryption,
       Consumer<Runnable> background,
-      long minIndexRecords,
-      HeapShare heap) {
-    this.loader = new StoreLoader(heap);
+      long minIndexRecords) {
+    this.loader = new StoreLoader(config);
     this.minIndexRecords = minIndexRecords;
-    this.dataDir = dataDir;
-    this.memberDir = memberDir;
-    this.expected = expected;
+    this.dataDir = config.dataDir();
+    this.memberDir = config.memberDir();
+    this.expected = DataDirectories.expected(config);
     this.encryption = encryption;
     this.disk = encryption.disk();
-    this.backends = new StoreBackends(encryption::records, background);
+    this.backends =
+        new StoreBackends(encryption::records, background, MemorySettings.plan(config).engine());
     this.generations = new StoreGenerations(disk, memberDir, backends);
     this.room = new SnapshotRoom(disk, dataDir, memberDir);
     this.snapshots = new SnapshotSource(disk, generations, backends, minIndexRecords);

@@ -77,7 +77,8 @@ class ChangeHistoryTest {
       assertEquals(10, cut.changes().size());
       assertEquals(List.of(together, together), List.of(cut.incomplete(), cut.next()));
 
-      ChangeHistory.Part older = new ChangeHistory(store.view(), all, 100_000).read(together, 100);
+      ChangeHistory.Part older =
+          new ChangeHistory(store.view(), all, 100_000, 16 << 20).read(together, 100);
       assertTrue(older.changes().size() <= 12, older.changes().size() + " values");
       assertEquals(together - older.changes().size(), older.next());
     }
@@ -87,7 +88,8 @@ class ChangeHistoryTest {
     List<String> found = new ArrayList<>();
     long before = 0;
     do {
-      ChangeHistory.Part part = new ChangeHistory(store.view(), range, 1).read(before, limit);
+      ChangeHistory.Part part =
+          new ChangeHistory(store.view(), range, 1, 16 << 20).read(before, limit);
       part.changes()
           .forEach(
               change ->

@@ -54,7 +54,7 @@ class ConsoleAccessFilterTest {
     ConsoleAccessFilter configured =
         new ConsoleAccessFilter(
             new ConsoleSettings(
-                false, Set.of("https://admin.example"), Set.of("db.example"), "", ""));
+                false, Set.of("https://admin.example"), Set.of("db.example"), "", "", 0));
     assertNull(configured.refusal(request("db.example:2379", "http://db.example:2379", false)));
     assertNull(configured.refusal(request("127.0.0.1:2379", "https://admin.example", false)));
   }
@@ -62,7 +62,7 @@ class ConsoleAccessFilterTest {
   @Test
   void aReadOnlyConsoleRejectsChanges() {
     ConsoleAccessFilter strict =
-        new ConsoleAccessFilter(new ConsoleSettings(true, Set.of(), Set.of(), "", ""));
+        new ConsoleAccessFilter(new ConsoleSettings(true, Set.of(), Set.of(), "", "", 0));
     assertTrue(strict.isForbiddenChange(gateway("/v3/kv/put", "http://a:1")));
     assertTrue(strict.isForbiddenChange(gateway("/v3/kv/txn", "http://a:1")));
     assertTrue(strict.isForbiddenChange(gateway("/v3beta/kv/put", "http://a:1")));

@@ -83,7 +83,7 @@ abstract class ArchivingMembers {
       coordination = new BackupCoordination();
       agent =
           new ArchiveAgent(
-              new ArchiveConfig(BACKUPS, LOG, LAG_NANOS, Recipients.NONE, this::findDrive),
+              new ArchiveConfig(BACKUPS, LOG, LAG_NANOS, Recipients.NONE, this::findDrive, 8 << 20),
               environment,
               metrics.archive,
               this,

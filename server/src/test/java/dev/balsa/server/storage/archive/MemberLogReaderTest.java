@@ -46,8 +46,8 @@ class MemberLogReaderTest {
   void uncommittedEntriesThatASnapshotReplacedAreNeverArchived(long lastStale, long applied)
       throws IOException {
     try (Wal wal = create();
-        MemberLogReader log = new MemberLogReader(disk, directory);
-        MemberLogReader restarted = new MemberLogReader(disk, directory)) {
+        MemberLogReader log = new MemberLogReader(disk, directory, 8 << 20);
+        MemberLogReader restarted = new MemberLogReader(disk, directory, 8 << 20)) {
       wal.append(new HardState(1, 0, 1), entries(1, 1, lastStale), true);
       assertTrue(log.startAfter(0));
       assertEquals(entries(1, 1, 1), log.take(1));
@@ -67,7 +67,7 @@ class MemberLogReaderTest {
   @Test
   void aSnapshotOfEntriesThatTheLogHasLeavesNoGap() throws IOException {
     try (Wal wal = create();
-        MemberLogReader log = new MemberLogReader(disk, directory)) {
+        MemberLogReader log = new MemberLogReader(disk, directory, 8 << 20)) {
       wal.append(new HardState(1, 0, 0), entries(1, 1, 4), true);
       wal.append(new HardState(2, 0, 0), entries(2, 1, 4), true);
       wal.saveSnapshot(new SnapshotMetadata(3, 2, Members.ofVoters(1L, 2L)));
@@ -83,7 +83,7 @@ class MemberLogReaderTest {
   void anArchiveThatEndsBeforeAGapCannotBeContinuedAlthoughItsEntriesAreStillThere()
       throws IOException {
     try (Wal wal = create();
-        MemberLogReader log = new MemberLogReader(disk, directory)) {
+        MemberLogReader log = new MemberLogReader(disk, directory, 8 << 20)) {
       wal.append(new HardState(1, 0, 1), entries(1, 1, 1), true);
       wal.saveSnapshot(new SnapshotMetadata(9, 1, Members.ofVoters(1L, 2L)));
       wal.append(new HardState(1, 0, 10), entries(1, 10, 10), true);

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.HeapUsage;
-import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.LimitSettings;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import org.junit.jupiter.api.Test;
 
 class HeapShareTest {
@@ -17,7 +19,7 @@ class HeapShareTest {
   @Test
   void aFullShareCanBeLoadedAgainAndBeReplacedByASnapshotOfItsSize() {
     for (long heap = 32 * MIB; heap <= 65_536 * MIB; heap += heap / 4) {
-      HeapShare share = HeapShare.of(0, heap);
+      HeapShare share = HeapShare.of(MemoryPlan.ofServer(heap));
       HeapUsage full = new HeapUsage(share.bytes(), 0, 0);
       assertDoesNotThrow(() -> share.loadCheck(0).accept(full));
       assertDoesNotThrow(() -> share.loadCheck(share.bytes()).accept(full));
@@ -29,7 +31,7 @@ class HeapShareTest {
 
   @Test
   void aStoreBeyondTheCeilingIsKeptUntilItGrowsInAFullHeap() {
-    HeapShare share = HeapShare.of(0, 256 * MIB);
+    HeapShare share = HeapShare.of(MemoryPlan.ofServer(256 * MIB));
     assertTrue(new HeapHeadroom(share, 0, bytes -> true).holds(220 * MIB, 0, false));
     assertTrue(new HeapHeadroom(share, 0, bytes -> false).holds(share.ceilingBytes(), 0, false));
     HeapHeadroom full = new HeapHeadroom(share, 220 * MIB, bytes -> false);
@@ -40,27 +42,30 @@ class HeapShareTest {
   @Test
   void aStoreThatGrowsFastNeedsRoomForTheEntriesUnderWay() {
     HeapHeadroom headroom =
-        new HeapHeadroom(HeapShare.of(0, 256 * MIB), 0, bytes -> bytes < 50 * MIB);
+        new HeapHeadroom(
+            HeapShare.of(MemoryPlan.ofServer(256 * MIB)), 0, bytes -> bytes < 50 * MIB);
     assertTrue(headroom.holds(150 * MIB, 40 * MIB, false));
     assertFalse(headroom.holds(160 * MIB, 100 * MIB, false));
   }
 
   @Test
   void aLowerShareDoesNotKeepAStoreFromOpening() {
-    assertEquals(1_024 * MIB, HeapShare.of(MIB, 2_048 * MIB).ceilingBytes());
+    assertEquals(
+        1_024 * MIB,
+        HeapShare.of(MemoryPlan.of(new MemoryPlan.Input(2_048 * MIB, 0, 0, MIB, 1)))
+            .ceilingBytes());
   }
 
   @Test
-  void aShareBeyondTheHeapIsRefusedAndANegativeOneIsNoLimit() {
-    ConfigException refused =
-        assertThrows(ConfigException.class, () -> HeapShare.of(512 * MIB, 256 * MIB));
-    assertTrue(refused.getMessage().contains("has only 256 MiB"), refused.getMessage());
-    assertEquals(HeapShare.UNLIMITED, HeapShare.of(-1, 256 * MIB));
+  void aNegativeShareIsNoLimit() {
+    assertEquals(
+        HeapShare.UNLIMITED,
+        HeapShare.of(BalsaConfig.builder().set(LimitSettings.HEAP_SHARE_BYTES, -1L).build()));
   }
 
   @Test
   void aMemberWithPeersNeedsRoomForWhatTheySendBeforeItAppliesAnything() {
-    HeapShare share = HeapShare.of(0, 64 * MIB);
+    HeapShare share = HeapShare.of(MemoryPlan.ofServer(64 * MIB));
     HeapHeadroom restarted = new HeapHeadroom(share, 30 * MIB, bytes -> bytes < 10 * MIB);
     assertFalse(restarted.holds(30 * MIB, 0, true));
     assertTrue(restarted.holds(32 * MIB, 0, false), "alone, it refuses the writes itself");
