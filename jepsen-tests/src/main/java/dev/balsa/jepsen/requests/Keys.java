@@ -10,9 +10,14 @@ import java.util.stream.Stream;
 /** The keys of the store, and random choices among them. */
 final class Keys {
   /** Numbered keys with a prefix, whose values usually have one size. */
-  record Group(ByteString prefix, int keys, int valueBytes, boolean leased) {
+  record Group(ByteString prefix, int keys, int valueBytes, boolean leased, int suffixBytes) {
+
+    Group(ByteString prefix, int keys, int valueBytes, boolean leased) {
+      this(prefix, keys, valueBytes, leased, 0);
+    }
+
     ByteString key(int number) {
-      String digits = String.format(Locale.ROOT, "%06d", number);
+      String digits = String.format(Locale.ROOT, "%06d", number) + "s".repeat(suffixBytes);
       return ByteString.copyFrom(prefix.concat(ByteString.copyFromUtf8(digits)).toByteArray());
     }
 
@@ -36,6 +41,9 @@ final class Keys {
 
   /** Keys that share this many bytes take about a sixth of their length in the heap. */
   private static final int LONG_PREFIX_BYTES = 1_000;
+
+  /** Keys cannot share what follows their number. */
+  private static final int SUFFIX_BYTES = 1_000;
 
   /** They sort after all others, so that deleting from one of them on leaves the groups. */
   private static final List<ByteString> FEW =
@@ -66,6 +74,11 @@ final class Keys {
     groups.add(longKeys);
     int tinyKeys = (int) Math.max(1, 2_000 * setup.factor());
     groups.add(new Group(ByteString.copyFromUtf8("n/"), tinyKeys, 10, true));
+    if (setup.has(Setup.Feature.CROWDED)) {
+      // Three quarters of a share, which leaves the steps room below the limit for writes.
+      int keys = (int) (setup.heapBytes() / 4 * 3 / 4 / (SUFFIX_BYTES + 30));
+      groups.add(new Group(ByteString.copyFromUtf8("s/"), keys, 10, false, SUFFIX_BYTES));
+    }
   }
 
   List<Group> groups() {

@@ -68,7 +68,7 @@ final class Members implements AutoCloseable {
             ? "exec '%s' %s -XX:+ExitOnOutOfMemoryError -cp '%s/*:%s' %s"
                 .formatted(
                     Path.of(System.getProperty("java.home"), "bin", "java"),
-                    options,
+                    options + " -D" + Host.CROWDED + "=" + setup.has(Feature.CROWDED),
                     server.resolve("target/launch/lib"),
                     Host.class.getProtectionDomain().getCodeSource().getLocation().getPath(),
                     Host.class.getName())

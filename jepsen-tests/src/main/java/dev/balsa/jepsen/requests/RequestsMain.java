@@ -47,7 +47,8 @@ public final class RequestsMain implements Callable<Integer> {
   @Option(
       names = "--features",
       split = ",",
-      description = "none, or of embedded, join, tls, users, backups; by default the seed's.")
+      description =
+          "none, or of embedded, join, tls, users, backups, audit, crowded; by default the seed's.")
   private List<String> features;
 
   @Option(names = "--steps", split = ",", description = "Only these kinds of steps.")

@@ -84,6 +84,7 @@ final class Round {
       counts.merge(next.getKey(), 1, Integer::sum);
       supervise(worker, session, "step " + number + ", " + next.getKey(), next.getValue());
     }
+    supervise(worker, session, "accounts", new Step(List.of(), AccountCheck::run));
     supervise(worker, session, "last start", new Step(List.of(), Round::restart));
     supervise(worker, session, "audit", steps.audit());
   }

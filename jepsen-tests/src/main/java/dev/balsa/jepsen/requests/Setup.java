@@ -20,7 +20,12 @@ record Setup(Path checkout, int members, int heapMiB, double factor, Set<Feature
     TLS,
     USERS,
     BACKUPS,
-    AUDIT
+    AUDIT,
+    /**
+     * The keys nearly fill the share, and a host holds the heap that its member leaves. Never
+     * drawn.
+     */
+    CROWDED
   }
 
   /** The features of a round: each even round has those that the next one lacks. */
@@ -28,7 +33,7 @@ record Setup(Path checkout, int members, int heapMiB, double factor, Set<Feature
     Dice dice = new Dice(seed / 2);
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     Stream.of(Feature.values())
-        .filter(feature -> dice.oneIn(2) == (seed % 2 == 0))
+        .filter(feature -> feature != Feature.CROWDED && dice.oneIn(2) == (seed % 2 == 0))
         .forEach(features::add);
     return features;
   }

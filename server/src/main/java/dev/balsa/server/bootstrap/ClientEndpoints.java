@@ -59,7 +59,7 @@ public final class ClientEndpoints implements AutoCloseable {
     ClientPort port = listen == null ? null : openPort(platform, listen, api, apart ? null : pages);
     HttpPort http = null;
     try {
-      http = apart ? HttpPort.forClients(forHttp, listen, api, pages) : null;
+      http = apart ? HttpPort.forClients(forHttp, listen, port, api, pages) : null;
       if (platform.inProcessAddress().isEmpty()) {
         return new ClientEndpoints(port, null, http, pages);
       }

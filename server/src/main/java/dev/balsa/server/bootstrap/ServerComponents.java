@@ -6,6 +6,7 @@ import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.api.audit.AuditLog;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.CallObservers;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.console.Console;
 import dev.balsa.server.api.console.ConsoleSettings;
 import dev.balsa.server.api.pages.HttpPages;
@@ -178,6 +179,7 @@ public final class ServerComponents implements AutoCloseable {
     var unused = environment.failure().thenAccept(member.failure()::complete);
     MemberApi memberApi = member.api();
     GaugeBindings.connect(metrics, member, config);
+    MemoryAccount memory = MemorySetup.open(config, member, metrics);
     BootstrapDefrag.run(config, memberApi.maintenance());
 
     // Health checks and metrics are served while the member waits for a majority.
@@ -203,9 +205,9 @@ public final class ServerComponents implements AutoCloseable {
     rootUser.run(member, cancelled);
     ExposureCheck.run(config, memberApi.authority().isEnabled(), peerPort != null);
 
+    CallObservers observers = new CallObservers(tracing, audit);
     ApiServices api =
-        new ApiServices(
-            memberApi, settings, metrics, environment.clock(), new CallObservers(tracing, audit));
+        new ApiServices(memberApi, settings, metrics, environment.clock(), observers, memory);
     if (platform.listens() && hasConsole(config)) {
       pages.show(
           Console.open(

@@ -18,13 +18,11 @@ import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.ApplyRules;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
-import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.command.FormatProto.Release;
 import dev.balsa.server.state.history.EntryClock;
@@ -48,12 +46,6 @@ import java.util.function.LongSupplier;
  * member.
  */
 public final class Member implements AutoCloseable {
-
-  /**
-   * Extra election timeouts that a member waits in a cluster with etcd members, so that these stand
-   * for election first: etcd draws its timeout from one to two.
-   */
-  private static final int ETCD_HEAD_START = 2;
 
   private static final Log LOG = Log.of(Member.class);
 
@@ -325,15 +317,7 @@ public final class Member implements AutoCloseable {
 
   private RaftNode<CommandOutcome, View> buildNode(
       NodeConfig config, EtcdMode etcdMode, Environment environment, RestoredState restored) {
-    RaftConfig raft =
-        RaftConfig.builder(start.memberId())
-            .electionTicks(config.electionTicks())
-            .electionSpreadTicks(config.electionSpreadTicks())
-            .heartbeatTicks(config.heartbeatTicks())
-            .maxInflightBytes(MemoryPlan.INFLIGHT_BYTES)
-            .batchedLearners(MemberIds::isObserver)
-            .patienceTicks(etcdMode.isOn() ? ETCD_HEAD_START * config.electionTicks() : 0)
-            .build();
+    RaftConfig raft = config.raft(start.memberId(), etcdMode.isOn());
     EntryClock clock =
         new EntryClock(
             environment.clock(), data -> !etcdMode.isOn() || ApplyRules.finishesMove(data));

@@ -1,8 +1,10 @@
 package dev.balsa.server.member;
 
+import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.node.LogMemory;
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.platform.memory.MemoryPlan;
+import dev.balsa.server.state.apply.MemberIds;
 
 /**
  * The settings of a running member.
@@ -56,6 +58,12 @@ public record NodeConfig(
    * is small by comparison.
    */
   private static final int SPREAD_PART = 4;
+
+  /**
+   * Extra election timeouts that a member waits in a cluster with etcd members, so that these stand
+   * for election first: etcd draws its timeout from one to two.
+   */
+  private static final int ETCD_HEAD_START = 2;
 
   /** How far applying may fall behind before requests are refused; etcd's number. */
   public static final long DEFAULT_MAX_APPLY_LAG = 5_000;
@@ -153,6 +161,17 @@ public record NodeConfig(
   /** The bytes of the requests that may wait for their outcome at once. */
   public long maxPendingBytes() {
     return Math.max(memory.pendingWriteBytes(), 2L * maxRequestBytes);
+  }
+
+  RaftConfig raft(long memberId, boolean besideEtcd) {
+    return RaftConfig.builder(memberId)
+        .electionTicks(electionTicks())
+        .electionSpreadTicks(electionSpreadTicks())
+        .heartbeatTicks(heartbeatTicks())
+        .maxInflightBytes(MemoryPlan.INFLIGHT_BYTES)
+        .batchedLearners(MemberIds::isObserver)
+        .patienceTicks(besideEtcd ? ETCD_HEAD_START * electionTicks() : 0)
+        .build();
   }
 
   LogMemory logMemory() {

@@ -92,6 +92,9 @@ final class BannedCalls implements Rule {
   /** Classes of the process itself, which need a thread before or after the environment exists. */
   private static final Set<String> WITH_THREADS = Set.of("LineQueue", "Shutdown", "BalsaServer");
 
+  /** One class of the server and one of the client, so that the sizes are added up somewhere. */
+  private static final Set<String> KNOW_THE_HEAP = Set.of("JvmHeap", "DirectMemory");
+
   /** The packages of the client that run in the simulator. */
   private static final Set<String> CLIENT_PACKAGES =
       Set.of("dev.balsa.client", "dev.balsa.client.recipes", "dev.balsa.client.discovery");
@@ -133,6 +136,20 @@ final class BannedCalls implements Rule {
 
   @Override
   public List<Violation> check(SourceFile file) {
+    List<Violation> violations = new ArrayList<>(checkEnvironment(file));
+    boolean product = MODULES.contains(file.module()) || file.module().startsWith("client");
+    if (file.isMain()
+        && product
+        && !KNOW_THE_HEAP.contains(file.className())
+        && file.code().contains("maxMemory")) {
+      violations.addAll(
+          file.violations(
+              Pattern.compile("maxMemory"), "banned call: take the size from MemoryPlan"));
+    }
+    return violations;
+  }
+
+  private static List<Violation> checkEnvironment(SourceFile file) {
     if (isSimulatedClient(file)) {
       return checkClient(file);
     }

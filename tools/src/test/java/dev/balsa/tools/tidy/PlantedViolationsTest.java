@@ -266,4 +266,14 @@ class PlantedViolationsTest {
             .formatted(className, caught, block);
     assertEquals(violations, new ErrorBoundaries().check(SourceFile.of(path, text)).size());
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"server", "client", "mvcc"})
+  void detectsASizeThatIsTakenFromTheHeap(String module) {
+    assertEquals(
+        1,
+        new BannedCalls()
+            .check(inMethod(module, "dev.balsa." + module, "long size = jvm.maxMemory() / 8;"))
+            .size());
+  }
 }

@@ -30,14 +30,16 @@ public record ApiContext(
     Clock clock,
     CallObservers observers,
     UsageMeter usage,
-    PiecewiseResponses piecewise) {
+    PiecewiseResponses piecewise,
+    MemoryAccount memory) {
 
   public ApiContext(
       MemberApi memberApi,
       ApiSettings settings,
       Metrics metrics,
       Clock clock,
-      CallObservers observers) {
+      CallObservers observers,
+      MemoryAccount memory) {
     this(
         memberApi,
         new CallAuthorizer(memberApi.cluster(), memberApi.reads(), memberApi.authority()),
@@ -47,7 +49,8 @@ public record ApiContext(
         clock,
         observers,
         new UsageMeter(memberApi.authority(), clock::nanoTime),
-        new PiecewiseResponses(memberApi.background(), clock));
+        new PiecewiseResponses(memberApi.background(), clock, memory),
+        memory);
   }
 
   public ClusterView cluster() {

@@ -3,7 +3,8 @@ package dev.balsa.server.api.calls;
 import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.platform.env.BackgroundExecutor;
 import dev.balsa.server.platform.env.Clock;
-import dev.balsa.server.storage.store.HeapHeadroom;
+import dev.balsa.server.platform.memory.JvmHeap;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -37,18 +38,31 @@ public final class PiecewiseResponses {
 
   private final LongReads steps;
   private final Clock clock;
+  private final MemoryAccount memory;
+  private final long wholeBytes;
   private final Set<Holder> open = ConcurrentHashMap.newKeySet();
 
   /** The heap that is promised to responses that are being gathered. */
   private final AtomicLong reservedBytes = new AtomicLong();
 
-  PiecewiseResponses(BackgroundExecutor background, Clock clock) {
+  PiecewiseResponses(BackgroundExecutor background, Clock clock, MemoryAccount memory) {
+    this.memory = memory;
+    this.wholeBytes = memory.plan().wholeResponseBytes(Runtime.getRuntime().availableProcessors());
     this.clock = clock;
     this.steps =
         new LongReads(
             background::executeLongRead,
             clock::nanoTime,
             Runtime.getRuntime().availableProcessors());
+  }
+
+  MemoryPlan plan() {
+    return memory.plan();
+  }
+
+  /** The largest response that is read in one go, which saves measuring it. */
+  long wholeBytes() {
+    return wholeBytes;
   }
 
   long now() {
@@ -68,13 +82,16 @@ public final class PiecewiseResponses {
     open.remove(response);
   }
 
-  /** Reserves heap for a response that is needed in one piece. */
+  /**
+   * Reserves heap for a response that is needed in one piece. That is the application's memory, so
+   * it is outside the budget.
+   */
   Reservation reserve(long bytes) {
-    if (bytes > Runtime.getRuntime().maxMemory()) {
+    if (bytes > plan().heapBytes()) {
       return Reservation.TOO_LARGE;
     }
     long all = reservedBytes.addAndGet(bytes);
-    if (all <= Runtime.getRuntime().maxMemory() && HeapHeadroom.isFree(all)) {
+    if (all <= plan().heapBytes() && (all <= plan().workBytes() || JvmHeap.hasRoom(all))) {
       return Reservation.GRANTED;
     }
     release(bytes);
@@ -89,5 +106,6 @@ public final class PiecewiseResponses {
   public void tick(long nowNanos) {
     // The order in which calls end does not matter.
     open.forEach(response -> response.checkStall(nowNanos));
+    memory.unread().resumeStarved(); // other kinds of work may have made room
   }
 }

@@ -142,7 +142,7 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
   }
 
   private Runnable measure() {
-    long heap = Runtime.getRuntime().maxMemory();
+    long heap = shared.plan().heapBytes();
     size = message.measure(Math.min(Integer.MAX_VALUE, sink == null ? heap / 2 : Long.MAX_VALUE));
     if (size == PiecewiseMessage.UNMEASURED) {
       return null;

@@ -17,16 +17,6 @@ import java.util.function.LongFunction;
  */
 final class StoreResponder {
 
-  /**
-   * The largest response that is read in one go, which saves measuring it. Each core may be reading
-   * one.
-   */
-  private static final long MAX_WHOLE_BYTES =
-      Math.min(
-          32 << 20,
-          Runtime.getRuntime().maxMemory()
-              / (8L * Math.max(4, Runtime.getRuntime().availableProcessors())));
-
   /** The reads of a write stay on the connection's event loop up to this many keys. */
   private static final int SHORT_KEYS = 256;
 
@@ -46,7 +36,7 @@ final class StoreResponder {
     this.shared = shared;
     this.call = call;
     this.read = read;
-    long room = MAX_WHOLE_BYTES;
+    long room = shared.wholeBytes();
     if (call.transport() instanceof PieceSink sink && sink.prefersPieces()) {
       room = 0;
     } else if (call.unread() != null) {
@@ -59,7 +49,10 @@ final class StoreResponder {
   static void answerWrite(
       PiecewiseResponses shared, UnaryCall call, ResponseHeaderBytes header, ResultReader reader) {
     StoreResponder responder =
-        new StoreResponder(shared, call, bytes -> KvResponses.read(header, reader, bytes));
+        new StoreResponder(
+            shared,
+            call,
+            bytes -> KvResponses.read(header, reader, bytes, shared.plan().readBufferBytes()));
     if (reader.visitsAtMost(SHORT_KEYS)) {
       responder.answer();
     } else {

@@ -1,6 +1,5 @@
 package dev.balsa.server.api.calls;
 
-import dev.balsa.server.platform.env.RequestHeap;
 import io.grpc.Attributes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * <p>Reads whose responses have no room wait, and so do all requests that arrive while the
  * connection is at its limit. A write that is under way cannot wait or be repeated, so its response
- * may exceed the limits, up to twice the one for all connections.
+ * may exceed the limits, as far as the {@link MemoryAccount} has room.
  */
 public final class UnreadResponseLimit {
 
@@ -47,10 +46,7 @@ public final class UnreadResponseLimit {
   /** The unread bytes of all connections of a member. Thread-safe. */
   public static final class Total {
 
-    private static final int SHARE_OF_HEAP = 4;
-
-    private final long maxBytes;
-    private final AtomicLong bytes = new AtomicLong();
+    private final MemoryAccount.Pool pool;
 
     private final AtomicLong waitingCalls = new AtomicLong();
 
@@ -59,24 +55,28 @@ public final class UnreadResponseLimit {
     /** The connections that wait for the reserve, in the order of their arrival. */
     private final Queue<UnreadResponseLimit> starved = new ConcurrentLinkedQueue<>();
 
-    /**
-     * @param maxBytes how much all clients together may leave unread
-     */
-    public Total(long maxBytes) {
-      this.maxBytes = maxBytes;
+    Total(MemoryAccount.Pool pool) {
+      this.pool = pool;
     }
 
-    /**
-     * A quarter of the {@link RequestHeap}: Netty's buffers may take as much memory again as the
-     * heap.
-     */
-    public static Total forThisJvm() {
-      return new Total(RequestHeap.bytes() / SHARE_OF_HEAP);
+    /** The last third of the pool is the reserve. */
+    private long maxBytes() {
+      return pool.maxBytes() / 3 * 2;
+    }
+
+    /** Resumes the calls of connections that wait for the reserve, as far as it has room. */
+    @SuppressWarnings("ReferenceEquality")
+    void resumeStarved() {
+      UnreadResponseLimit tried = null;
+      for (var next = starved.peek(); next != null && next != tried; next = starved.peek()) {
+        next.resumeWaiters();
+        tried = next;
+      }
     }
 
     /** The number of unread bytes. */
     public long bytes() {
-      return bytes.get();
+      return pool.usedBytes();
     }
 
     /** The number of calls that wait for their clients to read. */
@@ -86,11 +86,12 @@ public final class UnreadResponseLimit {
 
     /** Counts more bytes, unless that exceeds one of the two limits. */
     private boolean tryAdd(long ofConnection, long more) {
-      long sum = bytes.addAndGet(more);
-      if (ofConnection == 0 || (ofConnection + more <= maxBytes / 2 && sum <= maxBytes)) {
+      pool.add(more);
+      long maxBytes = maxBytes();
+      if (ofConnection == 0 || (ofConnection + more <= maxBytes / 2 && bytes() <= maxBytes)) {
         return true;
       }
-      bytes.addAndGet(-more);
+      pool.add(-more);
       return false;
     }
   }
@@ -139,7 +140,7 @@ public final class UnreadResponseLimit {
 
   /** Whether the client has to read responses before its next request is served. */
   boolean isFull() {
-    return bytes.get() >= total.maxBytes / 2;
+    return bytes.get() > 0 && bytes.get() >= total.maxBytes() / 2;
   }
 
   /** The number of unread bytes. */
@@ -149,7 +150,7 @@ public final class UnreadResponseLimit {
 
   /** What the limit of all connections leaves. */
   long roomOfAll() {
-    return total.maxBytes - total.bytes();
+    return total.maxBytes() - total.bytes();
   }
 
   /** A number that changes whenever the client has read a counted response or a piece of one. */
@@ -180,7 +181,9 @@ public final class UnreadResponseLimit {
       return false;
     }
     long others = total.reserveBytes.getAndAdd(responseBytes);
-    if (others > 0 && others + responseBytes > total.maxBytes / 2) {
+    if (others > 0
+        && (others + responseBytes > total.maxBytes() / 2
+            || total.bytes() + responseBytes > total.pool.maxBytes())) {
       total.reserveBytes.addAndGet(-responseBytes);
       return true;
     }
@@ -191,11 +194,12 @@ public final class UnreadResponseLimit {
   /** Counts the response of a request that cannot be repeated; false if it has to be dropped. */
   synchronized boolean addExecuted(long responseBytes) {
     if (lacksReserve(responseBytes)
-        || (bytes.get() > total.maxBytes / SMALL_SHARE && total.bytes() / 2 > total.maxBytes)) {
+        || (bytes.get() > total.maxBytes() / SMALL_SHARE
+            && total.bytes() > total.pool.maxBytes())) {
       return false;
     }
     bytes.addAndGet(responseBytes);
-    total.bytes.addAndGet(responseBytes);
+    total.pool.add(responseBytes);
     return true;
   }
 
@@ -212,7 +216,7 @@ public final class UnreadResponseLimit {
   void cancel(Waiter call) {
     if (dequeue(call)) {
       resumeWaiters(); // smaller responses behind it may fit
-      resumeStarved();
+      total.resumeStarved();
     }
   }
 
@@ -261,18 +265,6 @@ public final class UnreadResponseLimit {
     isStarved = starved;
   }
 
-  /** Resumes the calls of connections that wait for the reserve, as far as it has room. */
-  @SuppressWarnings("ReferenceEquality")
-  private void resumeStarved() {
-    UnreadResponseLimit tried = null;
-    for (var next = total.starved.peek();
-        next != null && next != tried;
-        next = total.starved.peek()) {
-      next.resumeWaiters();
-      tried = next;
-    }
-  }
-
   /** The response was sent or dropped. */
   public void remove(long responseBytes) {
     progressed();
@@ -281,9 +273,9 @@ public final class UnreadResponseLimit {
         total.reserveBytes.addAndGet(-fromReserve);
         fromReserve = 0;
       }
-      total.bytes.addAndGet(-responseBytes);
+      total.pool.add(-responseBytes);
     }
-    resumeStarved();
+    total.resumeStarved();
     resumeWaiters();
     Waiting next = waiting.get();
     if (next != null && isEndOf(next)) {

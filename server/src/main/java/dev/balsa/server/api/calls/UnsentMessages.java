@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The messages that the streams of one connection have not sent yet. A stream stops at a few of
  * them, but each may be large, and there may be thousands of streams. So all share a {@link
- * MemoryPool}: a stream without room in it pauses, and meanwhile the streams whose clients read
- * nothing are reset. Thread-safe.
+ * MemoryAccount.Pool}: a stream without room in it pauses, and meanwhile the streams whose clients
+ * read nothing are reset. Thread-safe.
  */
 public final class UnsentMessages {
   public static final Attributes.Key<UnsentMessages> ATTRIBUTE =
@@ -40,14 +40,14 @@ public final class UnsentMessages {
     void resetIfStalled();
   }
 
-  /** What the connections of a port share. */
+  /** What the connections of a member share. */
   public static final class Shared {
-    private final MemoryPool pool;
+    private final MemoryAccount.Pool pool;
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
     private final AtomicLong searches = new AtomicLong();
 
-    public Shared(long maxBytes) {
-      pool = new MemoryPool(maxBytes);
+    Shared(MemoryAccount.Pool pool) {
+      this.pool = pool;
     }
 
     public long usedBytes() {

@@ -18,7 +18,9 @@ public final class WaitingCalls {
   private static final int USUAL_NAME_BYTES = 1 << 10;
 
   /** A name is in memory about ten times: in the call's key, its transactions and its watcher. */
-  private final long maxLongNameBytes = Runtime.getRuntime().maxMemory() / 8 / 10;
+  private static final int NAME_COPIES = 10;
+
+  private final MemoryAccount.Pool requests;
 
   private final AtomicLong longNameBytes = new AtomicLong();
 
@@ -26,6 +28,10 @@ public final class WaitingCalls {
   private final Map<UnaryCall, QueueAcquisition> calls = new ConcurrentHashMap<>();
 
   private volatile boolean stopped;
+
+  public WaitingCalls(MemoryAccount memory) {
+    requests = memory.requests();
+  }
 
   /**
    * Registers a waiting call.
@@ -48,12 +54,16 @@ public final class WaitingCalls {
   }
 
   private static long longNameBytes(QueueAcquisition acquisition) {
-    return acquisition.nameBytes() > USUAL_NAME_BYTES ? acquisition.nameBytes() : 0;
+    return acquisition.nameBytes() > USUAL_NAME_BYTES
+        ? (long) NAME_COPIES * acquisition.nameBytes()
+        : 0;
   }
 
+  /** All long names together count like the requests of one connection. */
   private boolean reserve(long bytes) {
     long others = longNameBytes.getAndAdd(bytes);
-    if (bytes == 0 || others == 0 || others + bytes <= maxLongNameBytes) {
+    if (bytes == 0 || others == 0 || requests.hasRoom(others, bytes)) {
+      requests.add(bytes);
       return true;
     }
     longNameBytes.addAndGet(-bytes);
@@ -65,6 +75,7 @@ public final class WaitingCalls {
     QueueAcquisition acquisition = calls.remove(call);
     if (acquisition != null) {
       longNameBytes.addAndGet(-longNameBytes(acquisition));
+      requests.add(-longNameBytes(acquisition));
     }
     return acquisition;
   }

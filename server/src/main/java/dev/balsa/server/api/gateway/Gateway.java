@@ -22,9 +22,6 @@ public final class Gateway {
   /** Larger messages are converted from and to JSON in the background. */
   static final int LARGE_BYTES = 64 << 10;
 
-  /** A message takes about five times its size while it is converted, and counts only once. */
-  private static final int HEAP_BYTES_PER_CONVERTER = 128 << 20;
-
   /** The response to a body that is not UTF-8: decoded, different names could become equal. */
   public static final String NOT_TEXT =
       JsonMessages.error(
@@ -45,9 +42,7 @@ public final class Gateway {
   public Gateway(ApiServices api) {
     this.api = api;
     this.routes = new Routes(api.services(), api.unknownMethods());
-    this.converters =
-        new BackgroundQueue(
-            api::execute, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONVERTER);
+    this.converters = new BackgroundQueue(api::execute, api.memory().plan().maxJsonConversions());
   }
 
   /** Whether a path belongs to the gateway, even if no method has it. */

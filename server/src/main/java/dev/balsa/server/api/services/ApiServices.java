@@ -6,6 +6,7 @@ import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.CallObservers;
 import dev.balsa.server.api.calls.CallPolicy;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.calls.MethodBinder;
 import dev.balsa.server.api.calls.OpenStreams;
 import dev.balsa.server.api.calls.PiecewiseResponses;
@@ -14,6 +15,8 @@ import dev.balsa.server.api.calls.WaitingCalls;
 import dev.balsa.server.api.top.UsageMeter;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.memory.JvmHeap;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.auth.Credentials;
 import io.grpc.Attributes;
@@ -35,7 +38,8 @@ import java.util.stream.Collectors;
 public final class ApiServices {
 
   private final OpenStreams streams;
-  private final WaitingCalls waiting = new WaitingCalls();
+  private final WaitingCalls waiting;
+  private final MemoryAccount memory;
   private final HealthService health = new HealthService();
   private final ApiSettings settings;
   private final UsageMeter usage;
@@ -61,10 +65,31 @@ public final class ApiServices {
       Metrics metrics,
       Clock clock,
       CallObservers observers) {
+    this(
+        memberApi,
+        settings,
+        metrics,
+        clock,
+        observers,
+        new MemoryAccount(MemoryPlan.ofServer(JvmHeap.maxBytes()), () -> 0));
+  }
+
+  /**
+   * @param memory counts the work of these services and of their ports
+   */
+  public ApiServices(
+      MemberApi memberApi,
+      ApiSettings settings,
+      Metrics metrics,
+      Clock clock,
+      CallObservers observers,
+      MemoryAccount memory) {
+    this.memory = memory;
+    this.waiting = new WaitingCalls(memory);
     this.traced = observers.tracing() != null;
     this.clock = clock;
     this.background = memberApi.background()::execute;
-    ApiContext context = new ApiContext(memberApi, settings, metrics, clock, observers);
+    ApiContext context = new ApiContext(memberApi, settings, metrics, clock, observers, memory);
     this.usage = context.usage();
     this.piecewise = context.piecewise();
     this.authorizer = context.authorizer();
@@ -106,6 +131,11 @@ public final class ApiServices {
   /** Checks the credentials of callers. */
   public CallAuthorizer authorizer() {
     return authorizer;
+  }
+
+  /** The memory of the work under way. */
+  public MemoryAccount memory() {
+    return memory;
   }
 
   /** The services. */

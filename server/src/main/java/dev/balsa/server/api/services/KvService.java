@@ -174,7 +174,11 @@ final class KvService {
       if (outline instanceof OpResult.TxnResult txn) {
         context.metrics().mvcc.transaction(txn.results().size(), 0, 0);
       }
-      return KvResponses.read(context.headers().at(outline.revision()), reader, wholeBytes);
+      return KvResponses.read(
+          context.headers().at(outline.revision()),
+          reader,
+          wholeBytes,
+          context.memory().plan().readBufferBytes());
     }
   }
 

@@ -49,9 +49,6 @@ final class MaintenanceService {
 
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** A snapshot under way takes about an eighth of this, also while its client does not read. */
-  private static final int HEAP_BYTES_PER_SNAPSHOT = 8 << 20;
-
   private final SnapshotQueue snapshots;
 
   private final ApiContext context;
@@ -59,8 +56,7 @@ final class MaintenanceService {
 
   MaintenanceService(ApiContext context) {
     this.context = context;
-    this.snapshots =
-        new SnapshotQueue(context, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_SNAPSHOT);
+    this.snapshots = new SnapshotQueue(context);
     this.reads = new ReadPath(context);
   }
 

@@ -56,7 +56,7 @@ final class RangePages implements PiecewiseResponses.Holder {
     this.context = context;
     this.call = call;
     try (ResultReader reader = view.read(range)) {
-      this.cursor = reader.cursor(reader.outline(), KvResponses.SORT_BYTES);
+      this.cursor = reader.cursor(reader.outline(), context.memory().plan().readBufferBytes());
       this.headerRevision = reader.outline().revision();
       this.revision = range.revision() > 0 ? range.revision() : headerRevision;
       this.pin = view.pin(revision);

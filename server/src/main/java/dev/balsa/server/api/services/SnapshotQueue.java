@@ -10,12 +10,15 @@ import java.util.function.Consumer;
 
 /** Lets a limited number of clients save a snapshot at once; the others wait. Thread-safe. */
 final class SnapshotQueue {
+  /** What a snapshot under way takes, also while its client does not read. */
+  private static final int SNAPSHOT_BYTES = 1 << 20;
+
   private final ApiContext context;
   private final FairSemaphore running;
 
-  SnapshotQueue(ApiContext context, long maxRunning) {
+  SnapshotQueue(ApiContext context) {
     this.context = context;
-    this.running = new FairSemaphore(maxRunning);
+    this.running = new FairSemaphore(context.memory().plan().maxSnapshots());
   }
 
   /**
@@ -45,6 +48,8 @@ final class SnapshotQueue {
   }
 
   private void start(StreamCall call, Consumer<Runnable> onReady) {
+    context.memory().addOverhead(SNAPSHOT_BYTES);
+    call.onEnd(() -> context.memory().addOverhead(-SNAPSHOT_BYTES));
     try {
       SnapshotStream stream = SnapshotStream.start(context, call);
       onReady.accept(stream::proceed);

@@ -1,7 +1,6 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.raft.node.CloseSteps;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.platform.env.HeapProbe;
@@ -40,13 +39,16 @@ public final class ClientPort implements AutoCloseable {
   private final List<String> endpoints;
   private final EventLoops loops;
   private final ApiServices api;
+  private final Connections connections;
   private final Future<?> ticks;
 
   private ClientPort(
       ListenSettings settings,
       List<OpenListeners> openListeners,
       EventLoops loops,
-      ApiServices api) {
+      ApiServices api,
+      Connections connections) {
+    this.connections = connections;
     this.openListeners = List.copyOf(openListeners);
     this.addresses = new ArrayList<>();
     this.endpoints = new ArrayList<>();
@@ -59,6 +61,10 @@ public final class ClientPort implements AutoCloseable {
             .group()
             .next()
             .scheduleAtFixedRate(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
+  }
+
+  Connections connections() {
+    return connections;
   }
 
   private void tick() {
@@ -117,34 +123,21 @@ public final class ClientPort implements AutoCloseable {
   public static ClientPort open(
       ListenSettings settings, ApiServices api, HttpPages pages, Optional<Executor> calls)
       throws IOException {
-    return open(settings, api, pages, calls, UnreadResponseLimit.Total.forThisJvm());
-  }
-
-  /**
-   * The same with another limit for unread responses.
-   *
-   * @throws IOException if one of the addresses cannot be listened on; none is open then
-   */
-  static ClientPort open(
-      ListenSettings settings,
-      ApiServices api,
-      HttpPages pages,
-      Optional<Executor> calls,
-      UnreadResponseLimit.Total unread)
-      throws IOException {
+    Connections connections = new Connections(api.authorizer(), api.memory());
     EventLoops loops =
         new EventLoops(Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()));
     List<OpenListeners> openListeners = new ArrayList<>();
     try {
       SocketFiles.clear(Listener.addresses(settings.listeners()));
-      GrpcServerFactory factory = new GrpcServerFactory(settings, api, pages, loops, calls, unread);
+      GrpcServerFactory factory =
+          new GrpcServerFactory(settings, api, pages, loops, calls, connections);
       for (List<Listener> group : groups(settings.listeners())) {
         Server server = factory.create(group);
         openListeners.add(new OpenListeners(server, group));
         loops.sockets().start(server);
       }
       api.serving(true);
-      return new ClientPort(settings, openListeners, loops, api);
+      return new ClientPort(settings, openListeners, loops, api, connections);
     } catch (IOException | RuntimeException | Error e) {
       HeapProbe.awaitRoomAfter(e);
       openListeners.forEach(listening -> listening.server().shutdownNow());

@@ -2,7 +2,7 @@ package dev.balsa.server.api.transport;
 
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.FairSemaphore;
-import dev.balsa.server.api.calls.MemoryPool;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.Credentials;
 
@@ -24,10 +24,11 @@ final class ConnectionMemory {
   private final Connections port;
   private final String commonName;
 
-  /** The memory that this one is {@link #unverified} of; otherwise null. */
+  /** The memory that this one is {@link #unverified} or the {@link #reserve} of; otherwise null. */
   private final ConnectionMemory owner;
 
-  private MemoryPool pool;
+  private final MemoryAccount.Pool identifiedPool;
+  private MemoryAccount.Pool pool;
   private long heldBytes;
   private boolean identified;
 
@@ -38,19 +39,29 @@ final class ConnectionMemory {
    * @param commonName the name in the client's certificate; null if there is none
    */
   ConnectionMemory(Connections port, String commonName) {
-    this(port, commonName, null);
+    this(port, commonName, null, port.memory().requests());
   }
 
-  private ConnectionMemory(Connections port, String commonName, ConnectionMemory owner) {
+  private ConnectionMemory(
+      Connections port,
+      String commonName,
+      ConnectionMemory owner,
+      MemoryAccount.Pool identifiedPool) {
+    this.identifiedPool = identifiedPool;
     this.owner = owner;
     this.port = port;
     this.commonName = commonName;
-    this.pool = port.anonymousMemory();
+    this.pool = port.memory().anonymous();
   }
 
   /** Memory for the calls that may identify this connection, which its others cannot keep out. */
   ConnectionMemory unverified() {
-    return new ConnectionMemory(port, commonName, this);
+    return new ConnectionMemory(port, commonName, this, identifiedPool);
+  }
+
+  /** Memory for this connection's renewals and health checks, which no other calls can take. */
+  ConnectionMemory reserve() {
+    return new ConnectionMemory(port, commonName, this, port.memory().reserve());
   }
 
   FairSemaphore turns() {
@@ -59,7 +70,7 @@ final class ConnectionMemory {
 
   /** Whether clients should send little without being asked for it. */
   boolean isScarce() {
-    return port.userMemory().isHalfFull() || port.unverifiedMemory().isHalfFull();
+    return port.memory().requests().isHalfFull() || port.memory().unverified().isHalfFull();
   }
 
   /** Whether authentication is enabled, and the connection has shown no valid credentials. */
@@ -86,7 +97,10 @@ final class ConnectionMemory {
     }
     boolean anonymous = isAnonymous();
     boolean denied = anonymous && owner == null && !mayBeValid();
-    use(denied ? port.anonymousMemory() : anonymous ? port.unverifiedMemory() : port.userMemory());
+    use(
+        denied
+            ? port.memory().anonymous()
+            : anonymous ? port.memory().unverified() : identifiedPool);
     if (total > GUARANTEED_BYTES
         && (!pool.hasRoom(heldBytes, bytes) || (denied && total > ANONYMOUS_BYTES))) {
       return false;
@@ -101,7 +115,7 @@ final class ConnectionMemory {
     return port.authorizer().isBehind(presented);
   }
 
-  private void use(MemoryPool right) {
+  private void use(MemoryAccount.Pool right) {
     if (!right.equals(pool)) {
       pool.add(-heldBytes);
       right.add(heldBytes);

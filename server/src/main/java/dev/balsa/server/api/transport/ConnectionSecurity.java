@@ -56,10 +56,12 @@ record ConnectionSecurity(SSLSession session, String caller) {
                 new ReplyLoop(tasks, channel.eventLoop()::inEventLoop, tasks::schedule))
             .set(
                 UnsentMessages.ATTRIBUTE,
-                new UnsentMessages(rules.connections().unsent(), tasks::schedule))
+                new UnsentMessages(rules.connections().memory().unsent(), tasks::schedule))
             .set(SocketProgress.ATTRIBUTE, new TcpProgress(channel))
             .set(GrpcJavaCall.Handover.ATTRIBUTE, new GrpcJavaCall.Handover())
-            .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(rules.unread()));
+            .set(
+                UnreadResponseLimit.ATTRIBUTE,
+                new UnreadResponseLimit(rules.connections().memory().unread()));
     if (session != null) {
       attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
     }
@@ -80,7 +82,7 @@ record ConnectionSecurity(SSLSession session, String caller) {
                 .set(ReplyLoop.ATTRIBUTE, ReplyLoop.withoutThread(alarm))
                 .set(
                     UnsentMessages.ATTRIBUTE,
-                    new UnsentMessages(rules.connections().unsent(), alarm))
+                    new UnsentMessages(rules.connections().memory().unsent(), alarm))
                 .set(SocketProgress.ATTRIBUTE, new TcpProgress(channel))
                 .build());
   }

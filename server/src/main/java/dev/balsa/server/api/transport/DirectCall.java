@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.NoEffectTrailer;
 import dev.balsa.server.api.calls.ParsedRequest;
+import dev.balsa.server.api.calls.ShortageStatus;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Attributes;
@@ -53,6 +54,7 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
   private Listener<A> client;
   private Metadata headers;
   private byte[] request;
+  private int requestBytes;
 
   /** Null for writes, whose handlers use only the bytes. */
   private Q parsed;
@@ -86,6 +88,7 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
   @Override
   public void sendMessage(Q message) {
     request = ((MessageLite) message).toByteArray();
+    requestBytes = request.length;
     parsed = method.reads() ? message : null;
   }
 
@@ -98,7 +101,10 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
       return;
     }
     traceSending();
-    if (!Thread.currentThread().isInterrupted() && (method.reads() || calls.thread().isIdle())) {
+    if (!calls.hasRoom(this)) {
+      end(ShortageStatus.of(method.client().getFullMethodName()), null);
+    } else if (!Thread.currentThread().isInterrupted()
+        && (method.reads() || calls.thread().isIdle())) {
       serve();
     } else {
       try {
@@ -128,6 +134,10 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
       started.add(tracer);
     }
     tracers = started;
+  }
+
+  int requestBytes() {
+    return requestBytes;
   }
 
   private void serve() {

@@ -50,6 +50,7 @@ final class DirectCalls {
 
   private final Method[] methods;
   private final InProcessCalls thread;
+  private final InProcessAdmission admission;
   private final Set<DirectCall<?, ?>> pending = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private volatile boolean draining;
@@ -58,7 +59,8 @@ final class DirectCalls {
   /** Shared by all gets at the same revision and term; null before the first. */
   private volatile ResponseHeader lastHeader;
 
-  DirectCalls(ApiServices api, InProcessCalls thread) {
+  DirectCalls(ApiServices api, InProcessCalls thread, InProcessAdmission admission) {
+    this.admission = admission;
     this.thread = thread;
     methods =
         List.of(
@@ -135,7 +137,12 @@ final class DirectCalls {
     return aborted;
   }
 
+  boolean hasRoom(DirectCall<?, ?> call) {
+    return admission.hasRoom(call.requestBytes());
+  }
+
   void add(DirectCall<?, ?> call) {
+    admission.hold(call.requestBytes());
     pending.add(call);
     if (aborted) {
       call.abort(STOPPED);
@@ -143,6 +150,7 @@ final class DirectCalls {
   }
 
   void remove(DirectCall<?, ?> call) {
+    admission.release(call.requestBytes());
     pending.remove(call);
     if (draining && pending.isEmpty()) {
       drained.complete(null);

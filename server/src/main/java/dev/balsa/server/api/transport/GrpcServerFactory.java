@@ -1,7 +1,6 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.api.DirectMemory;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.config.BalsaConfig;
@@ -55,15 +54,13 @@ final class GrpcServerFactory {
   private final Optional<Executor> calls;
   private final Http1Settings http;
   private final Connections connections;
-  private final UnreadResponseLimit.Total unread;
+
   private final FastMethodRegistry shortMethods;
-  private final SpareBuffers spares =
-      new SpareBuffers(DirectMemory.isScarce() ? 0 : Runtime.getRuntime().maxMemory());
+  private final SpareBuffers spares;
 
   /**
    * @param pages null to serve only gRPC
    * @param calls runs the handlers of gRPC calls; empty for the event loop
-   * @param unread the unread responses of all clients
    */
   GrpcServerFactory(
       ListenSettings settings,
@@ -71,22 +68,21 @@ final class GrpcServerFactory {
       HttpPages pages,
       EventLoops loops,
       Optional<Executor> calls,
-      UnreadResponseLimit.Total unread) {
+      Connections connections) {
     this.settings = settings;
     this.api = api;
     this.loops = loops;
     this.calls = calls;
-    this.unread = unread;
-    this.connections = new Connections(api.authorizer());
+    this.spares =
+        new SpareBuffers(DirectMemory.isScarce() ? 0 : api.memory().plan().spareBufferBytes());
+    this.connections = connections;
     this.shortMethods =
         calls.isPresent()
             ? null
             : new FastMethodRegistry(
                 api.services(), api.metadataRead(), api.settings().maxReceiveBytes());
     this.http =
-        pages == null
-            ? null
-            : Http1Settings.of(HttpPolicy.of(settings.config()), api, pages, unread);
+        pages == null ? null : Http1Settings.of(HttpPolicy.of(settings.config()), api, pages);
   }
 
   /**
@@ -144,7 +140,6 @@ final class GrpcServerFactory {
         listener.secure() ? settings.tls() : null,
         http,
         connections,
-        unread,
         shortMethods,
         spares);
   }

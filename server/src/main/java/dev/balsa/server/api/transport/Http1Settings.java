@@ -47,14 +47,13 @@ record Http1Settings(
           + " expected";
 
   /** The pages, and the gateway if it is enabled. */
-  static Http1Settings of(
-      HttpPolicy policy, ApiServices api, HttpPages pages, UnreadResponseLimit.Total unread) {
+  static Http1Settings of(HttpPolicy policy, ApiServices api, HttpPages pages) {
     return new Http1Settings(
         pages,
         policy.gateway() ? new Gateway(api) : null,
         policy,
         bodyLimit(api.settings().maxReceiveBytes()),
-        unread);
+        api.memory().unread());
   }
 
   private static int bodyLimit(int maxReceiveBytes) {

@@ -39,6 +39,12 @@ final class HttpAdmission extends ChannelDuplexHandler {
   /** The turn of the latest large request; null if there has been none. */
   private LargeRequests.Turn turn;
 
+  /** The largest WebSocket message; 0 while the connection speaks HTTP. */
+  private int maxMessageBytes;
+
+  /** Whether the WebSocket message that is arriving has asked for a turn. */
+  private boolean hasAsked;
+
   HttpAdmission(ConnectionMemory memory, Channel channel, HttpTimeouts timeouts) {
     this.memory = memory;
     this.timeouts = timeouts;
@@ -51,9 +57,16 @@ final class HttpAdmission extends ChannelDuplexHandler {
     if (bodyBytes > RequestWindows.USUAL_BYTES && channel.config().isAutoRead()) {
       endTurn();
       channel.config().setAutoRead(false);
-      timeouts.requestPaused();
+      if (maxMessageBytes == 0) {
+        timeouts.requestPaused();
+      }
       turn = large.await(bodyBytes - arrivedBytes, this::resume);
     }
+  }
+
+  /** WebSocket messages follow. They have no timeouts, and their lengths are not announced. */
+  void upgraded(int maxBytes) {
+    maxMessageBytes = maxBytes;
   }
 
   /** Whether so much of a request has arrived that the rest should wait for its turn. */
@@ -62,7 +75,9 @@ final class HttpAdmission extends ChannelDuplexHandler {
   }
 
   private void resume() {
-    timeouts.requestResumed();
+    if (maxMessageBytes == 0) {
+      timeouts.requestResumed();
+    }
     channel.config().setAutoRead(true);
   }
 
@@ -92,6 +107,11 @@ final class HttpAdmission extends ChannelDuplexHandler {
     if (turn != null) {
       turn.allArrived();
     }
+    if (hasAsked && turn.isWaiting()) { // TLS had read the rest already
+      resume();
+      endTurn();
+    }
+    hasAsked = false;
     memory.release(heldBytes);
     heldBytes = 0;
     arrivedBytes = 0;
@@ -112,6 +132,11 @@ final class HttpAdmission extends ChannelDuplexHandler {
   /** No complete request is in memory any more. */
   void served() {
     endTurn();
+    releaseEarlier();
+  }
+
+  /** Only the request that has just arrived is in memory, and keeps its turn. */
+  void releaseEarlier() {
     memory.release(waitingBytes);
     waitingBytes = 0;
   }
@@ -150,6 +175,10 @@ final class HttpAdmission extends ChannelDuplexHandler {
     }
     if (memory.tryHold(arrivedBytes - heldBytes)) {
       heldBytes = arrivedBytes;
+      if (maxMessageBytes > 0 && !hasAsked && isRequestLarge() && channel.config().isAutoRead()) {
+        expect(maxMessageBytes);
+        hasAsked = true;
+      }
     } else {
       refuse(ctx);
     }

@@ -1,13 +1,15 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.raft.node.CloseSteps;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NettyEventLoops;
 import dev.balsa.server.platform.env.SocketFiles;
+import dev.balsa.server.platform.memory.JvmHeap;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.platform.tls.TlsServer;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
@@ -33,6 +35,14 @@ public final class HttpPort implements AutoCloseable {
   /** Probes and scrapes have at most a small body. */
   private static final int MAX_PROBE_BODY_BYTES = 64 << 10;
 
+  /** Monitoring has a little memory of its own, in a plan's base, so clients cannot keep it out. */
+  private static final int MONITORING_BYTES = 1 << 20;
+
+  /**
+   * A starting member answers on its client ports in this way, so it admits as many connections.
+   */
+  private static final MemoryPlan MONITORING = MemoryPlan.ofServer(JvmHeap.maxBytes());
+
   private final EventLoops loops = new EventLoops(1);
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final List<Channel> sockets = new ArrayList<>();
@@ -51,33 +61,33 @@ public final class HttpPort implements AutoCloseable {
    */
   public static HttpPort forMonitoring(List<Listener> listeners, TlsServer tls, HttpPages pages)
       throws IOException {
+    MemoryAccount memory = new MemoryAccount(MONITORING, MONITORING_BYTES);
     return open(
         listeners,
         tls,
-        new Http1Settings(
-            pages,
-            null,
-            HttpPolicy.DEFAULT,
-            MAX_PROBE_BODY_BYTES,
-            UnreadResponseLimit.Total.forThisJvm()),
-        new Connections(null));
+        new Http1Settings(pages, null, HttpPolicy.DEFAULT, MAX_PROBE_BODY_BYTES, memory.unread()),
+        new Connections(null, memory));
   }
 
   /**
    * Opens sockets for everything that the client port serves over HTTP/1.1.
    *
    * @param template the settings of the client port
+   * @param grpc that port, whose limits also cover these sockets
    * @throws IOException if one of the addresses cannot be listened on; none is open then
    */
   public static HttpPort forClients(
-      List<Listener> listeners, ListenSettings template, ApiServices api, HttpPages pages)
+      List<Listener> listeners,
+      ListenSettings template,
+      ClientPort grpc,
+      ApiServices api,
+      HttpPages pages)
       throws IOException {
     return open(
         listeners,
         template.tls(),
-        Http1Settings.of(
-            HttpPolicy.of(template.config()), api, pages, UnreadResponseLimit.Total.forThisJvm()),
-        new Connections(api.authorizer()));
+        Http1Settings.of(HttpPolicy.of(template.config()), api, pages),
+        grpc.connections());
   }
 
   private static HttpPort open(
@@ -100,14 +110,7 @@ public final class HttpPort implements AutoCloseable {
     for (Listener listener : listeners) {
       PortRules rules =
           new PortRules(
-              false,
-              listener.plain(),
-              listener.secure() ? tls : null,
-              http,
-              count,
-              null,
-              null,
-              null);
+              false, listener.plain(), listener.secure() ? tls : null, http, count, null, null);
       ChannelFuture bound =
           new ServerBootstrap()
               .group(loops.group())

@@ -26,9 +26,13 @@ public final class InProcessPort implements AutoCloseable {
   private final DirectCalls direct;
 
   private InProcessPort(
-      Server server, ApiServices api, SocketAddress address, InProcessCalls calls) {
+      Server server,
+      ApiServices api,
+      SocketAddress address,
+      InProcessCalls calls,
+      InProcessAdmission admission) {
     this.address = address;
-    this.direct = new DirectCalls(api, calls);
+    this.direct = new DirectCalls(api, calls, admission);
     this.server = server;
     this.api = api;
     this.calls = calls;
@@ -44,18 +48,20 @@ public final class InProcessPort implements AutoCloseable {
       SocketAddress address, ApiServices api, Environment environment, boolean ticks)
       throws IOException {
     InProcessCalls calls = new InProcessCalls(api, environment, ticks);
+    InProcessAdmission admission = new InProcessAdmission(api.memory());
     try {
       Server server =
           InProcessServerBuilder.forAddress(
                   address instanceof InProcessAddress own ? own.transport() : address)
               .executor(calls)
+              .intercept(admission)
               .addServices(api.services())
               .fallbackHandlerRegistry(api.unknownMethods())
               .addTransportFilter(new Connections())
               .build()
               .start();
       api.serving(true);
-      return new InProcessPort(server, api, address, calls);
+      return new InProcessPort(server, api, address, calls, admission);
     } catch (IOException | RuntimeException | Error e) {
       calls.close();
       throw e;

@@ -1,6 +1,5 @@
 package dev.balsa.server.api.transport;
 
-import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.platform.tls.TlsServer;
 
 /**
@@ -11,8 +10,6 @@ import dev.balsa.server.platform.tls.TlsServer;
  * @param tls null if connections with TLS are not served
  * @param http serves HTTP requests; null to refuse them
  * @param connections counts the open connections, including those of other ports
- * @param unread the unread gRPC responses of all clients, including those of other ports; null if
- *     gRPC is not served
  * @param fastMethods the methods that the {@link GrpcFastPath} serves; null for none
  * @param spares for large responses; null if gRPC is not served
  */
@@ -22,6 +19,5 @@ record PortRules(
     TlsServer tls,
     Http1Settings http,
     Connections connections,
-    UnreadResponseLimit.Total unread,
     FastMethodRegistry fastMethods,
     SpareBuffers spares) {}

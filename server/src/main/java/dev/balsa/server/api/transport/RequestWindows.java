@@ -54,7 +54,9 @@ final class RequestWindows {
   void arrived(ChannelHandlerContext ctx, Http2Stream stream, int frameBytes, long missingBytes)
       throws Http2Exception {
     LargeRequests.Turn turn = turns.isEmpty() ? null : turns.get(stream);
-    if (turn != null) {
+    if (turn != null && missingBytes <= 0) {
+      turn.allArrived();
+    } else if (turn != null) {
       turn.arrived(frameBytes);
     } else if (missingBytes > 0 && missingBytes > windows.windowSize(stream)) {
       resize(stream, 0);

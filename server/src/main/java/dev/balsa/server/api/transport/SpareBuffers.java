@@ -15,18 +15,14 @@ import java.util.List;
 final class SpareBuffers {
 
   private static final int BUFFER_BYTES = MessageChunks.MAX_CHUNK_BYTES;
-  private static final int MAX_BUFFERS = 16;
-
-  /** Direct memory is as limited as the heap, unless a JVM option says otherwise. */
-  private static final int HEAP_DIVISOR = 32;
 
   private final long limit;
 
   /** This list has one reference to each buffer, and a borrower a second one. Guarded by this. */
   private final List<ByteBuf> buffers = new ArrayList<>();
 
-  SpareBuffers(long heapBytes) {
-    limit = Math.min(MAX_BUFFERS, heapBytes / HEAP_DIVISOR / BUFFER_BYTES);
+  SpareBuffers(long maxBytes) {
+    limit = maxBytes / BUFFER_BYTES;
   }
 
   /**

@@ -23,6 +23,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -43,6 +44,9 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
   /** The response of a page that is made for each request, and may stay unread. */
   private static final int METRICS_BYTES = 128 << 10;
 
+  /** What is expected to follow of a body without a length, once it has turned out large. */
+  private static final int UNANNOUNCED_BYTES = 2 << 20;
+
   private static final AsciiString METRICS = AsciiString.cached("/metrics");
   private static final AsciiString TOKEN = AsciiString.cached("token");
   private static final AsciiString HTTP_TOKEN = AsciiString.cached("grpc-metadata-token");
@@ -52,12 +56,24 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
   private static final AsciiString LOG_IN = AsciiString.cached("/etcdserverpb.Auth/Authenticate");
   private static final AsciiString HTTP_LOG_IN = AsciiString.cached("/v3/auth/authenticate");
 
+  /** Renewals, and what clients and supervisors call to see whether a member is healthy. */
+  private static final List<AsciiString> VITAL =
+      List.of(
+          KEEP_ALIVE,
+          AsciiString.cached("/v3/lease/keepalive"),
+          AsciiString.cached("/etcdserverpb.Maintenance/Status"),
+          AsciiString.cached("/grpc.health.v1.Health/Check"),
+          AsciiString.cached("/health"),
+          AsciiString.cached("/livez"),
+          AsciiString.cached("/readyz"));
+
   private final GrpcHttp2ConnectionHandler handler;
   private final Http2Connection connection;
   private final ConnectionMemory memory;
   private final Http2Connection.PropertyKey key;
 
   private final ConnectionMemory unverified;
+  private final ConnectionMemory reserve;
   private final RequestWindows windows;
 
   private StreamAdmission(
@@ -67,6 +83,7 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
     this.connection = handler.connection();
     this.memory = memory;
     this.unverified = memory.unverified();
+    this.reserve = memory.reserve();
     this.windows = new RequestWindows(handler, memory, channel);
     this.key = connection.newKey();
   }
@@ -144,20 +161,38 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
           connection.numActiveStreams() > 1
               && headers.path() instanceof AsciiString path
               && path.startsWith(METRICS);
-      Held held =
-          new Held(
-              isLogIn(headers) || (memory.isAnonymous() && memory.mayBeValid())
-                  ? unverified
-                  : memory,
-              headers,
-              STREAM_BYTES + (metrics ? METRICS_BYTES : 0));
-      if (!held.memory.tryHold(held.streamBytes)) {
+      Held held = hold(headers, STREAM_BYTES + (metrics ? METRICS_BYTES : 0));
+      if (held == null) {
         refuse(ctx, stream, headers);
         return;
       }
       stream.setProperty(key, held);
     }
     super.onHeadersRead(ctx, streamId, headers, streamDependency, weight, exclusive, padding, end);
+  }
+
+  /** Counts a new stream; returns null if it has no room. */
+  private Held hold(Http2Headers headers, long ownBytes) {
+    long bytes = ownBytes;
+    for (Map.Entry<CharSequence, CharSequence> header : headers) {
+      bytes += header.getKey().length() + header.getValue().length();
+    }
+    boolean anonymous = memory.isAnonymous();
+    if (!anonymous && isVital(headers.path()) && reserve.tryHold(bytes)) {
+      return new Held(reserve, headers, bytes);
+    }
+    ConnectionMemory holder =
+        isLogIn(headers) || (anonymous && memory.mayBeValid()) ? unverified : memory;
+    return holder.tryHold(bytes) ? new Held(holder, headers, bytes) : null;
+  }
+
+  private static boolean isVital(CharSequence path) {
+    for (int i = 0; i < VITAL.size(); i++) {
+      if (VITAL.get(i).contentEquals(path)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static String tokenOf(Http2Headers headers) {
@@ -179,13 +214,13 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
     }
     long bytes;
     long missingBytes = 0;
-    if (held.takesManyMessages() && memory.isAnonymous()) {
+    if (held.takesManyMessages && memory.isAnonymous()) {
       memory.identify(tokenOf(held.headers)); // this member may have caught up with it
     }
-    if (held.takesManyMessages() && memory.isAnonymous()) {
+    if (held.takesManyMessages && memory.isAnonymous()) {
       bytes = held.requestBytes + (long) REFUSAL_BYTES_PER_BYTE * frameBytes;
       held.skipMessages(data);
-    } else if (held.takesManyMessages()) {
+    } else if (held.takesManyMessages) {
       // Messages that the handler has not asked for yet are withheld from the window.
       int withheld = connection.local().flowController().unconsumedBytes(stream);
       bytes = Math.max(held.skipMessages(data), withheld - frameBytes - padding);
@@ -249,6 +284,7 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
     final ConnectionMemory memory;
     final Http2Headers headers;
     final long streamBytes;
+    final boolean takesManyMessages;
     long requestBytes;
 
     /** The bytes that have arrived of the current message, with its prefix. */
@@ -257,18 +293,12 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
     /** The length in that prefix. */
     private long length;
 
-    Held(ConnectionMemory memory, Http2Headers headers, long ownBytes) {
+    Held(ConnectionMemory memory, Http2Headers headers, long streamBytes) {
       this.memory = memory;
       this.headers = headers;
-      long bytes = ownBytes;
-      for (Map.Entry<CharSequence, CharSequence> header : headers) {
-        bytes += header.getKey().length() + header.getValue().length();
-      }
-      streamBytes = bytes;
-    }
-
-    boolean takesManyMessages() {
-      return WATCH.contentEquals(headers.path()) || KEEP_ALIVE.contentEquals(headers.path());
+      this.streamBytes = streamBytes;
+      takesManyMessages =
+          WATCH.contentEquals(headers.path()) || KEEP_ALIVE.contentEquals(headers.path());
     }
 
     /** Follows a single request through a frame, and returns its size; 0 if that is unknown. */
@@ -279,7 +309,11 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
             : GrpcFastPath.PREFIX_BYTES + length;
       }
       CharSequence size = headers.get(HttpHeaderNames.CONTENT_LENGTH); // Netty has checked it
-      return size == null ? 0 : Long.parseLong(size.toString());
+      if (size != null) {
+        return Long.parseLong(size.toString());
+      }
+      long bytes = requestBytes + frame.readableBytes();
+      return bytes < RequestWindows.USUAL_BYTES / 4 ? 0 : bytes + UNANNOUNCED_BYTES;
     }
 
     /** Follows the messages through a frame, and returns the bytes of the unfinished one. */

@@ -84,7 +84,7 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
       return;
     }
     if (!call.keepsMessages()) {
-      admission.served();
+      admission.releaseEarlier();
     }
     if (admission.admit(ctx, message.length())) {
       call.message(message);

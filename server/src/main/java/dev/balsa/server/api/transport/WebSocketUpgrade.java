@@ -72,6 +72,7 @@ final class WebSocketUpgrade {
               .copy()
               .set(HttpHeaderNames.AUTHORIZATION, headers.get("authorization")));
     }
+    admission.upgraded(http.maxBodyBytes());
     handshaker.handshake(from.channel(), request);
     WebSocketConversation conversation =
         new WebSocketConversation(from, security.httpAttributes(http, from.channel()), admission);

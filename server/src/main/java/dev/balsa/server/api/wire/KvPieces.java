@@ -43,6 +43,7 @@ final class KvPieces implements PiecewiseMessage {
 
   private final ResponseHeaderBytes header;
   private final ResultReader reader;
+  private final long sortBytes;
   private final ArrayDeque<OpResult> unmeasured = new ArrayDeque<>();
   private final IdentityHashMap<OpResult, Measured> measured = new IdentityHashMap<>();
   private final ArrayDeque<Section> sections = new ArrayDeque<>();
@@ -55,7 +56,8 @@ final class KvPieces implements PiecewiseMessage {
   private long entries;
 
   /** Takes ownership of the reader. */
-  KvPieces(ResponseHeaderBytes header, ResultReader reader) {
+  KvPieces(ResponseHeaderBytes header, ResultReader reader, long sortBytes) {
+    this.sortBytes = sortBytes;
     this.header = header;
     this.reader = reader;
     collect(reader.outline());
@@ -86,7 +88,7 @@ final class KvPieces implements PiecewiseMessage {
   }
 
   private void measurePage(OpResult part) {
-    cursor = cursor != null ? cursor : reader.unorderedCursor(part, KvResponses.SORT_BYTES);
+    cursor = cursor != null ? cursor : reader.unorderedCursor(part, sortBytes);
     if (cursor == null) {
       unmeasured.remove();
       return;
@@ -166,7 +168,7 @@ final class KvPieces implements PiecewiseMessage {
       Section section = sections.element();
       if (cursor == null) {
         piece.add(section.head);
-        cursor = section.part == null ? null : reader.cursor(section.part, KvResponses.SORT_BYTES);
+        cursor = section.part == null ? null : reader.cursor(section.part, sortBytes);
       }
       if (cursor != null) {
         long room = PIECE_BYTES - piece.size();
@@ -190,7 +192,7 @@ final class KvPieces implements PiecewiseMessage {
 
   @Override
   public long memoryBytes() {
-    return PiecewiseMessage.super.memoryBytes() + (reader.sorts() ? KvResponses.SORT_BYTES : 0);
+    return PiecewiseMessage.super.memoryBytes() + (reader.sorts() ? sortBytes : 0);
   }
 
   @Override

@@ -33,9 +33,6 @@ public final class KvResponses {
   private static final JsonLine.Name DELETED_NAME = JsonLine.Name.of("deleted");
   private static final JsonLine.Name SUCCEEDED_NAME = JsonLine.Name.of("succeeded");
 
-  /** The memory for sorting the keys of one response; a larger heap has more keys to sort. */
-  public static final long SORT_BYTES = Runtime.getRuntime().maxMemory() / 64;
-
   private KvResponses() {}
 
   /**
@@ -43,14 +40,18 @@ public final class KvResponses {
    *
    * @param reader stays open for a response in pieces, until that is closed as well
    * @param wholeBytes a response that is larger than about this comes in pieces
+   * @param sortBytes the memory for sorting such a response
    */
-  public static Response read(ResponseHeaderBytes header, ResultReader reader, long wholeBytes) {
+  public static Response read(
+      ResponseHeaderBytes header, ResultReader reader, long wholeBytes, long sortBytes) {
     if (reader.isPlainList()) {
       EncodedRange list = PinnedReads.repeatable(() -> reader.loadList(wholeBytes));
-      return list != null ? new EncodedList(header, list) : new KvPieces(header, reader.retain());
+      return list != null
+          ? new EncodedList(header, list)
+          : new KvPieces(header, reader.retain(), sortBytes);
     }
     OpResult result = PinnedReads.repeatable(() -> reader.load(wholeBytes));
-    return result != null ? of(header, result) : new KvPieces(header, reader.retain());
+    return result != null ? of(header, result) : new KvPieces(header, reader.retain(), sortBytes);
   }
 
   /** The response to an operation that the store executed. */

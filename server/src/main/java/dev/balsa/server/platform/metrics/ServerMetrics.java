@@ -129,6 +129,14 @@ public final class ServerMetrics extends Series {
       sampledFamily(
           "etcd_debugging_server_alarms", "Alarms: 1 if active.", "server_id", "alarm_type");
 
+  /** Labels: purpose, state. */
+  public final SampledFamily memoryBytes =
+      sampledFamily(
+          "balsa_memory_bytes",
+          "The Java heap of the member by purpose: its budget, and what is used.",
+          "purpose",
+          "state");
+
   public final SampledGauge heapShareBytes =
       sampled(
           "balsa_heap_share_bytes",

@@ -104,7 +104,7 @@ public final class HeapHeadroom {
    * can only confirm. The first collection after a long time may clear soft references for their
    * age, hence the second attempt.
    */
-  public static boolean isFree(long bytes) {
+  static boolean isFree(long bytes) {
     return JvmHeap.freeBytes() >= 2 * bytes || canAllocate(bytes) || canAllocate(bytes);
   }
 

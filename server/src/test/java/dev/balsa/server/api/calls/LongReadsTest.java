@@ -115,7 +115,7 @@ class LongReadsTest {
 
   @Test
   void aClientThatHasNotReceivedItsResponsesGetsNoFurtherOnes() {
-    UnreadResponseLimit slow = new UnreadResponseLimit(new UnreadResponseLimit.Total(1L << 30));
+    UnreadResponseLimit slow = new UnreadResponseLimit(Accounts.forUnread(1L << 30).unread());
     unread.put("slow", slow);
     assertTrue(slow.add(LongReads.MAX_UNSENT_BYTES + 1));
     list("slow", 1);

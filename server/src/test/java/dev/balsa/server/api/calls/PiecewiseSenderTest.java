@@ -22,7 +22,8 @@ class PiecewiseSenderTest {
   private final long heap = Runtime.getRuntime().maxMemory();
   private final Queue<Runnable> background = new ArrayDeque<>();
   private final PiecewiseResponses shared =
-      new PiecewiseResponses(background::add, SystemEnvironment.SYSTEM_CLOCK);
+      new PiecewiseResponses(
+          background::add, SystemEnvironment.SYSTEM_CLOCK, Accounts.ofHeap(heap));
 
   @Test
   void aResponseWhoseRoomIsPromisedToOthersMayBeRequestedAgain() {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class UnreadResponseLimitTest {
   private static final long MIB = 1 << 20;
 
-  private final UnreadResponseLimit.Total total = new UnreadResponseLimit.Total(8 * MIB);
+  private final UnreadResponseLimit.Total total = Accounts.forUnread(8 * MIB).unread();
 
   @Test
   void manyConnectionsWithOneLargeResponseEachTakeTurns() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.BackgroundQueue;
 import dev.balsa.server.api.calls.UnsentMessages;
 import dev.balsa.server.api.wire.MessageMarshallers;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class LocalCallTest {
   private final EmbeddedChannel loop = new EmbeddedChannel();
   private final Queue<Runnable> background = new ArrayDeque<>();
-  private final UnsentMessages.Shared unsent = new UnsentMessages.Shared(1 << 20);
+  private final UnsentMessages.Shared unsent = Accounts.of(2 << 20).unsent();
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private final WireMessage large =
       WireMessage.of(

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
 import dev.balsa.server.api.calls.ApiSettings;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.DirectReplica;
@@ -51,8 +50,7 @@ class AnswerThreadTest {
                       }
                     }),
                 new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics),
-                Optional.empty(),
-                UnreadResponseLimit.Total.forThisJvm())) {
+                Optional.empty())) {
       ManagedChannel channel =
           NettyChannelBuilder.forAddress(port.addresses().get(0)).usePlaintext().build();
       whoLookedAtTheClock.clear(); // this thread read it, too, when it created the services

@@ -18,9 +18,10 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ApiSettings;
+import dev.balsa.server.api.calls.FairSemaphore;
 import dev.balsa.server.api.calls.StatusMapper;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.Calls;
@@ -51,14 +52,18 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -108,15 +113,15 @@ class BurstsTest {
         }
       };
   private final ApiServices api = ServerFixture.services(replica);
-  private final Connections connections = new Connections(api.authorizer(), 64 << 20);
+  private final Connections connections =
+      new Connections(api.authorizer(), Accounts.ofHeap(64 << 20));
   private Server server;
   private ManagedChannel channel;
 
   @BeforeEach
   void start() throws IOException {
     HttpPages pages = new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics());
-    Http1Settings gateway =
-        Http1Settings.of(HttpPolicy.DEFAULT, api, pages, UnreadResponseLimit.Total.forThisJvm());
+    Http1Settings gateway = Http1Settings.of(HttpPolicy.DEFAULT, api, pages);
     server = SmallPort.start(connections, api, api.services(), gateway);
     channel =
         NettyChannelBuilder.forAddress(server.getListenSockets().get(0)).usePlaintext().build();
@@ -128,6 +133,8 @@ class BurstsTest {
     channel.shutdownNow();
     server.shutdownNow();
     replica.close();
+    Accounts.assertEmpties(connections.memory());
+    Accounts.assertEmpties(api.memory());
   }
 
   @ParameterizedTest
@@ -155,6 +162,54 @@ class BurstsTest {
     for (var read :
         burst(40, () -> http.sendAsync(request, HttpResponse.BodyHandlers.ofString()))) {
       assertEquals(200, read.get().statusCode(), read.get().body());
+    }
+  }
+
+  @Test
+  void largeMessagesOfManyWebSocketsTakeTurns() throws Exception {
+    HttpClient http = HttpClient.newHttpClient();
+    String json = "{\"key\":\"" + "QUFB".repeat(250_000) + "\"}";
+    BlockingQueue<Object> ends = new LinkedBlockingQueue<>();
+    WebSocket.Listener listener =
+        new WebSocket.Listener() {
+          @Override
+          public CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+            ends.add(status);
+            return null;
+          }
+
+          @Override
+          public void onError(WebSocket socket, Throwable error) {
+            ends.add(error);
+          }
+        };
+    URI uri = URI.create(url("kv/range").replace("http", "ws"));
+    List<WebSocket> sockets =
+        burst(30, () -> http.newWebSocketBuilder().buildAsync(uri, listener).join());
+    for (WebSocket socket : sockets) {
+      var unused = socket.sendText(json, true);
+    }
+    for (int i = 0; i < sockets.size(); i++) {
+      assertEquals(WebSocket.NORMAL_CLOSURE, ends.take());
+    }
+  }
+
+  @Test
+  void anHttp2BodyWithoutALengthGetsNoMoreWindowUntilItsTurn() throws Exception {
+    FairSemaphore.Permit others = connections.turns(false).permit(Long.MAX_VALUE);
+    others.acquire(() -> {});
+    try (FrameClient client =
+        new FrameClient((InetSocketAddress) server.getListenSockets().get(0), 1_000)) {
+      client.head(1, "/v3/kv/range");
+      for (int i = 0; i < 4; i++) {
+        client.send(FrameClient.DATA, 0, 1, new byte[16_000]);
+      }
+      client.send(FrameClient.PING, 0, 0, new byte[Long.BYTES]);
+      for (var frame = client.read(); frame.type() != FrameClient.PING; frame = client.read()) {
+        assertEquals(0, frame.stream());
+      }
+      others.release();
+      assertEquals(1, client.read().stream());
     }
   }
 
@@ -240,7 +295,7 @@ class BurstsTest {
 
   @Test
   void snapshotsWaitForEachOther() {
-    int oneTooMany = (int) (Runtime.getRuntime().maxMemory() / (8 << 20)) + 1;
+    int oneTooMany = (int) api.memory().plan().maxSnapshots() + 1;
     MaintenanceGrpc.MaintenanceBlockingStub stub = MaintenanceGrpc.newBlockingStub(channel);
 
     for (var snapshot :

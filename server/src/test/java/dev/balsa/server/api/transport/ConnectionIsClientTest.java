@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.api.calls.ApiSettings;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.DirectReplica;
@@ -59,8 +58,7 @@ class ConnectionIsClientTest {
             ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
             api,
             new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics),
-            Optional.empty(),
-            UnreadResponseLimit.Total.forThisJvm())) {
+            Optional.empty())) {
       for (int i = 0; i < 2; i++) {
         putTwice(NettyChannelBuilder.forAddress(port.addresses().get(0)).usePlaintext().build());
       }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.AuthenticateRequest;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ShortageStatus;
 import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -156,7 +157,7 @@ class ConnectionMemoryTest {
 
   @Test
   void connectionsThatTakeAllTheyCanLeaveRoomForOthers() {
-    Connections port = new Connections(null, 96 << 20);
+    Connections port = new Connections(null, Accounts.of(40 << 20));
     ConnectionMemory first = new ConnectionMemory(port, null);
     long held = fill(first);
     assertTrue(held > 24 << 20, "as much as writes in progress may take: " + held);
@@ -164,7 +165,7 @@ class ConnectionMemoryTest {
     for (int i = 0; i < 20; i++) {
       assertTrue(fill(new ConnectionMemory(port, null)) >= 8 << 10, "a few calls");
     }
-    assertTrue(port.userMemory().usedBytes() < 33 << 20);
+    assertTrue(port.memory().requests().usedBytes() < 33 << 20);
     assertFalse(first.tryHold(1 << 20));
     assertEquals(EtcdError.REQUEST_TOO_MANY_REQUESTS, first.refusal());
     first.release(held);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class FrameAllocatorTest {
 
   private final PooledByteBufAllocator pool = new PooledByteBufAllocator(true);
-  private final FrameAllocator frames = new FrameAllocator(pool, new SpareBuffers(64 << 20));
+  private final FrameAllocator frames = new FrameAllocator(pool, new SpareBuffers(2 << 20));
 
   private long pooled() {
     return pool.metric().directArenas().stream().mapToLong(arena -> arena.numAllocations()).sum();

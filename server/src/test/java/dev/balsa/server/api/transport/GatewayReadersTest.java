@@ -8,8 +8,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ApiSettings;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.calls.CallObservers;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.Calls;
@@ -52,7 +54,7 @@ class GatewayReadersTest {
           new WatchConfig(0, 1024, 400_000, 600_000, 1000, 1 << 20, 128 << 10, 8192, 2 << 20));
 
   private final AtomicLong skippedNanos = new AtomicLong();
-  private final UnreadResponseLimit.Total unread = new UnreadResponseLimit.Total(1 << 20);
+  private final MemoryAccount memory = Accounts.forUnread(1 << 20);
   private final List<Socket> sockets = new ArrayList<>();
 
   /** One thread, so that an answered call shows that every connection has had its turn. */
@@ -76,14 +78,16 @@ class GatewayReadersTest {
             return 0;
           }
         };
-    api = new ApiServices(replica.api(), ApiSettings.DEFAULT, new Metrics(), clock);
+    api =
+        new ApiServices(
+            replica.api(), ApiSettings.DEFAULT, new Metrics(), clock, CallObservers.NONE, memory);
     HttpPages pages = new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics());
     server =
         SmallPort.builder(
-                new Connections(null, 16 << 20),
+                new Connections(null, Accounts.of(8 << 20)),
                 api,
                 api.services(),
-                Http1Settings.of(HttpPolicy.DEFAULT, api, pages, unread))
+                Http1Settings.of(HttpPolicy.DEFAULT, api, pages))
             .channelType(
                 Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
             .bossEventLoopGroup(loops.group())
@@ -103,6 +107,7 @@ class GatewayReadersTest {
     server.shutdownNow();
     loops.close();
     replica.close();
+    Accounts.assertEmpties(memory);
   }
 
   @Test

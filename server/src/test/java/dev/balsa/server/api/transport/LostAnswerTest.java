@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.calls.Accounts;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Drainable;
@@ -117,8 +117,7 @@ class LostAnswerTest {
             true,
             null,
             null,
-            new Connections(null),
-            UnreadResponseLimit.Total.forThisJvm(),
+            new Connections(null, Accounts.ofHeap(1L << 30)),
             new FastMethodRegistry(List.of(service), Optional.empty(), 1 << 20),
             new SpareBuffers(0));
     try {

@@ -19,6 +19,8 @@ import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.api.TxnResponse;
 import dev.balsa.server.api.calls.ApiSettings;
+import dev.balsa.server.api.calls.CallObservers;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.calls.PiecewiseResponses;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
@@ -26,6 +28,7 @@ import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.platform.metrics.Metrics;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -67,7 +70,9 @@ class PiecewiseResponsesTest {
   private final AtomicLong skippedNanos = new AtomicLong();
 
   /** So small that every list is sent in pieces. */
-  private final UnreadResponseLimit.Total unread = new UnreadResponseLimit.Total(64 << 10);
+  private final MemoryAccount memory = new MemoryAccount(MemoryPlan.ofServer(8 << 20), 3 << 20);
+
+  private final UnreadResponseLimit.Total unread = memory.unread();
 
   /** A port that sends the same responses whole. */
   private ServerFixture whole;
@@ -90,14 +95,15 @@ class PiecewiseResponsesTest {
             return SystemEnvironment.SYSTEM_CLOCK.wallMillis();
           }
         };
-    api = new ApiServices(replica.api(), ApiSettings.DEFAULT, new Metrics(), clock);
+    api =
+        new ApiServices(
+            replica.api(), ApiSettings.DEFAULT, new Metrics(), clock, CallObservers.NONE, memory);
     port =
         ClientPort.open(
             ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
             api,
             new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics()),
-            Optional.empty(),
-            unread);
+            Optional.empty());
     channel =
         NettyChannelBuilder.forAddress(port.addresses().get(0))
             .usePlaintext()

@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
@@ -67,5 +68,6 @@ public final class ServerFixture implements AutoCloseable {
     }
     port.close();
     replica.close();
+    Accounts.assertEmpties(api.memory());
   }
 }

@@ -7,19 +7,29 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.LeaseGrpc;
+import dev.balsa.api.LeaseKeepAliveRequest;
+import dev.balsa.api.LeaseKeepAliveResponse;
 import dev.balsa.api.LockGrpc;
 import dev.balsa.api.LockRequest;
+import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.PutResponse;
+import dev.balsa.api.StatusRequest;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.server.api.calls.Accounts;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.calls.UnsentMessages;
 import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.api.services.Calls;
 import dev.balsa.server.api.services.DirectReplica;
+import dev.balsa.server.api.services.StreamProbe;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -31,6 +41,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,7 +70,9 @@ class SmallPoolsTest {
   private static final String VALUE = "v".repeat(300_000);
 
   private final DirectReplica replica = new DirectReplica();
-  private final Connections connections = new Connections(null, HEAP_BYTES);
+  private final MemoryAccount memory =
+      new MemoryAccount(MemoryPlan.ofServer(HEAP_BYTES), HEAP_BYTES / 2);
+  private final Connections connections = new Connections(null, memory);
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final BlockingQueue<ServerCall<?, ?>> watchCalls = new LinkedBlockingQueue<>();
   private CallOptions options = CallOptions.DEFAULT;
@@ -89,6 +102,7 @@ class SmallPoolsTest {
     channels.forEach(ManagedChannel::shutdownNow);
     server.shutdownNow();
     replica.close();
+    Accounts.assertEmpties(memory);
   }
 
   @Test
@@ -130,7 +144,7 @@ class SmallPoolsTest {
     stall(50);
     BlockingQueue<WatchResponse> healthy = reader();
     putAndReceive(healthy);
-    assertTrue(connections.unsent().usedBytes() < HEAP_BYTES / 4 + VALUE.length());
+    assertTrue(memory.unsent().usedBytes() < HEAP_BYTES / 4 + VALUE.length());
   }
 
   @Test
@@ -154,7 +168,7 @@ class SmallPoolsTest {
       client.head(3, WATCH, "content-type", "application/grpc");
       client.ping(); // may overtake the message, but the next one cannot
       client.ping();
-      assertEquals(0, connections.unsent().usedBytes());
+      assertEquals(0, memory.unsent().usedBytes());
     }
   }
 
@@ -181,7 +195,7 @@ class SmallPoolsTest {
   void unreadEventsCountWithEveryContentType(String type) throws Exception {
     try (FrameClient client = frames()) {
       beginLargeEvent(client, type);
-      assertTrue(connections.unsent().usedBytes() > VALUE.length());
+      assertTrue(memory.unsent().usedBytes() > VALUE.length());
     }
   }
 
@@ -191,7 +205,7 @@ class SmallPoolsTest {
     stall(1);
     BlockingQueue<WatchResponse> healthy = reader();
     putAndReceive(healthy);
-    assertTrue(connections.unsent().usedBytes() > VALUE.length());
+    assertTrue(memory.unsent().usedBytes() > VALUE.length());
   }
 
   @Test
@@ -219,7 +233,7 @@ class SmallPoolsTest {
         client.message(1, i == 5 ? FrameClient.END_STREAM : 0, create("k".repeat(10_000)));
       }
       client.ping();
-      assertTrue(connections.userMemory().usedBytes() > 30_000);
+      assertTrue(memory.requests().usedBytes() > 30_000);
     }
   }
 
@@ -228,14 +242,14 @@ class SmallPoolsTest {
     LockRequest lock =
         LockRequest.newBuilder().setName(ByteString.copyFromUtf8("k".repeat(10_000))).build();
     var unused = LockGrpc.newBlockingStub(channel()).lock(lock);
-    await(() -> connections.userMemory().usedBytes() == 0);
+    await(() -> memory.requests().usedBytes() == 0);
     try (FrameClient client = frames()) {
       client.head(1, "/v3lockpb.Lock/Lock", "content-type", "application/grpc");
       client.message(1, FrameClient.END_STREAM, lock);
       client.ping();
-      assertTrue(connections.userMemory().usedBytes() > 10_000);
+      assertTrue(memory.requests().usedBytes() > 10_000);
     }
-    await(() -> connections.userMemory().usedBytes() == 0);
+    await(() -> memory.requests().usedBytes() == 0);
   }
 
   @Test
@@ -243,14 +257,41 @@ class SmallPoolsTest {
     try (FrameClient first = frames();
         FrameClient second = frames()) {
       first.send(FrameClient.HEADERS, 0, 1, new byte[16_000]);
-      await(() -> connections.userMemory().usedBytes() > 10_000);
-      connections.userMemory().add(HEAP_BYTES);
+      await(() -> memory.requests().usedBytes() > 10_000);
+      memory.requests().add(HEAP_BYTES);
       first.send(FrameClient.CONTINUATION, 0, 1, new byte[100]);
-      await(() -> connections.userMemory().usedBytes() == HEAP_BYTES);
+      await(() -> memory.requests().usedBytes() == HEAP_BYTES);
 
       second.head(1, WATCH, "content-type", "application/grpc");
       second.ping();
+      memory.requests().add(-HEAP_BYTES);
     }
+  }
+
+  @Test
+  void renewalsAndHealthChecksGoOnWhileTheirConnectionHasNoRoomForOtherCalls() throws Exception {
+    ManagedChannel channel = channel();
+    for (int i = 0; i < 10; i++) {
+      watchKey(channel, 1);
+    }
+    memory.requests().add(HEAP_BYTES);
+    assertEquals(
+        Status.Code.UNAVAILABLE,
+        assertThrows(
+                StatusRuntimeException.class,
+                () -> KVGrpc.newBlockingStub(channel).range(Calls.rangeOf("a").build()))
+            .getStatus()
+            .getCode());
+    assertTrue(
+        MaintenanceGrpc.newBlockingStub(channel)
+            .status(StatusRequest.getDefaultInstance())
+            .hasHeader());
+    StreamProbe<LeaseKeepAliveResponse> renewed = new StreamProbe<>();
+    LeaseGrpc.newStub(channel)
+        .leaseKeepAlive(renewed)
+        .onNext(LeaseKeepAliveRequest.newBuilder().setID(7).build());
+    assertEquals(7, renewed.next().getID());
+    memory.requests().add(-HEAP_BYTES);
   }
 
   private static void await(BooleanSupplier condition) {
@@ -283,7 +324,7 @@ class SmallPoolsTest {
     for (int i = 0; i < 3; i++) {
       long revision = kv.put(putOf("a", VALUE).build()).getHeader().getRevision();
       assertEquals(revision, next(watcher).getEvents(0).getKv().getModRevision());
-      assertTrue(connections.unsent().usedBytes() < HEAP_BYTES / 4 + 2 * VALUE.length());
+      assertTrue(memory.unsent().usedBytes() < HEAP_BYTES / 4 + 2 * VALUE.length());
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.balsa.server.api.transport;
 
-import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.services.ApiServices;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -39,7 +38,6 @@ final class SmallPort {
             null,
             http,
             connections,
-            UnreadResponseLimit.Total.forThisJvm(),
             new FastMethodRegistry(fast, api.metadataRead(), 2 << 20),
             new SpareBuffers(0));
     return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -15,7 +15,10 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
+import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ApiSettings;
+import dev.balsa.server.api.calls.CallObservers;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
@@ -52,7 +55,8 @@ class UnreadAnswersTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private final DirectReplica replica = new DirectReplica();
-  private final UnreadResponseLimit.Total unread = new UnreadResponseLimit.Total(LIMIT_BYTES);
+  private final MemoryAccount memory = Accounts.forUnread(LIMIT_BYTES);
+  private final UnreadResponseLimit.Total unread = memory.unread();
   private ClientPort port;
   private ManagedChannel reader;
   private ManagedChannel sleeper;
@@ -64,10 +68,14 @@ class UnreadAnswersTest {
         ClientPort.open(
             ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
             new ApiServices(
-                replica.api(), ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK),
+                replica.api(),
+                ApiSettings.DEFAULT,
+                metrics,
+                SystemEnvironment.SYSTEM_CLOCK,
+                CallObservers.NONE,
+                memory),
             new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics),
-            Optional.empty(),
-            unread);
+            Optional.empty());
     reader = channel();
     sleeper = channel();
     KVGrpc.newBlockingStub(reader).put(put(false));
@@ -89,6 +97,7 @@ class UnreadAnswersTest {
     reader.shutdownNow();
     port.close();
     replica.close();
+    Accounts.assertEmpties(memory);
   }
 
   private static PutRequest put(boolean prevKv) {

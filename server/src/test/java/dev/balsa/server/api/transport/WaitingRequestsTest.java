@@ -13,8 +13,9 @@ import dev.balsa.api.ElectionGrpc;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ApiSettings;
-import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.Calls;
@@ -22,6 +23,7 @@ import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.CommandCodec;
 import dev.balsa.server.state.apply.CommandKind;
@@ -96,7 +98,9 @@ class WaitingRequestsTest {
           return busy ? tasks.add(task) : super.execute(task);
         }
       };
-  private final Connections connections = new Connections(null, HEAP_BYTES);
+  private final MemoryAccount memory =
+      new MemoryAccount(MemoryPlan.ofServer(HEAP_BYTES), HEAP_BYTES * 2 / 5);
+  private final Connections connections = new Connections(null, memory);
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private Server server;
@@ -106,8 +110,7 @@ class WaitingRequestsTest {
   void start() throws IOException {
     ApiServices api = ServerFixture.services(replica);
     HttpPages pages = new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics());
-    Http1Settings gateway =
-        Http1Settings.of(HttpPolicy.DEFAULT, api, pages, UnreadResponseLimit.Total.forThisJvm());
+    Http1Settings gateway = Http1Settings.of(HttpPolicy.DEFAULT, api, pages);
     server = SmallPort.start(connections, api, api.services(), gateway);
     channel =
         NettyChannelBuilder.forAddress(server.getListenSockets().get(0)).usePlaintext().build();
@@ -118,6 +121,7 @@ class WaitingRequestsTest {
     channel.shutdownNow();
     server.shutdownNow();
     replica.close();
+    Accounts.assertEmpties(memory);
   }
 
   @Test
@@ -176,7 +180,7 @@ class WaitingRequestsTest {
       abandoned.add(waiting.take());
       read.cancel(true);
     }
-    await(() -> connections.userMemory().usedBytes() == 0);
+    await(() -> memory.requests().usedBytes() == 0);
 
     long withQueue = liveBytes();
     assertEquals(reads, abandoned.size());
@@ -197,7 +201,7 @@ class WaitingRequestsTest {
         socket.shutdownOutput();
         assertEquals(-1, socket.getInputStream().read());
       }
-      await(() -> connections.userMemory().usedBytes() == 0);
+      await(() -> memory.requests().usedBytes() == 0);
     }
 
     long held = liveBytes() - before;
@@ -217,7 +221,7 @@ class WaitingRequestsTest {
       socket.getOutputStream().write(rangeOverHttp(json));
       conversion = tasks.take();
     }
-    await(() -> connections.userMemory().usedBytes() == 0);
+    await(() -> memory.requests().usedBytes() == 0);
 
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
@@ -242,9 +246,9 @@ class WaitingRequestsTest {
     long before = liveBytes();
     for (int i = 0; i < requests; i++) {
       Future<?> added = AuthGrpc.newFutureStub(channel).userAdd(add);
-      await(() -> connections.userMemory().usedBytes() > add.getSerializedSize());
+      await(() -> memory.requests().usedBytes() > add.getSerializedSize());
       added.cancel(true);
-      await(() -> connections.userMemory().usedBytes() == 0);
+      await(() -> memory.requests().usedBytes() == 0);
     }
 
     long held = liveBytes() - before;
@@ -266,7 +270,7 @@ class WaitingRequestsTest {
       proposed.add(proposals.take());
       elected.cancel(true);
     }
-    await(() -> connections.userMemory().usedBytes() == 0);
+    await(() -> memory.requests().usedBytes() == 0);
 
     // Other threads may still be dropping their copies of the cancelled calls.
     await(() -> liveBytes() - before < (copies + 0.5) * requests * KEY_BYTES);
@@ -287,7 +291,7 @@ class WaitingRequestsTest {
     firstRead.ready(replica.view());
     secondRead.ready(replica.view());
     assertEquals(List.of(SERVED, SERVED), List.of(first.get(), second.get()));
-    await(() -> connections.userMemory().usedBytes() < KEY_BYTES);
+    await(() -> memory.requests().usedBytes() < KEY_BYTES);
   }
 
   private URI rangeUrl(String scheme) {

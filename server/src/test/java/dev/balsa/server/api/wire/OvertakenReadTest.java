@@ -44,11 +44,13 @@ class OvertakenReadTest {
       putKeys(store, 3);
       putKeys(leader, 4);
       try (ResultReader reader = store.view().read(Op.Range.of(KeyRange.from(new byte[1]), 0));
-          PiecewiseMessage measuring = (PiecewiseMessage) KvResponses.read(HEADER, reader, 1);
-          PiecewiseMessage sending = (PiecewiseMessage) KvResponses.read(HEADER, reader, 1)) {
+          PiecewiseMessage measuring =
+              (PiecewiseMessage) KvResponses.read(HEADER, reader, 1, 1 << 20);
+          PiecewiseMessage sending =
+              (PiecewiseMessage) KvResponses.read(HEADER, reader, 1, 1 << 20)) {
         var unused = sending.measure(Long.MAX_VALUE);
         store.install(PreparedStore.open(later.crashed(), StoreConfig.DEFAULT));
-        assertUnavailable(() -> KvResponses.read(HEADER, reader, Long.MAX_VALUE));
+        assertUnavailable(() -> KvResponses.read(HEADER, reader, Long.MAX_VALUE, 1 << 20));
         assertUnavailable(() -> measuring.measure(Long.MAX_VALUE));
         assertUnavailable(sending::next);
       }
