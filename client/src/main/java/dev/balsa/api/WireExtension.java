@@ -70,6 +70,8 @@ public enum WireExtension {
 
   /** {@code balsapb.LeaseProgress}, in the log. */
   LEASE_PROGRESS("LeaseCheckpointRequest", 1_000),
+  /** {@code balsapb.TokenUses}, in the log. */
+  TOKEN_USES("InternalAuthenticateRequest", 1_000),
   /** {@code uint64}, in the log: the most heap for the values that a transaction keeps. */
   KEPT_VALUES_LIMIT("InternalRaftRequest", 2_043),
   /** {@code balsapb.RaiseFormat}, a command in the log. */

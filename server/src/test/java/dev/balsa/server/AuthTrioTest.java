@@ -154,10 +154,8 @@ class AuthTrioTest extends ServerCluster {
     for (int i = 0; i < SIZE; i++) {
       assertEquals(revision, authRevision(i));
     }
-    // Tokens are only kept in memory, so users log in again.
-    KVGrpc.KVBlockingStub stale =
-        KVGrpc.newBlockingStub(TestUsers.with("token", token, channel(2)));
-    fails(EtcdError.INVALID_AUTH_TOKEN, () -> stale.put(put("a")));
+    KVGrpc.KVBlockingStub hers = KVGrpc.newBlockingStub(TestUsers.with("token", token, channel(2)));
+    assertTrue(hers.put(put("a")).hasHeader(), "her token has survived");
     Channel root = new TestUsers(channel(1)).as("root");
     assertEquals(
         List.of("alice", "carol", "root"),

@@ -12,6 +12,7 @@ import dev.balsa.api.WireExtension;
 import dev.balsa.server.state.command.AutopilotProto.Update;
 import dev.balsa.server.state.command.FormatProto.RaiseFormat;
 import dev.balsa.server.state.command.LeaseTimeProto.LeaseProgress;
+import dev.balsa.server.state.command.TokenUsesProto.TokenUses;
 import dev.balsa.server.state.command.WriteIdProto;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ final class ExtensionDecoder {
           entry(WireExtension.KEPT_VALUES_LIMIT, number(bytes -> bytes)),
           entry(WireExtension.POOLED_LEASE, number(flag -> flag != 0)),
           entry(WireExtension.LEASE_PROGRESS, bytes(ExtensionDecoder::leaseProgress)),
+          entry(WireExtension.TOKEN_USES, message(TokenUses.parser())),
           entry(WireExtension.RAISE_FORMAT, message(RaiseFormat.parser())),
           entry(WireExtension.AUTOPILOT_UPDATE, message(Update.parser())),
           entry(WireExtension.FINISH_MOVE, message(Empty.parser())),

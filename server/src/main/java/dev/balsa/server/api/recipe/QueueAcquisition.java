@@ -23,6 +23,8 @@ import java.util.function.Supplier;
  * used once.
  *
  * <p>The rules are those of etcd's concurrency package, so that both can compete for one name.
+ * Unlike there, a call also writes a key that its lease has already. The delete for an earlier,
+ * cancelled call may still be under way on any member, and the write makes it miss.
  */
 public final class QueueAcquisition {
 
@@ -48,6 +50,7 @@ public final class QueueAcquisition {
   private static final long RENEWAL_NANOS = OWN_LEASE_SECONDS * 1_000_000_000L / 3;
 
   private final ReplicaCalls calls;
+  private final CleanUpRetries cleanUps;
   private final byte[] prefix;
 
   /** Guarded by this: the current wait; null if there is none. */
@@ -75,7 +78,8 @@ public final class QueueAcquisition {
   /**
    * @param name the name of the lock or election
    */
-  public QueueAcquisition(ReplicaCalls calls, ByteString name) {
+  public QueueAcquisition(ReplicaCalls calls, CleanUpRetries cleanUps, ByteString name) {
+    this.cleanUps = cleanUps;
     this.calls = calls;
     this.prefix = prefix(name);
   }
@@ -94,15 +98,16 @@ public final class QueueAcquisition {
    * Takes a place in the queue; returns the existing one if this lease has one already.
    *
    * @param leaseId the lease that keeps the place; 0 to grant a new one, which {@link #tick} renews
-   * @param value the value of the key, or null once the call has ended; an existing key keeps its
-   *     value
+   * @param value the value of the key, or null once the call has ended
+   * @param keepsValue whether an existing key keeps its value
    */
-  public CompletableFuture<Entered> enter(long leaseId, Supplier<ByteString> value) {
+  public CompletableFuture<Place> enter(
+      long leaseId, Supplier<ByteString> value, boolean keepsValue) {
     CompletableFuture<Long> lease =
         leaseId != 0
             ? CompletableFuture.completedFuture(leaseId)
             : calls.grantLease(OWN_LEASE_SECONDS).thenApply(this::owns);
-    return lease.thenCompose(id -> enterWith(id, value.get()));
+    return lease.thenCompose(id -> enterWith(id, value.get(), keepsValue));
   }
 
   private long owns(long leaseId) {
@@ -112,7 +117,7 @@ public final class QueueAcquisition {
         return leaseId;
       }
     }
-    calls.revokeOwnLease(leaseId);
+    cleanUps.start(reply -> calls.revokeOwnLease(leaseId, reply));
     throw EtcdError.CANCELED.asException();
   }
 
@@ -133,14 +138,7 @@ public final class QueueAcquisition {
     return ownLease;
   }
 
-  /**
-   * The result of entering the queue.
-   *
-   * @param presentValue the value of the participant's key
-   */
-  public record Entered(Place place, byte[] presentValue) {}
-
-  private CompletableFuture<Entered> enterWith(long leaseId, ByteString value) {
+  private CompletableFuture<Place> enterWith(long leaseId, ByteString value, boolean keepsValue) {
     if (value == null) {
       throw EtcdError.CANCELED.asException();
     }
@@ -148,32 +146,35 @@ public final class QueueAcquisition {
     ByteString key = ByteString.copyFrom(prefix).concat(ByteString.copyFrom(suffix));
     RequestOp get =
         RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)).build();
-    TxnRequest enter =
-        TxnRequest.newBuilder()
-            .addCompare(createdAt(key, 0))
-            .addSuccess(put(key, value, leaseId))
-            .addSuccess(get)
-            .addFailure(get)
-            .build();
-    return calls.txn(enter).thenApply(result -> entered(key, leaseId, result));
+    TxnRequest.Builder enter =
+        TxnRequest.newBuilder().addSuccess(put(key, value, leaseId)).addSuccess(get);
+    if (keepsValue) {
+      PutRequest.Builder touch =
+          PutRequest.newBuilder().setKey(key).setIgnoreValue(true).setIgnoreLease(true);
+      enter
+          .addCompare(createdAt(key, 0))
+          .addFailure(RequestOp.newBuilder().setRequestPut(touch))
+          .addFailure(get);
+    }
+    return calls.txn(enter.build()).thenApply(result -> entered(key, leaseId, result));
   }
 
-  private Entered entered(ByteString key, long leaseId, OpResult.TxnResult result) {
+  private Place entered(ByteString key, long leaseId, OpResult.TxnResult result) {
     OpResult.RangeResult own =
         (OpResult.RangeResult) result.results().get(result.results().size() - 1);
     KeyValue kv = own.kvs().get(0);
-    Place entered = new Place(key.toByteArray(), kv.createRevision(), leaseId, result.revision());
+    Place entered = new Place(key.toByteArray(), kv.createRevision(), leaseId, kv.modRevision());
     boolean alreadyLeft;
     synchronized (this) {
       place = entered;
-      created = result.succeeded();
+      created = kv.version() == 1;
       alreadyLeft = left;
     }
     if (alreadyLeft) {
-      abandon(entered, result.succeeded());
+      abandon(entered, kv.version() == 1);
       throw EtcdError.CANCELED.asException();
     }
-    return new Entered(entered, kv.value());
+    return entered;
   }
 
   /** Waits until all earlier participants are gone; returns the place unchanged. */
@@ -262,20 +263,26 @@ public final class QueueAcquisition {
       watch.close();
     }
     if (lease != 0) {
-      calls.revokeOwnLease(lease);
+      cleanUps.start(reply -> calls.revokeOwnLease(lease, reply));
     } else if (given != null) {
       abandon(given, mayDelete);
     }
   }
 
-  /** Deletes the key; if it existed before the call, only with the client's permissions. */
-  private void abandon(Place given, boolean createdHere) {
-    TxnRequest delete = resignation(ByteString.copyFrom(given.key()), given.createRevision());
-    if (createdHere) {
-      calls.cleanUp(delete);
-    } else {
-      CompletableFuture<OpResult.TxnResult> unused = calls.txn(delete);
-    }
+  /**
+   * Deletes the key unless it was written since this call entered; if it existed before the call,
+   * only with the client's permissions.
+   */
+  private void abandon(Place entered, boolean createdHere) {
+    ByteString key = ByteString.copyFrom(entered.key());
+    Compare.Builder unchanged =
+        Compare.newBuilder()
+            .setKey(key)
+            .setTarget(Compare.CompareTarget.MOD)
+            .setModRevision(entered.revision());
+    TxnRequest delete =
+        resignation(key, entered.createRevision()).toBuilder().setCompare(0, unchanged).build();
+    cleanUps.start(reply -> calls.cleanUp(delete, createdHere, reply));
   }
 
   /** A transaction that deletes a key if it is still the one created at that revision. */

@@ -25,7 +25,6 @@ import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.auth.Credentials;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
@@ -37,19 +36,6 @@ public final class ReplicaCalls {
 
   /** In the API, a single zero byte as the range end means no upper bound. */
   private static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
-
-  /** Errors after which a command may have been lost with a leader, and may be repeated. */
-  private static final Set<EtcdError> LOST =
-      Set.of(
-          EtcdError.TIMEOUT,
-          EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL,
-          EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST);
-
-  /**
-   * The most attempts at a cleanup. Each lasts as long as a request may take, so together they
-   * outlast most elections.
-   */
-  private static final int MAX_CLEAN_UPS = 20;
 
   private final MemberApi memberApi;
   private final CallIdentity identity;
@@ -133,35 +119,23 @@ public final class ReplicaCalls {
         .thenApply(outcome -> ((CommandOutcome.LeaseGranted) outcome).id());
   }
 
-  /** Proposes a transaction with the server's own permissions, whatever the client's are by now. */
-  void cleanUp(TxnRequest request) {
-    cleanUp(CommandKind.TXN, request.toByteArray(), MAX_CLEAN_UPS);
+  /**
+   * Proposes the delete of an abandoned key.
+   *
+   * @param asServer whether to use the server's own permissions, whatever the client's are by now
+   */
+  void cleanUp(TxnRequest request, boolean asServer, CommandReply reply) {
+    if (asServer) {
+      memberApi.writes().propose(CommandKind.TXN, request.toByteArray(), Caller.SERVER, reply);
+    } else {
+      onBehalf.propose(CommandKind.TXN, request.toByteArray(), reply);
+    }
   }
 
   /** Revokes a lease granted by {@link #grantLease}, which deletes its keys. */
-  void revokeOwnLease(long id) {
+  void revokeOwnLease(long id, CommandReply reply) {
     byte[] body = LeaseRevokeRequest.newBuilder().setID(id).build().toByteArray();
-    cleanUp(CommandKind.LEASE_REVOKE, body, MAX_CLEAN_UPS);
-  }
-
-  /**
-   * Retries after a lost command, because nothing else would delete a key whose lease the client
-   * keeps alive.
-   */
-  private void cleanUp(CommandKind kind, byte[] body, int attempts) {
-    memberApi
-        .writes()
-        .propose(
-            kind,
-            body,
-            Caller.SERVER,
-            outcome -> {
-              boolean lost =
-                  outcome instanceof CommandOutcome.Failed failed && LOST.contains(failed.error());
-              if (lost && attempts > 1) {
-                cleanUp(kind, body, attempts - 1);
-              }
-            });
+    memberApi.writes().propose(CommandKind.LEASE_REVOKE, body, Caller.SERVER, reply);
   }
 
   /** Renews a lease for its full time; also completes if that fails or the lease is gone. */

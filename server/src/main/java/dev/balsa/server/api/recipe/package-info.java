@@ -16,9 +16,9 @@
  *
  * <pre>{@code
  * QueueAcquisition acquisition =
- *     new QueueAcquisition(new ReplicaCalls(memberApi, credentials), name);
- * acquisition.enter(leaseId, value)
- *     .thenCompose(entered -> acquisition.whenFirst(entered.place()))
+ *     new QueueAcquisition(new ReplicaCalls(memberApi, credentials), cleanUps, name);
+ * acquisition.enter(leaseId, value, false)
+ *     .thenCompose(acquisition::whenFirst)
  *     .whenComplete((place, failure) -> ...);
  * acquisition.leave();      // gives up the place, or the wait for it
  * }</pre>

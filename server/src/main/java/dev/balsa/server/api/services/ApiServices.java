@@ -12,6 +12,7 @@ import dev.balsa.server.api.calls.OpenStreams;
 import dev.balsa.server.api.calls.PiecewiseResponses;
 import dev.balsa.server.api.calls.UnknownMethods;
 import dev.balsa.server.api.calls.WaitingCalls;
+import dev.balsa.server.api.recipe.CleanUpRetries;
 import dev.balsa.server.api.top.UsageMeter;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Clock;
@@ -40,6 +41,7 @@ public final class ApiServices {
   private final OpenStreams streams;
   private final WaitingCalls waiting;
   private final MemoryAccount memory;
+  private final CleanUpRetries cleanUps = new CleanUpRetries();
   private final HealthService health = new HealthService();
   private final ApiSettings settings;
   private final UsageMeter usage;
@@ -50,6 +52,8 @@ public final class ApiServices {
   private final UnknownMethods unknownMethods;
   private final boolean traced;
   private final Clock clock;
+  private final KeepAliveHandler keepAlives;
+  private final TokenUseReporter tokenUses;
 
   /** The services of a member without tracing and audit log. */
   public ApiServices(MemberApi memberApi, ApiSettings settings, Metrics metrics, Clock clock) {
@@ -98,7 +102,9 @@ public final class ApiServices {
     MethodBinder binder = new MethodBinder(context, streams);
     ClusterService cluster = new ClusterService(context);
     ServerServiceDefinition kv = new KvService(context).bind(binder);
-    ServerServiceDefinition leases = new LeaseService(context).bind(binder);
+    this.keepAlives = new KeepAliveHandler(context);
+    this.tokenUses = new TokenUseReporter(context);
+    ServerServiceDefinition leases = new LeaseService(context).bind(binder, keepAlives);
     this.services =
         List.of(
             kv,
@@ -112,8 +118,8 @@ public final class ApiServices {
             new HistoryService(context).bind(binder),
             new AutopilotService(context).bind(binder),
             new MoveService(context).bind(binder),
-            new LockService(context, waiting).bind(binder),
-            new ElectionService(context, waiting).bind(binder),
+            new LockService(context, waiting, cleanUps).bind(binder),
+            new ElectionService(context, waiting, cleanUps).bind(binder),
             health.bind(binder));
     this.unknownMethods =
         new UnknownMethods(
@@ -184,11 +190,15 @@ public final class ApiServices {
 
   /**
    * Called once per election timeout, by one thread: ends streams that need a leader if there is
-   * none, renews the places of calls that wait for a lock, and gives up stalled responses.
+   * none, renews the places of calls that wait for a lock, repeats failed deletes of such places,
+   * reports the use of tokens, and gives up stalled responses.
    */
   public void tick() {
     streams.tick();
     waiting.tick(clock.nanoTime());
+    cleanUps.tick();
+    keepAlives.tick();
+    tokenUses.tick();
     piecewise.tick(clock.nanoTime());
   }
 

@@ -21,6 +21,7 @@ import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.StreamCall;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.calls.WaitingCalls;
+import dev.balsa.server.api.recipe.CleanUpRetries;
 import dev.balsa.server.api.recipe.LeaderWatch;
 import dev.balsa.server.api.recipe.QueueAcquisition;
 import dev.balsa.server.api.recipe.ReplicaCalls;
@@ -30,7 +31,6 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  * {@code v3electionpb.Election}: the owner of the oldest key below a prefix is the leader, and the
  * key's value is what the leader proclaims.
  */
-record ElectionService(ApiContext context, WaitingCalls waiting) {
+record ElectionService(ApiContext context, WaitingCalls waiting, CleanUpRetries cleanUps) {
 
   ServerServiceDefinition bind(MethodBinder binder) {
     return binder
@@ -64,12 +64,11 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
     ReplicaCalls calls = calls(call);
     ByteString name = request.getName(); // a call that waits must not keep the value
     Supplier<ByteString> value = call.whileOpen(request.getValue());
-    QueueAcquisition acquisition = new QueueAcquisition(calls, name);
+    QueueAcquisition acquisition = new QueueAcquisition(calls, cleanUps, name);
     if (waiting.add(call, acquisition)) {
       CompletableFuture<QueueAcquisition.Place> unused =
           acquisition
-              .enter(request.getLease(), value)
-              .thenCompose(entered -> proclaimed(calls, entered, value.get()))
+              .enter(request.getLease(), value, /* keepsValue= */ false)
               .whenComplete((place, failure) -> call.dropStep())
               .thenCompose(acquisition::whenFirst)
               .thenCompose(
@@ -79,28 +78,6 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
                           .thenApply(present -> place))
               .whenComplete((place, failure) -> elected(call, name, acquisition, place, failure));
     }
-  }
-
-  /**
-   * Updates the value of a candidate that campaigned before with another one.
-   *
-   * @param value null if the call has ended
-   */
-  private CompletableFuture<QueueAcquisition.Place> proclaimed(
-      ReplicaCalls calls, QueueAcquisition.Entered entered, ByteString value) {
-    QueueAcquisition.Place place = entered.place();
-    if (value == null || Arrays.equals(entered.presentValue(), value.toByteArray())) {
-      return CompletableFuture.completedFuture(place);
-    }
-    return calls
-        .txn(
-            QueueAcquisition.proclamation(
-                ByteString.copyFrom(place.key()), place.createRevision(), value, place.leaseId()))
-        .thenApply(
-            result -> {
-              requireLeader(result);
-              return place;
-            });
   }
 
   private void elected(

@@ -17,6 +17,9 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * {@code LeaseKeepAlive}: renews leases, and responds in the order of the requests; an error about
@@ -29,6 +32,7 @@ final class KeepAliveHandler implements StreamHandler.Method {
   static final int MAX_IN_FLIGHT = 512;
 
   private final ApiContext context;
+  private final Set<Listener> withToken = ConcurrentHashMap.newKeySet();
 
   KeepAliveHandler(ApiContext context) {
     this.context = context;
@@ -37,7 +41,26 @@ final class KeepAliveHandler implements StreamHandler.Method {
   @Override
   public ServerCall.Listener<byte[]> open(StreamCall call) {
     call.request(1);
-    return new Listener(call);
+    Listener listener = new Listener(call);
+    if (call.credentials().token() != null) {
+      withToken.add(listener);
+      call.onEnd(() -> withToken.remove(listener));
+    }
+    return listener;
+  }
+
+  /**
+   * Uses the token of each stream that keeps a lease alive. Renewals may be further apart than a
+   * token lasts, and jetcd reopens a broken stream without logging in again.
+   */
+  void tick() {
+    long now = context.clock().nanoTime();
+    // The order has no visible effect.
+    for (Listener listener : withToken) {
+      if (listener.leasesEndNanos - now > 0) {
+        context.authority().tokens().prolong(listener.call.credentials().token());
+      }
+    }
   }
 
   private final class Listener extends ServerCall.Listener<byte[]> {
@@ -55,6 +78,9 @@ final class KeepAliveHandler implements StreamHandler.Method {
 
     private boolean readLater;
     private boolean halfClosed;
+
+    /** When the last of the renewed leases ends. Written by the thread that responds. */
+    private volatile long leasesEndNanos = context.clock().nanoTime();
 
     Listener(StreamCall call) {
       this.call = call;
@@ -173,7 +199,12 @@ final class KeepAliveHandler implements StreamHandler.Method {
       public void lease(long revision, long ttlSeconds, long grantedTtlSeconds, List<byte[]> keys) {
         respond(
             this,
-            () -> call.send(new LeaseResponse(context.headers().at(revision), id, ttlSeconds)));
+            () -> {
+              long now = context.clock().nanoTime();
+              leasesEndNanos =
+                  now + Math.max(leasesEndNanos - now, TimeUnit.SECONDS.toNanos(ttlSeconds));
+              call.send(new LeaseResponse(context.headers().at(revision), id, ttlSeconds));
+            });
       }
 
       @Override

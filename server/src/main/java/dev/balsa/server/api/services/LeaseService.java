@@ -48,14 +48,14 @@ final class LeaseService {
     this.lists = new LeaseLists(context);
   }
 
-  ServerServiceDefinition bind(MethodBinder binder) {
+  ServerServiceDefinition bind(MethodBinder binder, KeepAliveHandler keepAlives) {
     return binder
         .service(LeaseGrpc.SERVICE_NAME)
         .unary("LeaseGrant", this::grant)
         .unary("LeaseRevoke", this::revoke)
         .unary("LeaseTimeToLive", this::timeToLive)
         .unary("LeaseLeases", this::leases)
-        .stream(MethodType.BIDI_STREAMING, "LeaseKeepAlive", new KeepAliveHandler(context))
+        .stream(MethodType.BIDI_STREAMING, "LeaseKeepAlive", keepAlives)
         .build();
   }
 

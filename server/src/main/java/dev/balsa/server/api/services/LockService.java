@@ -12,6 +12,7 @@ import dev.balsa.server.api.calls.ShortageWait;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.calls.WaitingCalls;
+import dev.balsa.server.api.recipe.CleanUpRetries;
 import dev.balsa.server.api.recipe.QueueAcquisition;
 import dev.balsa.server.api.recipe.ReplicaCalls;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -23,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
  * {@code v3lockpb.Lock}: the owner of the oldest key below a prefix holds the lock. A call waits
  * until it has the lock; a client that disconnects before that loses its place in the queue.
  */
-record LockService(ApiContext context, WaitingCalls waiting) {
+record LockService(ApiContext context, WaitingCalls waiting, CleanUpRetries cleanUps) {
 
   ServerServiceDefinition bind(MethodBinder binder) {
     return binder
@@ -42,12 +43,12 @@ record LockService(ApiContext context, WaitingCalls waiting) {
 
   private void lock(byte[] bytes, UnaryCall call) throws IOException {
     LockRequest request = LockRequest.parseFrom(bytes);
-    QueueAcquisition acquisition = new QueueAcquisition(calls(call), request.getName());
+    QueueAcquisition acquisition = new QueueAcquisition(calls(call), cleanUps, request.getName());
     if (waiting.add(call, acquisition)) {
       CompletableFuture<QueueAcquisition.Place> unused =
           acquisition
-              .enter(request.getLease(), () -> ByteString.EMPTY)
-              .thenCompose(entered -> acquisition.whenFirst(entered.place()))
+              .enter(request.getLease(), () -> ByteString.EMPTY, /* keepsValue= */ true)
+              .thenCompose(acquisition::whenFirst)
               .thenCompose(place -> acquisition.verifyExists(place, EtcdError.SESSION_EXPIRED))
               .whenComplete((place, failure) -> locked(call, acquisition, place, failure));
     }

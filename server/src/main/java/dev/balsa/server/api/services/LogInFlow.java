@@ -15,7 +15,6 @@ import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.TokenException;
-import dev.balsa.server.state.command.InternalAuthenticateRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -103,12 +102,7 @@ final class LogInFlow {
         call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
         return;
       }
-      byte[] body =
-          InternalAuthenticateRequest.newBuilder()
-              .setName(user)
-              .setSimpleToken(prefix)
-              .build()
-              .toByteArray();
+      byte[] body = new TokenUseReporter(context).logIn(user, prefix, now.revision());
       if (context.maintenance().hasLostFiles()) {
         logInWithoutTheLog(now, prefix);
       } else if (context.cluster().isEtcdLog() && !prefix.isEmpty()) {

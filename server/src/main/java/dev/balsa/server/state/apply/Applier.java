@@ -69,7 +69,7 @@ public final class Applier {
     this.store = store;
     this.cluster = cluster;
     this.auth = auth;
-    this.authCommands = new AuthCommands(auth, store);
+    this.authCommands = new AuthCommands(auth, cluster, store);
   }
 
   /**

@@ -1,17 +1,22 @@
 package dev.balsa.server.state.apply;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.balsa.api.AuthRoleRevokePermissionRequest;
+import dev.balsa.api.WireExtension;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.AuthState;
 import dev.balsa.server.state.command.InternalAuthenticateRequest;
 import dev.balsa.server.state.command.InternalRaftRequest;
+import dev.balsa.server.state.command.TokenUsesProto.TokenUses;
+import java.util.Optional;
 
 /**
  * Executes the commands that change users, roles and permissions, and those that authenticate a
  * user. Apply thread only.
  */
-record AuthCommands(AuthState auth, Store store) {
+record AuthCommands(AuthState auth, ClusterState cluster, Store store) {
 
   /** Whether only root may use the command. */
   static boolean needsRoot(CommandKind kind) {
@@ -43,12 +48,27 @@ record AuthCommands(AuthState auth, Store store) {
   }
 
   private CommandOutcome logIn(long index, InternalAuthenticateRequest r) {
+    Optional<ByteString> uses = WireExtension.TOKEN_USES.bytesIn(r);
+    if (uses.isPresent() && cluster.snapshot().has(ClusterFeature.STORED_TOKENS)) {
+      auth.recordUses(parse(uses.get()));
+      if (r.getName().isEmpty()) {
+        return new CommandOutcome.Done(store.revision());
+      }
+    }
     String token = r.getSimpleToken().isEmpty() ? "" : r.getSimpleToken() + "." + index;
     EtcdError refused = auth.logIn(r.getName(), token);
     return refused == null
         ? new CommandOutcome.LoggedIn(
             r.getName(), auth.snapshot().revision(), token, store.revision())
         : new CommandOutcome.Failed(refused);
+  }
+
+  private static TokenUses parse(ByteString uses) {
+    try {
+      return TokenUses.parseFrom(uses);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot decode the tokens in a log entry", e);
+    }
   }
 
   private EtcdError change(CommandKind kind, InternalRaftRequest r) {

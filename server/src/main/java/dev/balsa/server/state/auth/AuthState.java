@@ -9,6 +9,8 @@ import dev.balsa.api.User;
 import dev.balsa.api.UserAddOptions;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.command.TokenUsesProto.TokenUse;
+import dev.balsa.server.state.command.TokenUsesProto.TokenUses;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,9 +21,8 @@ import java.util.function.Predicate;
  *
  * <p>Belongs to the apply thread; {@link #snapshot()} may be read from any thread. Every change is
  * written in the store's open batch, and so becomes durable together with the applied index it
- * belongs to. Changes return null, or etcd's error if they had no effect. Tokens are not
- * replicated, but every member that applied a log-in knows them; the {@link TokenProvider} is
- * notified of changes that affect them.
+ * belongs to. Changes return null, or etcd's error if they had no effect. The {@link TokenProvider}
+ * and the {@link TokenTable} are notified of changes that affect tokens.
  */
 public final class AuthState {
 
@@ -30,11 +31,13 @@ public final class AuthState {
 
   private final AuthTables tables;
   private final TokenProvider tokens;
+  private final TokenTable storedTokens;
   private volatile AuthSnapshot snapshot;
 
   private AuthState(Store store, TokenProvider tokens) {
     this.tables = new AuthTables(store);
     this.tokens = tokens;
+    this.storedTokens = new TokenTable(store);
   }
 
   /**
@@ -49,12 +52,14 @@ public final class AuthState {
   }
 
   /** Reloads users and roles after the store was replaced by a snapshot of another member. */
-  public void reload() {
+  public synchronized void reload() {
     tables.load();
-    publish();
-    if (!tables.isEnabled()) {
-      tokens.clear();
+    storedTokens.load();
+    AuthSnapshot loaded = tables.snapshot();
+    if (snapshot == null || loaded.revision() != snapshot.revision() || !loaded.isEnabled()) {
+      tokens.clear(); // the skipped entries may have revoked any of them
     }
+    snapshot = loaded;
   }
 
   /** Users and roles as of the last applied command. Any thread. */
@@ -94,6 +99,7 @@ public final class AuthState {
     }
     tables.setEnabled(false);
     tokens.clear();
+    storedTokens.clear();
     return changed();
   }
 
@@ -123,6 +129,33 @@ public final class AuthState {
    */
   synchronized void assignToken(String userName, String token) {
     tokens.assign(userName, token);
+  }
+
+  /** Stores the uses of tokens, unless a change since their report may have revoked them. */
+  public void recordUses(TokenUses report) {
+    if (tables.isEnabled() && report.getAuthRevision() == snapshot.revision()) {
+      report.getUsesList().forEach(storedTokens::record);
+    }
+  }
+
+  /** Passes a stored token to the provider; returns whether there is one. Any thread. */
+  boolean restoreToken(String token) {
+    ByteString digest = SimpleTokens.digestOf(token);
+    if (storedTokens.lastUse(digest) == null) {
+      return false; // strangers do not get to hold up the apply thread
+    }
+    synchronized (this) {
+      TokenUse unrevoked = storedTokens.lastUse(digest);
+      if (unrevoked != null) {
+        tokens.restore(token, unrevoked);
+      }
+      return unrevoked != null;
+    }
+  }
+
+  private void revokeTokens(String user) {
+    tokens.revoke(user);
+    storedTokens.revoke(user);
   }
 
   /**
@@ -161,7 +194,7 @@ public final class AuthState {
       return EtcdError.USER_NOT_FOUND;
     }
     tables.deleteUser(name);
-    tokens.revoke(name);
+    revokeTokens(name);
     return changed();
   }
 
@@ -183,7 +216,7 @@ public final class AuthState {
       }
     }
     tables.put(user.toBuilder().setPassword(hash).build());
-    tokens.revoke(r.getName());
+    revokeTokens(r.getName());
     return changed();
   }
 
@@ -246,7 +279,7 @@ public final class AuthState {
     for (User user : List.copyOf(tables.users().values())) {
       if (user.getRolesList().contains(name)) {
         tables.put(without(user, name));
-        tokens.revoke(user.getName().toStringUtf8());
+        revokeTokens(user.getName().toStringUtf8());
       }
     }
     return changed();

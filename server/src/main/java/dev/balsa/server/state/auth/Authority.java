@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Authenticates callers and checks their permissions, with the state that this member has applied.
- * Any thread; only {@link #assignToken} blocks.
+ * Any thread; only assigning or restoring a token can wait, for a revocation.
  *
  * <pre>{@code
  * AuthSnapshot now = authority.snapshot();
@@ -72,7 +72,10 @@ public final class Authority {
     if (!now.isEnabled()) {
       return Caller.ANONYMOUS;
     } else if (credentials.token() != null) {
-      return tokens.callerOf(credentials.token(), now.revision());
+      Caller known = tokens.callerOf(credentials.token(), now.revision());
+      return known == null && state.restoreToken(credentials.token())
+          ? tokens.callerOf(credentials.token(), now.revision())
+          : known;
     } else if (credentials.commonName() != null) {
       return new Caller(credentials.commonName(), now.revision());
     }

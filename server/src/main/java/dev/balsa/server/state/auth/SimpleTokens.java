@@ -1,15 +1,27 @@
 package dev.balsa.server.state.auth;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import com.google.protobuf.ByteString;
 import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.state.command.TokenUsesProto.TokenUse;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
  * Tokens that every member keeps in memory: sixteen random letters, a dot, and the index of the log
- * entry of the log-in. They expire when they are not used for some time, and are lost when a member
- * restarts.
+ * entry of the log-in. They expire when they are not used for some time. Their use is reported to
+ * the {@link TokenTable}, from which a member restores those that it lacks.
  *
  * <p>The index tells a lagging member how far it must catch up before it can verify a token. The
  * letters alone identify the token, because members do not agree on the index: since 3.6 etcd uses
@@ -24,13 +36,22 @@ final class SimpleTokens implements TokenProvider {
   private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
   private static final long SWEEP_NANOS = 1_000_000_000L;
 
+  /** A token in constant use is reported this often within its TTL. */
+  private static final int REPORTS_PER_TTL = 10;
+
+  private static final int REPORT_BYTES = 32 << 10;
+
   private static final class Holder {
     final String user;
     volatile long endNanos;
 
+    /** The end as of the last report. */
+    volatile long reportedEndNanos;
+
     Holder(String user, long endNanos) {
       this.user = user;
       this.endNanos = endNanos;
+      this.reportedEndNanos = endNanos;
     }
   }
 
@@ -40,6 +61,9 @@ final class SimpleTokens implements TokenProvider {
 
   /** By the letters of the tokens. The iteration order has no visible effect. */
   private final Map<String, Holder> holders = new ConcurrentHashMap<>();
+
+  /** The letters of the tokens whose report is due. */
+  private final NavigableSet<String> unreported = new ConcurrentSkipListSet<>();
 
   private final AtomicLong nextSweepNanos;
 
@@ -104,6 +128,17 @@ final class SimpleTokens implements TokenProvider {
 
   @Override
   public Caller callerOf(String token, long authRevision) {
+    Holder holder = use(token);
+    return holder == null ? null : new Caller(holder.user, authRevision);
+  }
+
+  @Override
+  public void prolong(String token) {
+    use(token);
+  }
+
+  /** Returns null if the token is not valid. */
+  private Holder use(String token) {
     String letters = lettersOf(token);
     Holder holder = holders.get(letters);
     if (holder == null) {
@@ -115,7 +150,63 @@ final class SimpleTokens implements TokenProvider {
       return null;
     }
     holder.endNanos = now + ttlNanos;
-    return new Caller(holder.user, authRevision);
+    if (holder.endNanos - holder.reportedEndNanos > ttlNanos / REPORTS_PER_TTL) {
+      holder.reportedEndNanos = holder.endNanos;
+      unreported.add(letters);
+    }
+    return holder;
+  }
+
+  @Override
+  public List<TokenUse> usesOfLogIn(String user, String prefix) {
+    return List.of(useOf(prefix, user, ttlNanos));
+  }
+
+  @Override
+  public List<TokenUse> takeUses() {
+    List<TokenUse> uses = new ArrayList<>();
+    int bytes = 0;
+    for (String letters; bytes < REPORT_BYTES && (letters = unreported.pollFirst()) != null; ) {
+      Holder holder = holders.get(letters);
+      if (holder != null) {
+        TokenUse use = useOf(letters, holder.user, holder.endNanos - clock.nanoTime());
+        uses.add(use);
+        bytes += use.getSerializedSize();
+      }
+    }
+    return uses;
+  }
+
+  private TokenUse useOf(String letters, String user, long remainingNanos) {
+    long expires = clock.wallMillis() + NANOSECONDS.toMillis(remainingNanos);
+    return TokenUse.newBuilder()
+        .setDigest(digestOf(letters))
+        .setUser(user)
+        .setUsedMillis(expires - NANOSECONDS.toMillis(ttlNanos))
+        .setExpiresMillis(expires)
+        .build();
+  }
+
+  @Override
+  public void restore(String token, TokenUse last) {
+    long now = clock.wallMillis();
+    // A clock that was far ahead must not make a token last.
+    long idleNanos = MILLISECONDS.toNanos(Math.abs(now - last.getUsedMillis()));
+    if (now <= last.getExpiresMillis() && idleNanos <= ttlNanos) {
+      holders.put(
+          lettersOf(token), new Holder(last.getUser(), clock.nanoTime() + ttlNanos - idleNanos));
+    }
+  }
+
+  /** What stands for a token in the table. */
+  static ByteString digestOf(String token) {
+    try {
+      return ByteString.copyFrom(
+          MessageDigest.getInstance("SHA-256")
+              .digest(lettersOf(token).getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
   }
 
   private static String lettersOf(String token) {

@@ -1,13 +1,15 @@
 package dev.balsa.server.state.auth;
 
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.command.TokenUsesProto.TokenUse;
+import java.util.List;
 
 /**
  * Issues and verifies the tokens of logged-in users. Thread-safe.
  *
- * <p>Tokens are not replicated. State in memory still follows from the log: every member updates
- * its tokens when it applies a log-in, a password change or the removal of a user. The default
- * methods are right for stateless tokens.
+ * <p>State in memory follows from the log: every member updates its tokens when it applies a
+ * log-in, a password change or the removal of a user. The default methods are right for stateless
+ * tokens.
  */
 public interface TokenProvider {
 
@@ -67,4 +69,20 @@ public interface TokenProvider {
   default long knownFrom(String token) {
     return 0;
   }
+
+  /** Counts as a use of the token, if that is valid. */
+  default void prolong(String token) {}
+
+  /** What the {@link TokenTable} has to record for a log-in with this prefix. */
+  default List<TokenUse> usesOfLogIn(String user, String prefix) {
+    return List.of();
+  }
+
+  /** Removes and returns uses of valid tokens that the table should learn of; one entry's worth. */
+  default List<TokenUse> takeUses() {
+    return List.of();
+  }
+
+  /** Accepts a token from the table, unless it has expired. Any thread. */
+  default void restore(String token, TokenUse last) {}
 }

@@ -25,8 +25,8 @@
  * applied.
  *
  * <p>{@link dev.balsa.server.state.auth.Authority} authenticates callers by their {@link
- * dev.balsa.server.state.auth.Credentials}: a token (simple tokens kept in memory by every member,
- * or signed JSON Web Tokens), or the common name of the client certificate. {@link
+ * dev.balsa.server.state.auth.Credentials}: a token (simple tokens known to every member, or signed
+ * JSON Web Tokens), or the common name of the client certificate. {@link
  * dev.balsa.server.state.auth.RequiredPermissions} checks the permissions that a request needs.
  *
  * <p>While authentication is disabled, this costs one volatile read for each request. While it is

@@ -13,6 +13,7 @@ import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.state.apply.FirstEntries;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
+import dev.balsa.server.state.auth.TokenTable;
 import dev.balsa.server.state.retry.RetryCache;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.Wal;
@@ -142,6 +143,7 @@ public record RestoredMemberWriter(
   private static void beginCluster(Store store, List<MemberInfo> members) {
     store.beginBatch();
     RetryCache.deleteFrom(store);
+    TokenTable.deleteFrom(store);
     for (MemberInfo member : members) {
       byte[] key = Long.toHexString(member.id()).getBytes(StandardCharsets.US_ASCII);
       store.putAux(Space.MEMBERS, key, MemberJson.encode(member));

@@ -16,6 +16,7 @@ import dev.balsa.api.ElectionGrpc;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.KeyValue;
 import dev.balsa.api.LeaderKey;
+import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseKeepAliveRequest;
 import dev.balsa.api.LeaseKeepAliveResponse;
@@ -133,7 +134,7 @@ class LongWaitTest {
 
   @Test
   void aKeyIsDeletedEvenIfTheLeaderIsLostMeanwhile() throws Exception {
-    AtomicInteger lost = new AtomicInteger(2);
+    AtomicInteger lost = new AtomicInteger(1);
     DirectReplica changingLeaders =
         new DirectReplica() {
           @Override
@@ -216,6 +217,26 @@ class LongWaitTest {
       assertEquals(7, next(renewed).getID());
     }
     watches.onCompleted();
+    renewals.onCompleted();
+  }
+
+  @Test
+  void aStreamThatKeepsALeaseAliveKeepsItsTokenValid() throws Exception {
+    people.enable();
+    Channel eve = member("eve");
+    long lease =
+        LeaseGrpc.newBlockingStub(eve)
+            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3600).build())
+            .getID();
+    BlockingQueue<LeaseKeepAliveResponse> renewed = new LinkedBlockingQueue<>();
+    StreamObserver<LeaseKeepAliveRequest> renewals =
+        LeaseGrpc.newStub(eve).leaseKeepAlive(into(renewed));
+    renewals.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+    assertEquals(3600, next(renewed).getTTL());
+    server.replica.tokensAgedNanos = TOKEN_LIFE_NANOS / 2;
+    server.api.tick();
+    server.replica.tokensAgedNanos = TOKEN_LIFE_NANOS;
+    assertEquals(List.of(), keys(eve));
     renewals.onCompleted();
   }
 

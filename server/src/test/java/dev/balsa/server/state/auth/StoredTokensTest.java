@@ -1,0 +1,152 @@
+package dev.balsa.server.state.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.api.AuthUserAddRequest;
+import dev.balsa.api.AuthUserChangePasswordRequest;
+import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.state.command.TokenUsesProto.TokenUse;
+import dev.balsa.server.state.command.TokenUsesProto.TokenUses;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A restart neither ends a simple token nor brings one back. */
+class StoredTokensTest {
+  private static final String TOKEN = "abcdefghijklmnop.7";
+
+  @AutoClose private final Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT);
+  private long seconds;
+  private final Started first = new Started();
+
+  /** A member that has just read the store. */
+  private final class Started implements Clock {
+    final TokenProvider tokens = AuthConfig.DEFAULT.tokens().create(this, new Random(1));
+    final AuthState auth = AuthState.load(store, tokens);
+
+    @Override
+    public long nanoTime() {
+      return TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    @Override
+    public long wallMillis() {
+      return TimeUnit.SECONDS.toMillis(seconds);
+    }
+
+    boolean accepts(String token) {
+      return new Authority(auth, tokens, 4, new Random(1))
+              .identify(new Credentials(token, null), auth.snapshot())
+          != null;
+    }
+  }
+
+  @BeforeEach
+  void aliceLogsIn() {
+    store.beginBatch();
+    for (String name : List.of("root", "alice")) {
+      assertNull(
+          first.auth.addUser(
+              AuthUserAddRequest.newBuilder().setName(name).setHashedPassword("b2xk").build(), 1));
+      assertNull(first.auth.addRole(name));
+      assertNull(first.auth.grantRole(name, name));
+    }
+    assertNull(first.auth.enable());
+    logIn(TOKEN);
+  }
+
+  private void logIn(String token) {
+    first.auth.recordUses(report(first.tokens.usesOfLogIn("alice", token)));
+    assertNull(first.auth.logIn("alice", token));
+  }
+
+  private TokenUses report(List<TokenUse> uses) {
+    return TokenUses.newBuilder()
+        .setAuthRevision(first.auth.snapshot().revision())
+        .addAllUses(uses)
+        .build();
+  }
+
+  @Test
+  void aTokenLastsItsTtlFromTheLastReportedUse() {
+    seconds = 200;
+    assertTrue(first.accepts(TOKEN));
+    first.auth.recordUses(report(first.tokens.takeUses()));
+    seconds = 500;
+    assertTrue(new Started().accepts(TOKEN));
+    seconds = 501;
+    assertFalse(new Started().accepts(TOKEN));
+  }
+
+  @Test
+  void aTokenInConstantUseIsReportedEveryHalfMinute() {
+    int reports = 0;
+    for (; seconds < 100; seconds++) {
+      assertTrue(first.accepts(TOKEN));
+      reports += first.tokens.takeUses().size();
+    }
+    assertEquals(3, reports);
+  }
+
+  @Test
+  void aClockThatWasFarAheadDoesNotMakeATokenLast() {
+    seconds = -301;
+    assertFalse(new Started().accepts(TOKEN));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"password", "user", "role", "disable"})
+  void noRestartSnapshotOrLateReportUndoesARevocation(String change) {
+    seconds = 100;
+    Started lagging = new Started();
+    assertTrue(lagging.accepts(TOKEN));
+    TokenUses late = report(lagging.tokens.takeUses());
+    assertEquals(1, late.getUsesCount());
+
+    var password =
+        AuthUserChangePasswordRequest.newBuilder().setName("alice").setHashedPassword("bmV3");
+    assertNull(
+        switch (change) {
+          case "password" -> first.auth.changePassword(password.build(), 2);
+          case "user" -> first.auth.deleteUser("alice");
+          case "role" -> first.auth.deleteRole("alice");
+          default -> first.auth.disable();
+        });
+    assertNull(first.auth.enable());
+    first.auth.recordUses(late);
+    lagging.auth.reload();
+
+    assertFalse(first.accepts(TOKEN));
+    assertFalse(lagging.accepts(TOKEN));
+    assertFalse(new Started().accepts(TOKEN));
+  }
+
+  @Test
+  void aRestoreEndsAllTokens() {
+    TokenTable.deleteFrom(store);
+    assertFalse(new Started().accepts(TOKEN));
+  }
+
+  @Test
+  void aFullTableDropsTheOldestTokenWhichStaysValidInMemory() {
+    seconds = 1;
+    for (int i = 0; i < TokenTable.MAX_TOKENS; i++) {
+      logIn("token" + i);
+    }
+    Started restarted = new Started();
+    assertTrue(restarted.accepts("token0"));
+    assertFalse(restarted.accepts(TOKEN));
+    assertTrue(first.accepts(TOKEN));
+  }
+}
