@@ -108,6 +108,24 @@ final class CachedLeafVersions {
     return Arrays.copyOfRange(bytes, keyStarts[at], keyEnds[at]);
   }
 
+  /**
+   * The position of a key that exists at this entry's revision; a right guess spares the search.
+   */
+  int positionOf(byte[] key, int guess) {
+    return guess < count()
+            && Arrays.equals(bytes, keyStarts[guess], keyEnds[guess], key, 0, key.length)
+        ? guess
+        : countBelow(key);
+  }
+
+  KeyValue version(int at) {
+    int lastOfHead = offsets[at] + 1;
+    while (bytes[lastOfHead] < 0) {
+      lastOfHead++;
+    }
+    return KeyValue.parse(Arrays.copyOfRange(bytes, lastOfHead + 1, offsets[at + 1]));
+  }
+
   /** Adds the versions at positions {@code from} to {@code to}. */
   void addTo(ListParts parts, int from, int to) {
     parts.add(bytes, offsets[from], offsets[to] - offsets[from]);

@@ -71,6 +71,18 @@ final class LeafVersionCache {
     return ready;
   }
 
+  /** The same if they are cached already; otherwise null. */
+  static CachedLeafVersions peek(IndexLeaf leaf, long at) {
+    long revision = leaf.newest;
+    CachedLeafVersions ready = leaf.cached;
+    return revision <= at
+            && ready != null
+            && ready != CachedLeafVersions.TOO_LARGE
+            && ready.revision() == revision
+        ? ready
+        : null;
+  }
+
   private void keep(IndexLeaf leaf, CachedLeafVersions ready) {
     synchronized (leaves) {
       CachedLeafVersions other = leaf.cached;

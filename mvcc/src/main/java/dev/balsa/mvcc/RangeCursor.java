@@ -27,6 +27,9 @@ public final class RangeCursor {
   /** The keys that have not been visited yet, if it is. */
   private KeyRange rest;
 
+  /** Whether a sort will read the same versions again, so that they are worth caching at once. */
+  private final boolean precedesSort;
+
   private long returned;
   private boolean done;
   private boolean more;
@@ -35,6 +38,11 @@ public final class RangeCursor {
    * @param sortBytes the memory for sorting; with less of it, a sort takes more passes
    */
   RangeCursor(RangeRead read, long sortBytes) {
+    this(read, sortBytes, false);
+  }
+
+  RangeCursor(RangeRead read, long sortBytes, boolean precedesSort) {
+    this.precedesSort = precedesSort;
     this.read = read;
     this.sorted = read.isInKeyOrder() ? null : new SortedKeys(read, sortBytes);
     this.rest = read.op().range();
@@ -111,7 +119,16 @@ public final class RangeCursor {
   ListParts list(View view, long maxKeys, ListParts parts) {
     ListReader reader =
         new ListReader(read.at(), Math.min(maxKeys, read.limit() - returned), view.values(), parts);
-    view.index().ascendLeaves(rest, read.at(), reader::visit);
+    view.index()
+        .ascendLeaves(
+            rest,
+            read.at(),
+            (leaf, from, to) -> {
+              if (precedesSort) {
+                leaf.listed = true;
+              }
+              return reader.visit(leaf, from, to);
+            });
     advance(reader.keys(), reader.next());
     return parts;
   }
@@ -158,11 +175,11 @@ public final class RangeCursor {
   /** A page ends with its window, so that the window is still there if the page fails. */
   private void fillSorted(Page page) {
     for (long at = returned; page.next == null; at++) {
-      byte[] key = sorted.keyAt(at, page.state);
+      SortedKeys.Key key = sorted.keyAt(at, page.state);
       if (key == null) {
         return;
-      } else if (page.offer(page.state.index().find(key)) && !sorted.knows(at + 1)) {
-        page.next = key; // stands for the first key of the next window
+      } else if (page.offer(key) && !sorted.knows(at + 1)) {
+        page.next = key.bytes(); // stands for the first key of the next window
       }
     }
   }
@@ -183,15 +200,27 @@ public final class RangeCursor {
       this.maxBytes = maxBytes;
     }
 
+    boolean offer(SortedKeys.Key key) {
+      KeyValue cached = read.op().keysOnly() || isFull() ? null : key.cached();
+      return cached != null ? add(cached) : offer(state.index().find(key.bytes()));
+    }
+
     boolean offer(IndexEntry entry) {
       int position = read.selected(entry.history());
       if (position < 0) {
         return true;
-      } else if (kvs.size() == maxKeys || (bytes >= maxBytes && !kvs.isEmpty())) {
+      } else if (isFull()) {
         next = entry.key();
         return false;
       }
-      KeyValue kv = state.version(entry, position, read.op().keysOnly());
+      return add(state.version(entry, position, read.op().keysOnly()));
+    }
+
+    private boolean isFull() {
+      return kvs.size() == maxKeys || (bytes >= maxBytes && !kvs.isEmpty());
+    }
+
+    private boolean add(KeyValue kv) {
       kvs.add(kv);
       bytes += VERSION_BYTES + kv.wire().length;
       return true;

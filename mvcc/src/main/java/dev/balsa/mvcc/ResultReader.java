@@ -79,7 +79,8 @@ public final class ResultReader implements AutoCloseable {
     if (read == null || read.op().limit() > 0) {
       return cursor(part, sortBytes);
     }
-    return new RangeCursor(new RangeRead(read.op().inKeyOrder(), read.at(), read.changes()), 0);
+    return new RangeCursor(
+        new RangeRead(read.op().inKeyOrder(), read.at(), read.changes()), 0, !read.isInKeyOrder());
   }
 
   /** Whether a cursor of this result needs memory for sorting. */

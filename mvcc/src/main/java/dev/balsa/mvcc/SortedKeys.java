@@ -1,5 +1,6 @@
 package dev.balsa.mvcc;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +24,9 @@ import java.util.List;
  *
  * <p>These codes sort like their values. The last two are tied, and are read once more with one of
  * them as the pivot. No comparison reads the store, and what values have in common takes no memory.
+ *
+ * <p>A key remembers where the {@link LeafVersionCache} has its version, so that it is sorted and
+ * returned without another read. The reference is weak, so the cache's limit holds.
  */
 final class SortedKeys {
 
@@ -30,7 +34,7 @@ final class SortedKeys {
   private static final int HIT_BYTES = 88;
 
   /** The heap of a key in the window without its bytes. */
-  private static final int KEY_BYTES = 24;
+  private static final int KEY_BYTES = 48;
 
   private static final int MIN_SNIPPET_BYTES = 16;
 
@@ -38,20 +42,51 @@ final class SortedKeys {
   private static final int MIN_UNSORTED = 64;
 
   /**
-   * A key with what it is sorted by.
+   * A key of the result.
+   *
+   * @param leaf null if its version was not cached
+   * @param slot the position of its version in that leaf
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  record Key(byte[] bytes, WeakReference<CachedLeafVersions> leaf, int slot) {
+    /** Null if the version has to be read. */
+    KeyValue cached() {
+      CachedLeafVersions versions = leaf == null ? null : leaf.get();
+      return versions == null ? null : versions.version(slot);
+    }
+  }
+
+  /**
+   * The fields of a {@link Key}, with what it is sorted by.
    *
    * @param ordinal its position in key order
    * @param number the revision or version; for values, the side and offset of their code
+   * @param head the first eight bytes of the snippet, which decide most comparisons
    * @param snippet null if the number says everything
    */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Hit(byte[] key, int ordinal, long main, int sub, long number, byte[] snippet) {
+  private record Hit(
+      byte[] name,
+      WeakReference<CachedLeafVersions> leaf,
+      int slot,
+      int ordinal,
+      long number,
+      long head,
+      byte[] snippet) {
+    Key key() {
+      return new Key(name, leaf, slot);
+    }
+
     long bytes() {
-      return (long) HIT_BYTES + key.length + (snippet == null ? 0 : snippet.length);
+      return (long) HIT_BYTES + name.length + (snippet == null ? 0 : snippet.length);
     }
 
     Hit withCode(long otherNumber, byte[] otherSnippet) {
-      return new Hit(key, ordinal, main, sub, otherNumber, otherSnippet);
+      long otherHead = 0;
+      for (int i = 0; otherSnippet != null && i < Long.BYTES; i++) {
+        otherHead = otherHead << Byte.SIZE | (i < otherSnippet.length ? otherSnippet[i] & 0xff : 0);
+      }
+      return new Hit(name, leaf, slot, ordinal, otherNumber, otherHead, otherSnippet);
     }
 
     Hit coded(KeyValue kv, KeyValue pivot, int snippetBytes) {
@@ -66,14 +101,21 @@ final class SortedKeys {
       }
       long distance = Long.MAX_VALUE - offset;
       int length = Math.min(kv.valueLength() - offset, snippetBytes);
+      boolean isBelow =
+          length == 0
+              || (offset < pivot.valueLength()
+                  && Byte.compareUnsigned(
+                          kv.wire()[from + offset], pivot.wire()[pivotFrom + offset])
+                      < 0);
       return withCode(
-          kv.compareValue(pivot) < 0 ? -distance : distance,
+          isBelow ? -distance : distance,
           Arrays.copyOfRange(kv.wire(), from + offset, from + offset + length));
     }
 
     /** Whether the codes are equal, although the values may differ beyond their snippets. */
     boolean isTied(Hit other, int snippetBytes) {
-      return snippet != null
+      return head == other.head
+          && snippet != null
           && snippet.length == snippetBytes
           && number == other.number
           && Arrays.equals(snippet, other.snippet);
@@ -85,7 +127,7 @@ final class SortedKeys {
 
   private final RangeRead read;
   private final long maxBytes;
-  private List<byte[]> window = List.of();
+  private List<Key> window = List.of();
 
   /** The ordinals of the keys in all windows so far, whose values need not be read again. */
   private final BitSet taken = new BitSet();
@@ -113,7 +155,7 @@ final class SortedKeys {
    *
    * @param position in the window, or directly after it
    */
-  byte[] keyAt(long position, RangeReader state) {
+  Key keyAt(long position, RangeReader state) {
     if (!knows(position)) {
       Pass pass = new Pass(state, position);
       read.visit(state.index(), read.op().range(), false, pass::offer);
@@ -133,6 +175,7 @@ final class SortedKeys {
     /** One more than the limit leaves, which shows whether there are more. */
     private final long wanted;
 
+    private final boolean descends = read.op().order() == SortOrder.DESCEND;
     private final int snippetBytes;
     private final List<Hit> hits = new ArrayList<>();
     private long bytes;
@@ -146,6 +189,9 @@ final class SortedKeys {
 
     /** The first value of the pass. */
     private KeyValue pivot;
+
+    /** The last key that was located, whose neighbours share its reference. */
+    private Key previous = new Key(null, null, 0);
 
     Pass(RangeReader state, long position) {
       this.state = state;
@@ -177,17 +223,18 @@ final class SortedKeys {
 
     private void add(IndexEntry entry, int position) {
       KeyHistory history = entry.history();
-      long main = history.main(position);
       long number =
           switch (read.op().target()) {
             case VERSION -> history.version(position);
             case CREATE -> history.createRevision(position);
-            default -> main;
+            default -> history.main(position);
           };
-      Hit hit = new Hit(entry.key(), visited, main, history.sub(position), number, null);
+      previous = locate(entry);
+      Hit hit = new Hit(previous.bytes, previous.leaf, previous.slot, visited, number, 0, null);
       KeyValue kv = null;
       if (read.op().target() == SortTarget.VALUE) {
-        kv = state.values().value(entry, position);
+        kv = previous.cached();
+        kv = kv != null ? kv : state.values().value(entry, position);
         pivot = pivot == null ? kv : pivot;
         hit = hit.coded(kv, pivot, snippetBytes);
       }
@@ -198,6 +245,18 @@ final class SortedKeys {
           cut(false);
         }
       }
+    }
+
+    private Key locate(IndexEntry entry) {
+      CachedLeafVersions leaf = LeafVersionCache.peek(entry.leaf(), read.oldestRevision());
+      if (leaf == null) {
+        return new Key(entry.key(), null, 0);
+      }
+      boolean isSame = previous.leaf != null && previous.leaf.refersTo(leaf);
+      return new Key(
+          entry.key(),
+          isSame ? previous.leaf : new WeakReference<>(leaf),
+          leaf.positionOf(entry.key(), entry.slot()));
     }
 
     private int compareWithBound(Hit hit, KeyValue kv) {
@@ -236,7 +295,7 @@ final class SortedKeys {
       while (count < Math.min(hits.size(), wanted)
           && (count == 0 || (keyBytes < maxBytes && (isLast || hitBytes / 3 * 2 < maxBytes)))) {
         Hit hit = hits.get(count++);
-        keyBytes += KEY_BYTES + hit.key.length;
+        keyBytes += KEY_BYTES + hit.name.length;
         hitBytes += hit.bytes();
       }
       return count;
@@ -274,7 +333,10 @@ final class SortedKeys {
     }
 
     private int compare(Hit a, Hit b) {
-      int order = Long.compare(a.number, b.number);
+      int order =
+          a.number != b.number
+              ? Long.compare(a.number, b.number)
+              : Long.compareUnsigned(a.head, b.head);
       return inOrder(order != 0 ? order : Arrays.compareUnsigned(a.snippet, b.snippet), a, b);
     }
 
@@ -282,11 +344,16 @@ final class SortedKeys {
       if (ascending == 0) {
         return Integer.compare(a.ordinal, b.ordinal);
       }
-      return read.op().order() == SortOrder.DESCEND ? -Integer.signum(ascending) : ascending;
+      return descends ? -ascending : ascending;
     }
 
     private KeyValue load(Hit hit) {
-      return state.values().value(hit.key, hit.main, hit.sub);
+      KeyValue cached = hit.key().cached();
+      if (cached != null) {
+        return cached;
+      }
+      IndexEntry entry = state.index().find(hit.name);
+      return state.values().value(entry, read.visible(entry.history()));
     }
   }
 }

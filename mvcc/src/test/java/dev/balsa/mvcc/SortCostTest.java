@@ -26,17 +26,38 @@ class SortCostTest {
 
   private int reads;
 
-  @AutoClose
-  private final Store store =
-      Store.open(
-          new ForwardingBackend(new MemoryBackend()) {
-            @Override
-            public byte[] get(Space space, byte[] key) {
-              reads++;
-              return super.get(space, key);
-            }
-          },
-          new StoreConfig(4, 1, records -> {}));
+  @AutoClose private Store store = open(0);
+
+  private Store open(long listedBytes) {
+    return Store.open(
+        new ForwardingBackend(new MemoryBackend()) {
+          @Override
+          public byte[] get(Space space, byte[] key) {
+            reads++;
+            return super.get(space, key);
+          }
+        },
+        new StoreConfig(4, 1_000, 4, listedBytes, records -> {}));
+  }
+
+  @Test
+  void aListThatFitsIntoTheCacheIsMeasuredSortedAndSentWithOneReadOfEachValue() {
+    store.close();
+    store = open(1 << 20);
+    fill(i -> "v".repeat(45) + scattered(i));
+    List<KeyValue> expected = store.view().range(byValue(SortOrder.ASCEND)).kvs();
+    List<KeyValue> sorted = new ArrayList<>();
+    reads = 0;
+    try (ResultReader reader = store.view().read(byValue(SortOrder.ASCEND))) {
+      reader.unorderedCursor(reader.outline(), SORT_BYTES).skip(store.view(), Long.MAX_VALUE);
+      RangeCursor cursor = reader.cursor(reader.outline(), SORT_BYTES);
+      while (!cursor.isDone()) {
+        sorted.addAll(cursor.versions(store.view().reader(), 100, Long.MAX_VALUE));
+      }
+    }
+    assertEquals(expected, sorted);
+    assertEquals(KEYS, reads);
+  }
 
   @Test
   void aCommonPrefixCostsNoReads() {
