@@ -35,7 +35,12 @@ final class DayRun implements AutoCloseable {
 
   /** The flags that the members need for a day. */
   static List<String> flags(Day day) {
-    return day == Day.EXPIRED_TOKEN ? List.of("--auth-token-ttl=" + TOKEN_TTL_SECONDS) : List.of();
+    return switch (day) {
+      case EXPIRED_TOKEN -> List.of("--auth-token-ttl=" + TOKEN_TTL_SECONDS);
+      // On a slow machine, the idle clients' tokens would expire as well.
+      case RESTART, UPGRADE -> List.of("--auth-token-ttl=3600");
+      case QUIET -> List.of();
+    };
   }
 
   /** Starts the cluster and runs the day, in which an upgrade leads to this program. */

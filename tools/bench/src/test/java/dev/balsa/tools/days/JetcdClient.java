@@ -25,7 +25,6 @@ final class JetcdClient implements RealClient {
 
   private final Client client;
   private volatile ByteSequence lockKey;
-  private CompletableFuture<?> logIn = CompletableFuture.completedFuture(null);
 
   private JetcdClient(Client client) {
     this.client = client;
@@ -114,25 +113,7 @@ final class JetcdClient implements RealClient {
 
   @Override
   public CompletableFuture<?> renew(long lease) {
-    return client
-        .getLeaseClient()
-        .keepAliveOnce(lease)
-        .exceptionallyCompose(
-            error ->
-                replaceToken(error)
-                    .thenCompose(any -> client.getLeaseClient().keepAliveOnce(lease)));
-  }
-
-  /**
-   * Renewals need a valid token, in etcd since 3.6.9, but jetcd logs in again only for other
-   * requests. So an application has to send one of those. Any other error stays a failure.
-   */
-  private synchronized CompletableFuture<?> replaceToken(Throwable error) {
-    if (!error.toString().contains("invalid auth token")) {
-      return CompletableFuture.failedFuture(error);
-    }
-    logIn = logIn.isDone() ? get("log-in") : logIn;
-    return logIn;
+    return client.getLeaseClient().keepAliveOnce(lease);
   }
 
   @Override
@@ -203,7 +184,7 @@ final class JetcdClient implements RealClient {
   }
 
   /** After an error jetcd goes on renewing, until the lease's time is over. */
-  private final class RenewalObserver implements StreamObserver<LeaseKeepAliveResponse> {
+  private static final class RenewalObserver implements StreamObserver<LeaseKeepAliveResponse> {
     final StreamProgress progress = new StreamProgress();
     private final AtomicLong renewals = new AtomicLong();
     private volatile String lastError = "no error";
@@ -216,7 +197,6 @@ final class JetcdClient implements RealClient {
     @Override
     public void onError(Throwable error) {
       lastError = error.getMessage();
-      var unused = replaceToken(error); // if that fails, so does the next renewal
     }
 
     @Override

@@ -65,7 +65,8 @@ public final class OrdinaryDays implements Callable<Integer> {
 
   @Option(
       names = "--quick",
-      description = "Run the references only on the days on which Balsa fails a workload.")
+      description =
+          "Do not compare CPU times: run the references only for workloads that Balsa fails.")
   private boolean quick;
 
   @Option(
@@ -110,6 +111,7 @@ public final class OrdinaryDays implements Callable<Integer> {
       }
     }
     summarize(Verdict.UNSERVED, "Served by none of the servers");
+    summarize(Verdict.STALE_TOKEN, "Refused for a stale token, which etcd 3.4 does not check");
     summarize(Verdict.SLOWER, "Over twice the CPU time of the earlier release");
     summarize(Verdict.BROKEN, "Broken");
     return verdicts.containsKey(Verdict.BROKEN) ? 1 : 0;
@@ -123,17 +125,30 @@ public final class OrdinaryDays implements Callable<Integer> {
     Path balsa = launcher(tested);
     Path release = earlier == null ? balsa : launcher(earlier);
     Path etcd = withoutEtcd || !suitsEtcd(library, day) ? null : Program.ETCD.path();
-    Map<Workload, Outcome> own = run(library, day, day == Day.UPGRADE ? release : balsa, balsa);
-    boolean skips = quick && own.values().stream().allMatch(Outcome::isServed);
+    List<Workload> all = workloadsOn(day);
+    Map<Workload, Outcome> own =
+        run(library, day, all, day == Day.UPGRADE ? release : balsa, balsa);
+    List<Workload> failed = all.stream().filter(each -> !own.get(each).isServed()).toList();
+    List<Workload> unexplained =
+        failed.stream().filter(each -> !hasStaleToken(library, day, each, own.get(each))).toList();
+    List<Workload> compared = day == Day.QUIET && !quick ? all : failed;
     Map<Workload, Outcome> ofRelease =
-        skips || earlier == null ? Map.of() : run(library, day, release, release);
+        earlier == null || compared.isEmpty()
+            ? Map.of()
+            : run(library, day, compared, release, release);
     Map<Workload, Outcome> ofEtcd =
-        skips || etcd == null ? Map.of() : run(library, day, etcd, etcd);
+        etcd == null || unexplained.isEmpty()
+            ? Map.of()
+            : run(library, day, unexplained, etcd, etcd);
     own.forEach(
         (workload, outcome) -> {
           Optional<Outcome> before = Optional.ofNullable(ofRelease.get(workload));
           Optional<Outcome> original = Optional.ofNullable(ofEtcd.get(workload));
-          Verdict verdict = Verdict.of(day, outcome, before, original);
+          Verdict verdict =
+              hasStaleToken(library, day, workload, outcome)
+                      && before.filter(Outcome::isServed).isEmpty()
+                  ? Verdict.STALE_TOKEN
+                  : Verdict.of(day, outcome, before, original);
           verdicts
               .computeIfAbsent(verdict, any -> new ArrayList<>())
               .add(library + " " + day + " " + workload);
@@ -151,6 +166,22 @@ public final class OrdinaryDays implements Callable<Integer> {
           before.ifPresent(each -> printFailure("earlier", each));
           original.ifPresent(each -> printFailure("etcd", each));
         });
+  }
+
+  /**
+   * jetcd does not log in again for a renewal, so it fails with a token that has expired unused, or
+   * that an earlier release kept only in memory. etcd 3.4 is no reference for that: it lets anyone
+   * renew any lease.
+   */
+  private boolean hasStaleToken(Library library, Day day, Workload workload, Outcome outcome) {
+    boolean isLost = day == Day.UPGRADE && earlier != null;
+    boolean isStale =
+        switch (workload) {
+          case LEASES -> isLost || day == Day.EXPIRED_TOKEN;
+          case KEEP_ALIVE -> isLost;
+          default -> false;
+        };
+    return library == Library.JETCD && isStale && outcome.failure().contains("invalid auth token");
   }
 
   /**
@@ -172,7 +203,8 @@ public final class OrdinaryDays implements Callable<Integer> {
   }
 
   /** The cluster is founded by the first program, and an upgrade leads to the last one. */
-  private Map<Workload, Outcome> run(Library library, Day day, Path first, Path last)
+  private Map<Workload, Outcome> run(
+      Library library, Day day, List<Workload> chosen, Path first, Path last)
       throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory("ordinary-days");
     List<String> all = Stream.concat(DayRun.flags(day).stream(), flags.stream()).toList();
@@ -180,7 +212,7 @@ public final class OrdinaryDays implements Callable<Integer> {
     try (ChartCluster cluster = new ChartCluster(home, first, directory, members, all);
         RealClient.Factory clients = library.start(home);
         DayRun run = new DayRun(cluster, clients)) {
-      outcomes = run.run(day, workloadsOn(day), last);
+      outcomes = run.run(day, chosen, last);
     } finally {
       Scratch.delete(directory.resolve("data"));
     }

@@ -13,7 +13,9 @@ enum Verdict {
   /** It failed, and no reference shows that it has to. */
   BROKEN,
   /** It failed with every reference, too, so the cause is in the client or in etcd's design. */
-  UNSERVED;
+  UNSERVED,
+  /** A renewal was refused for a token that is no longer valid, as by the earlier release. */
+  STALE_TOKEN;
 
   /** Compilation and garbage collection make two runs of one release differ by up to this much. */
   private static final Duration NOISE = Duration.ofMillis(500);
