@@ -9,6 +9,11 @@ record RangeReader(IndexSnapshot index, long revision, long compactRevision, Val
 
   private static final byte[] NOTHING = {};
 
+  /** A sort of fewer keys is cheap enough to try it. */
+  private static final int FEW_KEYS = 1_000;
+
+  private static final int SAMPLED_KEYS = 8;
+
   /** Checks a request and settles which revision it reads. */
   RangeRead plan(Op.Range op) {
     long at = op.revision() <= 0 ? revision : op.revision();
@@ -26,12 +31,13 @@ record RangeReader(IndexSnapshot index, long revision, long compactRevision, Val
   }
 
   /**
-   * The whole result of a read; null if that needs more than one page of this size.
+   * The whole result of a read; null if that needs more than one page of this size, or if a long
+   * sorted list probably does.
    *
    * @param headerRevision the revision in the result
    */
   OpResult.RangeResult range(RangeRead read, long headerRevision, long maxBytes) {
-    if (!read.isInKeyOrder() && hasMoreKeys(read, 1 + maxBytes / RangeCursor.VERSION_BYTES)) {
+    if (!read.isInKeyOrder() && isLikelyLarger(read, maxBytes)) {
       return null; // spares a sort whose result would be dropped
     }
     RangeCursor cursor = new RangeCursor(read, maxBytes);
@@ -39,6 +45,23 @@ record RangeReader(IndexSnapshot index, long revision, long compactRevision, Val
     return cursor.isDone()
         ? new OpResult.RangeResult(kvs, cursor.more(), cursor.count(this), headerRevision)
         : null;
+  }
+
+  /** Takes the smallest of the first versions as the size of all. */
+  private boolean isLikelyLarger(RangeRead read, long maxBytes) {
+    if (hasMoreKeys(read, 1 + maxBytes / RangeCursor.VERSION_BYTES)) {
+      return true;
+    } else if (!hasMoreKeys(read, FEW_KEYS)) {
+      return false;
+    }
+    RangeCursor first =
+        new RangeCursor(new RangeRead(read.op().inKeyOrder(), read.at(), read.changes()), 0);
+    long smallest =
+        first.versions(this, SAMPLED_KEYS, maxBytes).stream()
+            .mapToLong(kv -> kv.wire().length)
+            .min()
+            .orElse(0);
+    return hasMoreKeys(read, 1 + maxBytes / (RangeCursor.VERSION_BYTES + smallest));
   }
 
   private boolean hasMoreKeys(RangeRead read, long keys) {

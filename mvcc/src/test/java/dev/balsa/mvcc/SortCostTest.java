@@ -90,6 +90,16 @@ class SortCostTest {
     assertEquals(0, reads);
   }
 
+  @Test
+  void aResultWithTooManyBytesForOnePageIsNotSortedToFindThatOut() {
+    fill(i -> "v".repeat(45) + scattered(i));
+    reads = 0;
+    try (ResultReader reader = store.view().read(byValue(SortOrder.ASCEND))) {
+      assertNull(reader.load(100L * KEYS));
+    }
+    assertTrue(reads < 10, reads + " reads");
+  }
+
   private static int scattered(int i) {
     return (i * 0x9e3779b1) >>> 1;
   }
