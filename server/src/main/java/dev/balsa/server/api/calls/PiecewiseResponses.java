@@ -91,7 +91,7 @@ public final class PiecewiseResponses {
       return Reservation.TOO_LARGE;
     }
     long all = reservedBytes.addAndGet(bytes);
-    if (all <= plan().heapBytes() && (all <= plan().workBytes() || JvmHeap.hasRoom(all))) {
+    if (all <= plan().heapBytes() && JvmHeap.hasRoom(all)) {
       return Reservation.GRANTED;
     }
     release(bytes);

@@ -1,9 +1,6 @@
 package dev.balsa.server.storage.store;
 
 import dev.balsa.server.platform.memory.JvmHeap;
-import java.lang.ref.SoftReference;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 
@@ -16,8 +13,6 @@ public final class HeapHeadroom {
 
   private static final long MIN_FREE_BYTES = 4 << 20;
   private static final long MAX_FREE_BYTES = 32 << 20;
-  private static final int BLOCK_BYTES = 64 << 10;
-  private static final int BLOCKS_PER_CHECK = 16;
 
   /** What a leader sends ahead whatever the heap, and the leaves that one transaction may copy. */
   private static final long FROM_PEERS_BYTES = 12 << 20;
@@ -101,39 +96,9 @@ public final class HeapHeadroom {
   /**
    * Whether the heap of a server has this much room. Its explicit collections are concurrent and
    * leave garbage behind, so it tries to allocate. The JVM's figures count garbage as used, so they
-   * can only confirm. The first collection after a long time may clear soft references for their
-   * age, hence the second attempt.
+   * can only confirm.
    */
   static boolean isFree(long bytes) {
-    return JvmHeap.freeBytes() >= 2 * bytes || canAllocate(bytes) || canAllocate(bytes);
-  }
-
-  /**
-   * The collector takes the blocks back before any thread gets an {@link OutOfMemoryError}. It
-   * begins with those that have not been used lately, so all of them are checked, which uses them.
-   */
-  private static boolean canAllocate(long bytes) {
-    List<SoftReference<byte[]>> blocks = new ArrayList<>();
-    try {
-      for (long left = bytes; left > 0; left -= BLOCK_BYTES) {
-        blocks.add(new SoftReference<>(new byte[BLOCK_BYTES]));
-        boolean isDue = blocks.size() % BLOCKS_PER_CHECK == 0 || left <= BLOCK_BYTES;
-        if (isDue && !areKept(blocks)) {
-          return false;
-        }
-      }
-      return true;
-    } finally {
-      blocks.forEach(SoftReference::clear);
-    }
-  }
-
-  private static boolean areKept(List<SoftReference<byte[]>> blocks) {
-    for (SoftReference<byte[]> block : blocks) {
-      if (block.get() == null) {
-        return false;
-      }
-    }
-    return true;
+    return JvmHeap.freeBytes() >= 2 * bytes || JvmHeap.canAllocate(bytes);
   }
 }
