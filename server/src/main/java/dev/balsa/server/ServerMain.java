@@ -18,6 +18,7 @@ import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.HelpText;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.LoggingSettings;
+import dev.balsa.server.config.MemorySettings;
 import dev.balsa.server.config.RawArguments;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.env.Clock;
@@ -71,6 +72,9 @@ public final class ServerMain {
     CommandLine commandLine;
     try {
       commandLine = CommandLine.parse(List.of(RawArguments.of(args)), System.getenv());
+      if (commandLine.request() == CommandLine.Request.SERVE) {
+        var unused = MemorySettings.plan(commandLine.config()); // checks the sizes against the heap
+      }
     } catch (ConfigException e) {
       ServerLogging.install("info", StartupBanner.formatWithoutSettings(), stderr())
           .fatal(e.getMessage());

@@ -41,12 +41,15 @@ public final class MemorySettings {
       long needed =
           members * (share > 0 ? plan.budgetBytes() : 2 * (plan.budgetBytes() - plan.shareBytes()));
       throw new ConfigException(
-          "--balsa-memory-budget-bytes is %s bytes, which is too little: raise it to %s (%s MiB)%s"
+          "--balsa-memory-budget-bytes is %s bytes, which is too little: raise it to %s (%s MiB)%s%s"
               .formatted(
                   budget,
                   needed,
-                  needed >> 20,
-                  share > 0 ? ", or lower --balsa-heap-share-bytes" : ""));
+                  (needed + (1 << 20) - 1) >> 20,
+                  share > 0 ? ", or lower --balsa-heap-share-bytes" : "",
+                  config.isGiven(LimitSettings.MAX_REQUEST_BYTES)
+                      ? ", or lower --max-request-bytes"
+                      : ""));
     }
     return plan;
   }

@@ -40,6 +40,17 @@ class MemorySettingsTest {
   }
 
   @Test
+  void theMebibytesThatARefusalNamesAreRoundedUpAndItNamesALargeRequestLimit() {
+    String limit = "--max-request-bytes=10000000";
+    String message =
+        assertThrows(
+                ConfigException.class, () -> plan(limit, "--balsa-memory-budget-bytes=100000000"))
+            .getMessage();
+    assertTrue(message.endsWith("(125 MiB), or lower --max-request-bytes"), message);
+    assertEquals(125 * MIB, plan(limit, "--balsa-memory-budget-bytes=" + 125 * MIB).budgetBytes());
+  }
+
+  @Test
   void anEmbeddedMemberThatSetsItsShareToZeroGetsThatOfAServer() {
     assertEquals(256 * MIB, plan().shareBytes());
     assertEquals(448 * MIB, plan("--balsa-heap-share-bytes=0").shareBytes());
