@@ -3,13 +3,25 @@ package dev.balsa.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import dev.balsa.api.ElectionGrpc;
+import dev.balsa.api.KVGrpc;
+import dev.balsa.api.LeaderRequest;
+import dev.balsa.api.PutRequest;
 import dev.balsa.client.Reply;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +65,79 @@ class MemoryBudgetTest {
         assertFalse(Thread.interrupted(), "the account is not empty");
       }
     }
+  }
+
+  @Test
+  void aRequestAboveTheSizeLimitGetsThatErrorAlsoWhileAnotherCallIsOpen() {
+    try (EmbeddedBalsa balsa =
+        EmbeddedBalsa.builder()
+            .flag("balsa-memory-budget-bytes", String.valueOf(32 * MIB))
+            .flag("balsa-heap-share-bytes", String.valueOf(MIB))
+            .start()) {
+      ManagedChannel channel = balsa.member(0).channelBuilder().build();
+      try {
+        var open = channel.newCall(ElectionGrpc.getObserveMethod(), CallOptions.DEFAULT);
+        open.start(new ClientCall.Listener<>() {}, new Metadata());
+        open.sendMessage(LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build());
+        open.halfClose();
+        while (bytes(balsa.member(0), "used", "work") == 0) {
+          assertFalse(Thread.interrupted(), "the call is not counted");
+        }
+        var kv = KVGrpc.newBlockingStub(channel);
+        PutRequest huge = putOf(8 << 20);
+        String error = assertThrows(StatusRuntimeException.class, () -> kv.put(huge)).getMessage();
+        assertTrue(error.contains("larger than max"), error);
+      } finally {
+        channel.shutdownNow();
+      }
+    }
+  }
+
+  @Test
+  void aFollowerThatLagsByMoreThanTheLogsPartOfTheBudgetNeedsNoSnapshot() {
+    try (EmbeddedBalsa balsa =
+        EmbeddedBalsa.builder()
+            .members(3)
+            .breakable()
+            .flag("balsa-memory-budget-bytes", String.valueOf(150 * MIB))
+            .flag("election-timeout", "10000")
+            .flag("heartbeat-interval", "5") // the leader decides every few ticks what to keep
+            .flag("max-wals", "100")
+            .start()) {
+      EmbeddedMember leader = balsa.leader().orElseThrow();
+      EmbeddedMember follower =
+          balsa.members().stream().filter(member -> !member.isLeader()).findAny().orElseThrow();
+      ManagedChannel channel = leader.channelBuilder().build();
+      try {
+        var kv = KVGrpc.newBlockingStub(channel);
+        long revision = kv.put(putOf(1)).getHeader().getRevision();
+        awaitRevision(follower, revision);
+        balsa.faults().pause(follower);
+        // 8 MiB are sent ahead, and the leader has as much in memory.
+        for (int i = 0; i < 70; i++) {
+          revision = kv.put(putOf(256 << 10)).getHeader().getRevision();
+        }
+        balsa.faults().resume(follower);
+        awaitRevision(follower, revision);
+        assertEquals(71, follower.metrics().get("etcd_mvcc_put_total"), "puts from the log");
+      } finally {
+        channel.shutdownNow();
+      }
+    }
+  }
+
+  private static void awaitRevision(EmbeddedMember member, long revision) {
+    while (member.metrics().get("etcd_debugging_mvcc_current_revision") < revision) {
+      assertFalse(Thread.interrupted(), "the member has not caught up");
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  private static PutRequest putOf(int valueBytes) {
+    return PutRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8("a"))
+        .setValue(ByteString.copyFrom(new byte[valueBytes]))
+        .build();
   }
 
   @Test

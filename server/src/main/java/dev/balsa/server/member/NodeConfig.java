@@ -175,7 +175,8 @@ public record NodeConfig(
   }
 
   LogMemory logMemory() {
-    return new LogMemory(memory.logBytes(), memory.retainedLogBytes(), memory.replayBytes());
+    return new LogMemory(
+        memory.logBytes(), memory.retainedLogBytes(), memory.replayBytes(), memory.catchUpBytes());
   }
 
   /** Nanoseconds without a leader after which a member campaigns at the earliest. */

@@ -29,12 +29,20 @@ record DiskRetention(long keptFrom, long offeredFrom) {
    */
   record Need(long nextIndex, boolean catchingUp) {}
 
-  /** Applies the rules. */
+  /**
+   * Applies the rules.
+   *
+   * @param catchUpBytes see {@link LogMemory}
+   */
   static DiskRetention of(
-      List<Need> needs, LogSegments log, long segmentBytes, long snapshotBytes) {
+      List<Need> needs, LogSegments log, long segmentBytes, long snapshotBytes, long catchUpBytes) {
     long worthwhile =
         log.firstIndexOfNewest(Math.min(snapshotBytes, MAX_AWAY_BYTES) / segmentBytes);
-    long tolerable = log.firstIndexOfNewest(CATCH_UP_FACTOR * snapshotBytes / segmentBytes);
+    // Rounded up, and one more, because the newest segment may be empty.
+    long leastSegments = catchUpBytes == 0 ? 0 : (catchUpBytes - 1) / segmentBytes + 2;
+    long tolerable =
+        log.firstIndexOfNewest(
+            Math.max(leastSegments, CATCH_UP_FACTOR * snapshotBytes / segmentBytes));
     long kept = Long.MAX_VALUE;
     for (Need need : needs) {
       if (need.nextIndex() >= (need.catchingUp() ? tolerable : worthwhile)) {

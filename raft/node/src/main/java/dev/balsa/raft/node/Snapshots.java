@@ -27,6 +27,7 @@ final class Snapshots {
   private final StateMachine<?, ?> machine;
   private final LogRetention retention;
   private final AtomicLong logBytes;
+  private final long catchUpBytes;
   private final MessageGuard guard;
   private final CatchUpSender catchUp;
   private final CatchUpMonitor monitor;
@@ -45,6 +46,7 @@ final class Snapshots {
   Snapshots(NodeContext<?, ?> node, LogWriter log, CheckpointFlow checkpoints, NodePorts ports) {
     this.core = node.core();
     this.logBytes = node.logBytes();
+    this.catchUpBytes = node.settings().logMemory().catchUpBytes();
     this.machine = node.machine();
     this.log = log;
     this.checkpoints = checkpoints;
@@ -84,7 +86,7 @@ final class Snapshots {
     List<DiskRetention.Need> needs = new ArrayList<>();
     status.peers().forEach(peer -> needs.add(needOf(peer)));
     long snapshotBytes = machine instanceof SnapshotHooks hooks ? hooks.snapshotBytes() : 0;
-    kept = DiskRetention.of(needs, log.segments(), log.segmentBytes(), snapshotBytes);
+    kept = DiskRetention.of(needs, log.segments(), log.segmentBytes(), snapshotBytes, catchUpBytes);
     log.keepFrom(kept.keptFrom());
     catchUp.offerFrom(kept.offeredFrom());
     monitor.check(status, ticks);

@@ -28,7 +28,7 @@ class LargeEntriesTest {
 
   private static final int ENTRY_BYTES = 1_000;
   private static final long KEPT_BYTES = 10 * ENTRY_BYTES;
-  private static final LogMemory MEMORY = new LogMemory(KEPT_BYTES, KEPT_BYTES, 2L * KEPT_BYTES);
+  private static final LogMemory MEMORY = new LogMemory(KEPT_BYTES, KEPT_BYTES, 2L * KEPT_BYTES, 0);
 
   @Test
   void largeEntriesCallForACheckpointLongBeforeTheirNumberDoes() {
@@ -95,7 +95,8 @@ class LargeEntriesTest {
     core.step(replyOfTheObserver(core, MessageType.APPEND_REPLY, core.appliedIndex()));
     long taken = core.appliedIndex();
     LogRetention retention =
-        new LogRetention(core, id -> -1, id -> false, 0, new LogMemory(KEPT_BYTES, 0, KEPT_BYTES));
+        new LogRetention(
+            core, id -> -1, id -> false, 0, new LogMemory(KEPT_BYTES, 0, KEPT_BYTES, 0));
     for (int i = 1; i <= 100; i++) {
       core.propose(EntryType.NORMAL, new byte[ENTRY_BYTES]);
       turn(core);

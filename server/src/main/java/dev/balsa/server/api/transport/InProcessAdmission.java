@@ -25,15 +25,18 @@ final class InProcessAdmission implements ServerInterceptor {
   private static final int SMALL_BYTES = 1 << 10;
 
   private final MemoryAccount.Pool requests;
+  private final int maxRequestBytes;
   private final AtomicLong heldBytes = new AtomicLong();
 
-  InProcessAdmission(MemoryAccount memory) {
+  InProcessAdmission(MemoryAccount memory, int maxRequestBytes) {
+    this.maxRequestBytes = maxRequestBytes;
     requests = memory.requests();
   }
 
-  /** A single request always has room, so that one above the size limit gets that error. */
+  /** A single request always has room. One above the size limit goes on to get that error. */
   boolean hasRoom(int requestBytes) {
     return requestBytes <= SMALL_BYTES
+        || requestBytes > maxRequestBytes
         || heldBytes.get() == 0
         || requests.hasRoom(heldBytes.get(), requestBytes);
   }

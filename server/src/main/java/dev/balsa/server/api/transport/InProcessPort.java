@@ -48,7 +48,8 @@ public final class InProcessPort implements AutoCloseable {
       SocketAddress address, ApiServices api, Environment environment, boolean ticks)
       throws IOException {
     InProcessCalls calls = new InProcessCalls(api, environment, ticks);
-    InProcessAdmission admission = new InProcessAdmission(api.memory());
+    InProcessAdmission admission =
+        new InProcessAdmission(api.memory(), api.settings().maxReceiveBytes());
     try {
       Server server =
           InProcessServerBuilder.forAddress(

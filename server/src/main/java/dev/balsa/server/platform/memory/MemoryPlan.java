@@ -158,6 +158,12 @@ public record MemoryPlan(
     return Math.min(scaleBytes / 4, budgetBytes() - baseBytes - shareBytes);
   }
 
+  /** The log files from which a leader with few entries in the heap serves a follower that lags. */
+  public long catchUpBytes() {
+    long ofServer = ofServer(heapBytes).logBytes();
+    return logBytes < ofServer ? Math.min(256 * MIB, replayBytes()) : 0;
+  }
+
   /** The writes that have been proposed and are not applied yet. */
   public long pendingWriteBytes() {
     return Math.min(256 * MIB, Math.min(maxWork(scaleBytes) / 2, workBytes / 4 * 3));
