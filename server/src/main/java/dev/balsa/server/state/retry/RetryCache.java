@@ -4,12 +4,10 @@ import dev.balsa.api.WriteId;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.backend.Space;
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The outcome of the last write in each slot. It follows from the log alone, so its limits are part
@@ -32,8 +30,7 @@ public final class RetryCache {
 
   private final Store store;
   private final Map<Long, WriteRecord> bySlot = new HashMap<>();
-  private final TreeMap<Long, WriteRecord> byPosition = new TreeMap<>();
-  private final TreeSet<Long> changedPages = new TreeSet<>();
+  private RecordPages pages = new RecordPages();
   private boolean headerChanged;
 
   /** 0 until the cache is started. */
@@ -60,7 +57,7 @@ public final class RetryCache {
    */
   public void reload() {
     bySlot.clear();
-    byPosition.clear();
+    pages = new RecordPages();
     weight = 0;
     byte[] headerKey = RetryCodec.headerKey();
     byte[] stored = store.getAux(Space.META, headerKey);
@@ -75,13 +72,13 @@ public final class RetryCache {
           }
           return true;
         });
-    changedPages.clear();
+    pages.drainChanges((records, page) -> {}); // the store has them already
     ByteBuffer header = ByteBuffer.wrap(stored == null ? new byte[HEADER_BYTES] : stored);
     long storedEpoch = header.getLong();
     horizon = header.getLong();
     clock = header.getLong();
     loggedSecond = header.getLong();
-    position = byPosition.isEmpty() ? horizon : byPosition.lastKey();
+    position = bySlot.values().stream().mapToLong(WriteRecord::position).max().orElse(horizon);
     epoch = storedEpoch;
   }
 
@@ -143,30 +140,28 @@ public final class RetryCache {
    * Takes the time of a log entry, in seconds since 1970, and evicts the records that are too old.
    */
   public void advanceTo(long second) {
-    if (byPosition.isEmpty()) {
+    if (bySlot.isEmpty()) {
       return;
     }
     clock += Math.max(0, Math.min(MAX_STEP_SECONDS, second - loggedSecond));
     loggedSecond = second;
     headerChanged = true;
-    while (!byPosition.isEmpty()
-        && clock - byPosition.firstEntry().getValue().second() > RETENTION_SECONDS) {
+    while (!bySlot.isEmpty() && clock - pages.oldest().second() > RETENTION_SECONDS) {
       evictOldest();
     }
   }
 
   private void add(WriteRecord record) {
+    pages.add(record);
+    weight += record.weight();
     WriteRecord acknowledged = bySlot.put(record.slot(), record);
     if (acknowledged != null) {
       unlink(acknowledged);
     }
-    byPosition.put(record.position(), record);
-    weight += record.weight();
-    changedPages.add(record.position() / RetryCodec.PAGE_POSITIONS);
   }
 
   private void evictOldest() {
-    WriteRecord oldest = byPosition.firstEntry().getValue();
+    WriteRecord oldest = pages.oldest();
     bySlot.remove(oldest.slot());
     unlink(oldest);
     horizon = oldest.position();
@@ -174,9 +169,8 @@ public final class RetryCache {
   }
 
   private void unlink(WriteRecord record) {
-    byPosition.remove(record.position());
+    pages.remove(record);
     weight -= record.weight();
-    changedPages.add(record.position() / RetryCodec.PAGE_POSITIONS);
   }
 
   /** Writes the changes into the open batch. The result does not depend on where batches end. */
@@ -191,16 +185,14 @@ public final class RetryCache {
       store.putAux(Space.META, RetryCodec.headerKey(), header.array());
       headerChanged = false;
     }
-    while (!changedPages.isEmpty()) {
-      long page = changedPages.pollFirst();
-      long first = page * RetryCodec.PAGE_POSITIONS;
-      Collection<WriteRecord> records =
-          byPosition.subMap(first, first + RetryCodec.PAGE_POSITIONS).values();
-      if (records.isEmpty()) {
-        store.deleteAux(Space.META, RetryCodec.pageKey(page));
-      } else {
-        store.putAux(Space.META, RetryCodec.pageKey(page), RetryCodec.encodePage(records));
-      }
+    pages.drainChanges(this::savePage);
+  }
+
+  private void savePage(List<WriteRecord> records, long page) {
+    if (records.isEmpty()) {
+      store.deleteAux(Space.META, RetryCodec.pageKey(page));
+    } else {
+      store.putAux(Space.META, RetryCodec.pageKey(page), RetryCodec.encodePage(records));
     }
   }
 }

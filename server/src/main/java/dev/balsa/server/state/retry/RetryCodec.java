@@ -2,14 +2,12 @@ package dev.balsa.server.state.retry;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -29,6 +27,9 @@ import java.util.stream.LongStream;
 public final class RetryCodec {
   static final int PAGE_POSITIONS = 16;
 
+  private static final int FIELDS = 7;
+  private static final int MAX_VARINT_BYTES = 10;
+  private static final int MAX_CHAR_BYTES = 3;
   private static final byte[] PREFIX = "balsaRetries".getBytes(StandardCharsets.US_ASCII);
 
   private RetryCodec() {}
@@ -47,9 +48,15 @@ public final class RetryCodec {
     return ByteBuffer.allocate(PREFIX.length + Long.BYTES).put(PREFIX).putLong(page).array();
   }
 
-  static byte[] encodePage(Collection<WriteRecord> records) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    CodedOutputStream out = CodedOutputStream.newInstance(bytes, 128);
+  static byte[] encodePage(List<WriteRecord> records) {
+    int most = 0;
+    for (WriteRecord each : records) {
+      most +=
+          MAX_VARINT_BYTES * (FIELDS + each.outcome().length)
+              + MAX_CHAR_BYTES * each.user().length();
+    }
+    byte[] bytes = new byte[most];
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
     try {
       for (WriteRecord each : records) {
         out.writeUInt64NoTag(each.position());
@@ -63,11 +70,10 @@ public final class RetryCodec {
           out.writeUInt64NoTag(number);
         }
       }
-      out.flush();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write to memory", e);
     }
-    return bytes.toByteArray();
+    return Arrays.copyOf(bytes, out.getTotalBytesWritten());
   }
 
   /**

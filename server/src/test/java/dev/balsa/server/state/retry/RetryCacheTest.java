@@ -129,6 +129,25 @@ class RetryCacheTest {
     assertEquals(Verdict.REFUSE, replica.cache.judge(replica.id(1, 2), "bob"));
   }
 
+  @Test
+  void aPageThatIsEmptiedAndUsedAgainInOneBatchIsStored() {
+    Replica replica = new Replica();
+    assertEquals(Verdict.EXECUTE, replica.attempt(replica.id(1, 1), 600_000)); // evicts itself
+    WriteId id = replica.id(2, 1);
+    assertEquals(Verdict.EXECUTE, replica.attempt(id, 2));
+    replica.commit();
+    replica.cache.reload();
+    assertEquals(Verdict.REPLAY, replica.attempt(id, 2));
+  }
+
+  @Test
+  void aPageHoldsTheLongestNumbersAndAnyName() {
+    String user = "€".repeat(100);
+    WriteRecord longest = new WriteRecord(-1, -1, -1, -1, user, -1, new long[] {-1, -1});
+    assertEquals(
+        user, RetryCodec.decodePage(RetryCodec.encodePage(List.of(longest))).get(0).user());
+  }
+
   @Property(tries = 200)
   void anyBytesAreAPageOrAreCalledDamaged(@ForAll byte[] bytes) {
     try {
