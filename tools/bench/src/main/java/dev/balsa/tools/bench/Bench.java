@@ -8,6 +8,7 @@ import dev.balsa.tools.bench.compare.DisasterCommand;
 import dev.balsa.tools.bench.compare.IdleClientsCommand;
 import dev.balsa.tools.bench.compare.ObserversCommand;
 import dev.balsa.tools.bench.compare.PodsCommand;
+import dev.balsa.tools.bench.compare.QuietCommand;
 import dev.balsa.tools.bench.compare.ReplicaCommand;
 import dev.balsa.tools.bench.compare.RestartCommand;
 import dev.balsa.tools.bench.compare.UpkeepCommand;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Command;
       IdleClientsCommand.class,
       ObserversCommand.class,
       PodsCommand.class,
+      QuietCommand.class,
       ReplicaCommand.class,
       RestartCommand.class,
       BackupRestoreCommand.class,
