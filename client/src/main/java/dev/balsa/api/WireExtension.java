@@ -109,17 +109,16 @@ public enum WireExtension {
 
   /** Sets this field to a number. */
   public void set(Message.Builder message, long value) {
-    set(message, Field.newBuilder().addVarint(value));
+    Field field = Field.newBuilder().addVarint(value).build();
+    message.setUnknownFields(
+        message.getUnknownFields().toBuilder().addField(number, field).build());
   }
 
   /** Sets this field to a string or a message. */
   public void set(Message.Builder message, ByteString value) {
-    set(message, Field.newBuilder().addLengthDelimited(value));
-  }
-
-  private void set(Message.Builder message, Field.Builder value) {
-    message.setUnknownFields(
-        message.getUnknownFields().toBuilder().addField(number, value.build()).build());
+    // Each write's ID comes through here, and addField would copy the field twice more.
+    UnknownFieldSet.Builder fields = message.getUnknownFields().toBuilder().clearField(number);
+    message.setUnknownFields(fields.mergeLengthDelimitedField(number, value).build());
   }
 
   /** The number in this field, if it is set. */

@@ -37,10 +37,15 @@ public record WriteId(long epoch, long position, long slot, long sequence) {
 
   /** Decodes an ID; null if the bytes are anything else. */
   public static WriteId decode(byte[] bytes) {
-    if (bytes.length != NUMBERS * NUMBER_BYTES) {
+    return decode(bytes, 0, bytes.length);
+  }
+
+  /** Decodes an ID within an array; null if those bytes are anything else. */
+  public static WriteId decode(byte[] bytes, int offset, int length) {
+    if (length != NUMBERS * NUMBER_BYTES) {
       return null;
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer in = ByteBuffer.wrap(bytes, offset, length).order(ByteOrder.LITTLE_ENDIAN);
     long[] numbers = new long[NUMBERS];
     for (int i = 0; i < NUMBERS; i++) {
       if (in.get() != tag(i + 1)) {

@@ -63,8 +63,10 @@ public final class OpDecoder {
   private int depth;
   private boolean sorts;
 
-  /** The ID in the request, not in one of its operations. */
-  private WriteId writeId;
+  /** Where the request itself has its ID, which most readers of a request do not need. */
+  private int writeIdOffset;
+
+  private int writeIdLength;
 
   /** Reads one message. */
   public OpDecoder(byte[] message) {
@@ -110,7 +112,7 @@ public final class OpDecoder {
 
   /** The ID of the write that was read; null if it has none. */
   WriteId writeId() {
-    return writeId;
+    return WriteId.decode(data, writeIdOffset, writeIdLength);
   }
 
   /** The ID in a request of any kind, without decoding the rest; null if it has none. */
@@ -120,7 +122,7 @@ public final class OpDecoder {
     for (int tag = decoder.in.readTag(); tag != 0; tag = decoder.in.readTag()) {
       decoder.otherField(tag, true);
     }
-    return decoder.writeId;
+    return decoder.writeId();
   }
 
   /** Decodes a {@code PutRequest}. */
@@ -320,7 +322,9 @@ public final class OpDecoder {
 
   private void otherField(int tag, boolean outermost) throws IOException {
     if (outermost && tag == (WriteId.FIELD << 3 | BYTES)) {
-      writeId = WriteId.decode(in.readByteArray());
+      writeIdLength = in.readRawVarint32();
+      writeIdOffset = in.getTotalBytesRead();
+      in.skipRawBytes(writeIdLength);
     } else {
       skip(tag);
     }
