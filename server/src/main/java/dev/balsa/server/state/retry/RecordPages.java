@@ -39,10 +39,13 @@ final class RecordPages {
 
   private final List<Page> changed = new ArrayList<>();
 
+  private long lastPosition;
+
   /** Adds a record whose position is above all others. */
   void add(WriteRecord record) {
     Page page = pages.computeIfAbsent(record.position() / SIZE, Page::new);
     page.count++;
+    lastPosition = record.position();
     set(page, record.position(), record);
   }
 
@@ -60,6 +63,11 @@ final class RecordPages {
       page.changed = true;
       changed.add(page);
     }
+  }
+
+  /** The position of the record that was added last. */
+  long lastPosition() {
+    return lastPosition;
   }
 
   /** The record with the lowest position; there must be one. */

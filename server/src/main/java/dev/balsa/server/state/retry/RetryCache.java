@@ -78,7 +78,7 @@ public final class RetryCache {
     horizon = header.getLong();
     clock = header.getLong();
     loggedSecond = header.getLong();
-    position = bySlot.values().stream().mapToLong(WriteRecord::position).max().orElse(horizon);
+    position = bySlot.isEmpty() ? horizon : pages.lastPosition();
     epoch = storedEpoch;
   }
 
