@@ -20,12 +20,14 @@ final class DayRun implements AutoCloseable {
 
   private final ChartCluster cluster;
   private final RealClient.Factory library;
+  private final int leaseSeconds;
   private final Publisher publisher;
   private final Map<Workload, WorkloadContext> contexts = new EnumMap<>(Workload.class);
   private final Map<Workload, Workload.Round> rounds = new EnumMap<>(Workload.class);
   private final Map<Workload, Outcome> outcomes = new EnumMap<>(Workload.class);
 
-  DayRun(ChartCluster cluster, RealClient.Factory library) {
+  DayRun(ChartCluster cluster, RealClient.Factory library, int leaseSeconds) {
+    this.leaseSeconds = leaseSeconds;
     this.cluster = cluster;
     this.library = library;
     List<String> endpoints = cluster.endpoints();
@@ -50,7 +52,7 @@ final class DayRun implements AutoCloseable {
     publisher.enableAuthentication();
     for (Workload workload : workloads) {
       WorkloadContext context =
-          new WorkloadContext(workload, library, cluster.endpoints(), publisher);
+          new WorkloadContext(workload, library, cluster.endpoints(), publisher, leaseSeconds);
       contexts.put(workload, context);
       attempt(workload, () -> rounds.put(workload, workload.begin(context)));
       if (day == Day.QUIET) {
@@ -94,7 +96,7 @@ final class DayRun implements AutoCloseable {
     }
   }
 
-  /** Leases of a minute come first: they cannot wait until hundreds of clients have logged in. */
+  /** Short leases come first: they cannot wait until hundreds of clients have logged in. */
   private void recover() throws InterruptedException {
     List<Workload> running = new ArrayList<>(rounds.keySet());
     running.sort(Comparator.comparing(workload -> workload != Workload.KEEP_ALIVE));

@@ -81,6 +81,13 @@ public final class OrdinaryDays implements Callable<Integer> {
       description = "A flag for all servers. --flag=--bcrypt-cost=4 saves most of the time.")
   private List<String> flags = List.of();
 
+  @Option(
+      names = "--lease-ttl",
+      paramLabel = "SECONDS",
+      description =
+          "The TTL in keep-alive (default: ${DEFAULT-VALUE}). It has to outlast a restart, which is slow on a busy machine.")
+  private int leaseSeconds = 60;
+
   /** The checkout with the drivers and the chart. */
   private final Path home;
 
@@ -211,7 +218,7 @@ public final class OrdinaryDays implements Callable<Integer> {
     Map<Workload, Outcome> outcomes;
     try (ChartCluster cluster = new ChartCluster(home, first, directory, members, all);
         RealClient.Factory clients = library.start(home);
-        DayRun run = new DayRun(cluster, clients)) {
+        DayRun run = new DayRun(cluster, clients, leaseSeconds)) {
       outcomes = run.run(day, chosen, last);
     } finally {
       Scratch.delete(directory.resolve("data"));

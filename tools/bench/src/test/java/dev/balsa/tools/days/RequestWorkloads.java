@@ -58,10 +58,11 @@ final class RequestWorkloads {
     };
   }
 
-  /** A client keeps 50 leases of a minute alive. */
+  /** A client keeps 50 short leases alive. */
   Workload.Round keepAlive() throws InterruptedException {
     RealClient client = context.connectToAll(1).get(0);
-    List<Long> leases = context.all("grants", 50, i -> client.lease(context.key(0, i), 60));
+    List<Long> leases =
+        context.all("grants", 50, i -> client.lease(context.key(0, i), context.leaseSeconds));
     List<StreamProgress> renewals =
         context.open(leases.size(), i -> client.keepAlive(leases.get(i)));
     return round -> {

@@ -18,6 +18,7 @@ final class WorkloadContext implements AutoCloseable {
   /** Applications do not all start in the same instant. */
   private static final int CONNECTING_AT_ONCE = 20;
 
+  final int leaseSeconds;
   final Publisher publisher;
   final ExecutorService background = Executors.newSingleThreadExecutor();
 
@@ -30,8 +31,13 @@ final class WorkloadContext implements AutoCloseable {
   private final List<RealClient> clients = new ArrayList<>();
 
   WorkloadContext(
-      Workload workload, RealClient.Factory library, List<String> endpoints, Publisher publisher) {
-    this.patienceSeconds = workload.isHeavy() ? 600 : 120;
+      Workload workload,
+      RealClient.Factory library,
+      List<String> endpoints,
+      Publisher publisher,
+      int leaseSeconds) {
+    this.leaseSeconds = leaseSeconds;
+    this.patienceSeconds = workload.isHeavy() ? 600 : Math.max(120, leaseSeconds);
     this.prefix = workload + "/";
     this.library = library;
     this.endpoints = endpoints;
