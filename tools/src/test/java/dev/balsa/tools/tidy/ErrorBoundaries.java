@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class ErrorBoundaries implements Rule {
   private static final Pattern CATCH =
       Pattern.compile(
-          "\\bcatch\\s*\\([^)]*\\b(?:Error|Throwable|OutOfMemoryError|VirtualMachineError)\\b[^)]*?(\\w+)\\s*\\)\\s*\\{");
+          "catch\\s*\\([^)]*\\b(?:Error|Throwable|OutOfMemoryError|VirtualMachineError)\\b[^)]*?(\\w+)\\s*\\)\\s*\\{");
 
   /** The classes at which an error may end. */
   static final Set<String> BOUNDARIES =

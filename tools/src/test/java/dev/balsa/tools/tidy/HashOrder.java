@@ -29,6 +29,9 @@ final class HashOrder implements Rule {
         && !BannedCalls.isSimulatedClient(file)) {
       return violations;
     }
+    if (!file.code().contains("Hash")) {
+      return violations; // spares most files the slow search
+    }
     Set<String> names = new LinkedHashSet<>();
     Matcher made = MADE.matcher(file.code());
     while (made.find()) {

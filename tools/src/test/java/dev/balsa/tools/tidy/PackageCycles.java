@@ -17,7 +17,7 @@ final class PackageCycles implements Rule {
 
   /** An imported or fully qualified type; the first group is its package. */
   private static final Pattern REFERENCE =
-      Pattern.compile("\\b(dev\\.balsa(?:\\.[a-z]\\w*)+)\\.(?:[A-Z]\\w*|\\*)");
+      Pattern.compile("(dev\\.balsa(?:\\.[a-z]\\w*)+)\\.(?:[A-Z]\\w*|\\*)");
 
   /**
    * The type that a package may use although that closes a cycle. Released API fixes both

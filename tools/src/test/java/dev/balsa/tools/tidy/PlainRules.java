@@ -3,6 +3,7 @@ package dev.balsa.tools.tidy;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Rules that consist of a single pattern. */
 final class PlainRules {
@@ -10,33 +11,38 @@ final class PlainRules {
   static final int MAX_FILE_LINES = 500;
 
   // Concatenated, so that this file does not violate its own rules.
-  private static final Pattern LATER =
-      Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b|\\bfor n" + "ow\\b");
+  private static final List<Pattern> LATER =
+      Stream.of("TO" + "DO", "FIX" + "ME", "XX" + "X", "for n" + "ow")
+          .map(word -> Pattern.compile(word + "\\b(?<=\\b" + word + ")"))
+          .toList();
   private static final Pattern EMPTY_DOC = Pattern.compile("/\\*\\*[\\s*]*\\*/");
-  private static final Pattern WORKPLACE =
-      Pattern.compile(
-          "/wo"
-              + "rk/|/tm"
-              + "p/w/|/ro"
-              + "ot/|\\b(?:re"
-              + "po1?\\.maven|qu"
-              + "ay\\.io|gh"
-              + "cr\\.io|gc"
-              + "r\\.io|docker\\.i"
-              + "o|registry\\.[a-z]+\\.(?:io|org|com))\\b");
+  private static final List<Pattern> WORKPLACE =
+      Stream.of(
+              "/wo" + "rk/",
+              "/tm" + "p/w/",
+              "/ro" + "ot/",
+              "repo1?\\.maven\\b",
+              "quay\\.io\\b",
+              "ghcr\\.io\\b",
+              "gcr\\.io\\b",
+              "docker\\.io\\b",
+              "registry\\.[a-z]+\\.(?:io|org|com)\\b")
+          .map(Pattern::compile)
+          .toList();
   private static final Pattern MUTABLE_STATIC =
       Pattern.compile(
           "(?m)^ *+(?:(?:private|protected|public|volatile|transient)\\s+)*static\\s+(?!final\\b|class\\b|interface\\b|enum\\b|record\\b|abstract\\b|sealed\\b|non-sealed\\b|synchronized\\b|native\\b|strictfp\\b)"
               + "(?:volatile\\s+)?[\\w.<>\\[\\],? ]+?\\s+\\w+\\s*(?:=[^=]|;)");
   private static final Pattern MUTABLE_CONSTANT =
       Pattern.compile(
-          "\\bstatic\\s+final\\s+[\\w.<>\\[\\],? ]+\\s+\\w+\\s*=\\s*new\\s+(?:Atomic\\w+|LongAdder|\\w*(?:HashMap|HashSet|TreeMap|TreeSet|ArrayList|LinkedList|ArrayDeque|Queue|ThreadLocal))\\b");
-  private static final Pattern EXIT =
-      Pattern.compile(
-          "\\bSystem\\s*\\.\\s*exit\\b|\\bRuntime\\s*\\.\\s*getRuntime\\(\\)\\s*\\.\\s*halt\\b");
+          "static\\s+final\\s+[\\w.<>\\[\\],? ]+\\s+\\w+\\s*=\\s*new\\s+(?:Atomic\\w+|LongAdder|\\w*(?:HashMap|HashSet|TreeMap|TreeSet|ArrayList|LinkedList|ArrayDeque|Queue|ThreadLocal))\\b");
+  private static final List<Pattern> EXIT =
+      List.of(
+          Pattern.compile("System\\s*\\.\\s*exit\\b"),
+          Pattern.compile("Runtime\\s*\\.\\s*getRuntime\\(\\)\\s*\\.\\s*halt\\b"));
   private static final Pattern LOADER =
       Pattern.compile("(?:new|extends) (?:URL)?ClassLoader\\b|URLClassLoader\\.newInstance");
-  private static final Pattern MAIN = Pattern.compile("\\bstatic\\s+void\\s+main\\s*\\(");
+  private static final Pattern MAIN = Pattern.compile("static\\s+void\\s+main\\s*\\(");
 
   /**
    * Ends the process after a second signal or when closing hangs; there is no main method to return
@@ -81,7 +87,9 @@ final class PlainRules {
       return List.of();
     }
     return file.violations(
-        EXIT, "only a main method may exit the process: throw, or return an exit code");
+        file.code(),
+        EXIT,
+        "only a main method may exit the process: throw, or return an exit code");
   }
 
   static List<Violation> noCollectableLoaders(SourceFile file) {

@@ -2,19 +2,24 @@ package dev.balsa.tools.tidy;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds tests that look for an installed program themselves, and so skip too late or not at all.
  */
 final class ProgramLookups implements Rule {
 
-  private static final Pattern LOOKUP =
-      Pattern.compile(
-          "getenv\\(\"PATH\"\\)\\s*\\.split|Program\\.\\w+\\s*\\.find\\(|Program::find"
-              + "|assume\\w+\\([^;]*Files\\.isExecutable"
-              + "|Path\\.of\\(\"/(usr/)?(local/)?s?bin/(?!balsa)\\w"
-              + "|ProcessBuilder\\(\\s*\"(?!(sh|true)\")"
-              + "|\"which\"|\"command -v ");
+  private static final List<Pattern> LOOKUPS =
+      Stream.of(
+              "getenv\\(\"PATH\"\\)\\s*\\.split",
+              "Program(\\.\\w+\\s*\\.find\\(|::find)",
+              "assume\\w+\\([^;]*Files\\.isExecutable",
+              "Path\\.of\\(\"/(usr/)?(local/)?s?bin/(?!balsa)\\w",
+              "ProcessBuilder\\(\\s*\"(?!(sh|true)\")",
+              "\"which\"",
+              "\"command -v ")
+          .map(Pattern::compile)
+          .toList();
 
   @Override
   public List<Violation> check(SourceFile file) {
@@ -24,6 +29,6 @@ final class ProgramLookups implements Rule {
         || file.packageName().equals(getClass().getPackageName())) {
       return List.of();
     }
-    return file.violations(file.text(), LOOKUP, "declare the program with @Needs");
+    return file.violations(file.text(), LOOKUPS, "declare the program with @Needs");
   }
 }

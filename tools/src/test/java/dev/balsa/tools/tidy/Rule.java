@@ -2,7 +2,10 @@ package dev.balsa.tools.tidy;
 
 import java.util.List;
 
-/** A rule for sources. */
+/**
+ * A rule for sources. A pattern that searches all of them should begin with plain text, which the
+ * JDK finds many times faster than a word boundary or a choice.
+ */
 @FunctionalInterface
 interface Rule {
 

@@ -24,10 +24,9 @@ final class ServerArrows implements Rule {
   /** Packages that count as part of the root package: deprecated types, and a main class. */
   private static final List<String> ROOT = List.of("node", "training");
 
-  private static final Pattern ROOT_CLASS = Pattern.compile("\\bdev\\.balsa\\.server\\.[A-Z]\\w*");
+  private static final Pattern ROOT_CLASS = Pattern.compile("dev\\.balsa\\.server\\.[A-Z]\\w*");
 
-  private static final Pattern MENTION =
-      Pattern.compile("\\bdev\\.balsa\\.server\\.([a-z]\\w*)\\b");
+  private static final Pattern MENTION = Pattern.compile("dev\\.balsa\\.server\\.([a-z]\\w*)\\b");
 
   /** A group in the list of the server's package documentation. */
   private static final Pattern LISTED = Pattern.compile("(?m)^ \\* {3}([a-z]+) {2,}\\S");

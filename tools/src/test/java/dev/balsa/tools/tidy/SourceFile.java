@@ -29,7 +29,19 @@ record SourceFile(Path path, String text, String code) {
   }
 
   private static String code(String text) {
-    return NO_CODE.matcher(text).replaceAll(found -> found.group().replaceAll("[^\n]", " "));
+    char[] code = text.toCharArray();
+    Matcher noCode = NO_CODE.matcher(text);
+    for (int at = 0; at < code.length; ) {
+      boolean mayBegin = code[at] == '/' || code[at] == '"' || code[at] == '\'';
+      if (mayBegin && noCode.region(at, code.length).lookingAt()) {
+        for (; at < noCode.end(); at++) {
+          code[at] = code[at] == '\n' ? '\n' : ' ';
+        }
+      } else {
+        at++;
+      }
+    }
+    return new String(code);
   }
 
   boolean isJava() {
@@ -75,6 +87,11 @@ record SourceFile(Path path, String text, String code) {
       found.add(violation(matcher.start(), message));
     }
     return found;
+  }
+
+  /** The same for several patterns. */
+  List<Violation> violations(String in, List<Pattern> patterns, String message) {
+    return patterns.stream().flatMap(each -> violations(in, each, message).stream()).toList();
   }
 
   /** A violation at an offset of the text. */
