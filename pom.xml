@@ -153,8 +153,11 @@
 
     <!-- Modules with generated code append exclusions here. -->
     <errorprone.excluded>.*/target/generated-sources/.*</errorprone.excluded>
-    <!-- With the serial collector and huge pages, tests need a quarter less processor time. -->
-    <test.jvm.memory>-Xmx1g -Xmn128m -XX:MetaspaceSize=128m -XX:+UseSerialGC</test.jvm.memory>
+    <!--
+      With the serial collector and huge pages, tests need a quarter less processor time. Without the optimizing compiler, the code cache
+      would have only 48 MB, which a dozen test classes fill.
+    -->
+    <test.jvm.memory>-Xmx1g -Xmn128m -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.memory>
     <!-- Set by the profiles for Linux and for newer JDKs. -->
     <test.jvm.pages></test.jvm.pages>
     <test.jvm.args></test.jvm.args>
@@ -162,6 +165,8 @@
     <test.jvm.agent></test.jvm.agent>
     <!-- Tests, and the servers that they start, do not run long enough to gain from the JVM's optimizing compiler. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <!-- Except those of modules that repeat little code very often. With its usual inlining, the compiler would cost what it saves. -->
+    <test.jvm.optimizing>-XX:MaxInlineLevel=2 -XX:FreqInlineSize=35 -XX:InlineSmallCode=500</test.jvm.optimizing>
     <!--
       The seed of the tests that compare Balsa with a real etcd. It is fixed, so that a failure is caused by the change under test. Use
       -Dinterop.seed=random to look for new failures.
@@ -548,15 +553,6 @@
               </googleJavaFormat>
             </java>
           </configuration>
-          <executions>
-            <execution>
-              <id>format-check</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>check</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -641,6 +637,7 @@
       </activation>
       <modules>
         <module>tools/programs</module>
+        <module>tools/format</module>
         <module>client/spring-boot-4-test</module>
         <module>jepsen-tests</module>
       </modules>

@@ -11,6 +11,10 @@
   <name>Balsa wal</name>
   <description>The durable log: segments, records, checksums, recovery.</description>
 
+  <properties>
+    <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.balsa</groupId>
