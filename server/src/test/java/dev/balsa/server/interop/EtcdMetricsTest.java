@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -42,8 +42,15 @@ class EtcdMetricsTest {
   @AutoClose private static EmbeddedBalsa balsa;
   private static Exposition page;
 
-  @BeforeAll
-  static void load() throws Exception {
+  /** Not before all tests, because that would also run if all of them are skipped. */
+  @BeforeEach
+  void loadOnce() throws Exception {
+    if (balsa == null) {
+      load();
+    }
+  }
+
+  private static void load() throws Exception {
     balsa = EmbeddedBalsa.start(Duration.ofMillis(100), Duration.ofSeconds(1));
     GatewayScript.play(balsa);
     String alarm = "{\"action\":\"ACTIVATE\",\"alarm\":\"NOSPACE\"}";

@@ -51,6 +51,7 @@ class TlsCommandsTest {
     Path store = directory.resolve("store");
     String keytool =
         Path.of(System.getProperty("java.home"), "bin", "keytool")
+            + " -J-XX:TieredStopAtLevel=1"
             + " -genkeypair -keyalg EC -alias own -dname CN=elsewhere -storetype PKCS12 -storepass "
             + password
             + " -keystore";

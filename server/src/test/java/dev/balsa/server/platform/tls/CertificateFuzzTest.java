@@ -52,9 +52,11 @@ import org.bouncycastle.asn1.x509.PolicyConstraints;
 import org.bouncycastle.asn1.x509.PolicyInformation;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changed certificates and keys are refused with a reason, or are still valid. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS) // generating the keys is slow
 class CertificateFuzzTest {
 
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");

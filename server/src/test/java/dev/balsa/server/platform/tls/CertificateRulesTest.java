@@ -28,7 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -59,13 +59,17 @@ class CertificateRulesTest {
     return chain;
   }
 
-  @BeforeAll
-  void issue() throws Exception {
-    ordinary = chain(c -> {}).writeOwn(directory);
+  /** Not before all tests, because that would also run if all of them are skipped. */
+  @BeforeEach
+  void issueOnce() throws Exception {
+    if (ordinary != null) {
+      return;
+    }
     for (Shape shape : CertificateShapes.all()) {
       DraftChain chain = chain(shape.change());
       rows.add(new Row(shape, chain, chain.writeOwn(directory), chain.writeTrusted(directory)));
     }
+    ordinary = chain(c -> {}).writeOwn(directory);
   }
 
   private static void assertVerdicts(List<Row> rows, Predicate<Shape> expected, Verdict actual)

@@ -13,8 +13,6 @@ public enum KeyKind {
   P521("EC", "secp521r1", "SHA256withECDSA"),
   ED25519("Ed25519", null, "Ed25519");
 
-  private static final int RSA_BITS = 2048;
-
   private final String algorithm;
   private final String curve;
 
@@ -28,11 +26,12 @@ public enum KeyKind {
   }
 
   KeyPair make() throws GeneralSecurityException {
+    if (this == RSA) {
+      return RsaKeys.next();
+    }
     KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
     if (curve != null) {
       generator.initialize(new ECGenParameterSpec(curve));
-    } else if (this == RSA) {
-      generator.initialize(RSA_BITS);
     }
     return generator.generateKeyPair();
   }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.tls.RsaKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -53,7 +54,7 @@ class JwtTokensTest {
         .create(clock, new Random(1));
   }
 
-  /** All tests share two key pairs of each type, because generating an RSA key takes a second. */
+  /** All tests share two key pairs of each type. */
   private static final Map<String, KeyPair> PAIRS = new ConcurrentHashMap<>();
 
   private static KeyPair pair(String method) {
@@ -78,8 +79,7 @@ class JwtTokensTest {
       } else if (method.equals("EdDSA")) {
         generator = KeyPairGenerator.getInstance("Ed25519");
       } else {
-        generator = KeyPairGenerator.getInstance("RSA");
-        generator.initialize(2048);
+        return RsaKeys.next();
       }
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
