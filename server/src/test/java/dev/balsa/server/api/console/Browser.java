@@ -66,6 +66,11 @@ final class Browser implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
+                "--disable-extensions",
+                // Saves processes: for the browser's own controls, for a spare page and for each
+                // visited one.
+                "--disable-features=InitialWebUI,WebUIReloadButton,WebUIOmniboxPopup,WebUIOmniboxAimPopup,"
+                    + "PreloadTopChromeWebUI,SpareRendererForSitePerProcess,BackForwardCache",
                 "--disable-dev-shm-usage",
                 "--window-size=1280,800",
                 // Host names in .example resolve to this machine, and all others to nothing.
