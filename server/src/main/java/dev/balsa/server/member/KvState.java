@@ -73,6 +73,16 @@ record KvState(
         leases);
   }
 
+  /**
+   * Called before the first client is served. Each log-in that was applied since the start has got
+   * a whole TTL, however old it is, whereas the stored tokens have their true times.
+   */
+  void forgetReplayedLogIns() {
+    if (cluster.snapshot().has(ClusterFeature.STORED_TOKENS)) {
+      authority.tokens().clear();
+    }
+  }
+
   /** Loads everything again, after a snapshot has replaced the contents of the store. */
   void reload(long nowNanos) {
     cluster.reload();

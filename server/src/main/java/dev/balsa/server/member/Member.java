@@ -311,6 +311,9 @@ public final class Member implements AutoCloseable {
           "the move from etcd is unfinished: times of changes are unknown, and observers count as"
               + " learners; when every member runs Balsa, run balsactl finish-move");
     }
+    if (!ready.isDone()) {
+      cluster.state().forgetReplayedLogIns();
+    }
     heap.started();
     ready.complete(null);
   }
