@@ -244,19 +244,19 @@ public final class QueueAcquisition {
 
   /**
    * Gives up: stops waiting and deletes the key, now or as soon as it exists. The client's token
-   * may have expired and its permissions may have been revoked, so the server deletes what it
-   * created for this call with its own permissions.
+   * may have expired and its permissions may have been revoked, so the server deletes what it wrote
+   * for this call with its own permissions.
    */
   public void leave() {
     KeyWatch watch;
     Place given;
-    boolean mayDelete;
+    boolean mayRelease;
     long lease;
     synchronized (this) {
       left = true;
       watch = waiting;
       given = place;
-      mayDelete = created;
+      mayRelease = created || watch != null;
       lease = ownLease;
     }
     if (watch != null) {
@@ -265,15 +265,17 @@ public final class QueueAcquisition {
     if (lease != 0) {
       cleanUps.start(reply -> calls.revokeOwnLease(lease, reply));
     } else if (given != null) {
-      abandon(given, mayDelete);
+      abandon(given, mayRelease);
     }
   }
 
   /**
-   * Deletes the key unless it was written since this call entered; if it existed before the call,
-   * only with the client's permissions.
+   * Deletes the key unless it was written since this call entered.
+   *
+   * @param mayRelease false if another call with this lease may have acquired the lock before this
+   *     one entered, as a retry does that overtakes its original
    */
-  private void abandon(Place entered, boolean createdHere) {
+  private void abandon(Place entered, boolean mayRelease) {
     ByteString key = ByteString.copyFrom(entered.key());
     Compare.Builder unchanged =
         Compare.newBuilder()
@@ -282,7 +284,19 @@ public final class QueueAcquisition {
             .setModRevision(entered.revision());
     TxnRequest delete =
         resignation(key, entered.createRevision()).toBuilder().setCompare(0, unchanged).build();
-    cleanUps.start(reply -> calls.cleanUp(delete, createdHere, reply));
+    TxnRequest request = mayRelease ? delete : unlessFirst(entered, delete);
+    cleanUps.start(reply -> calls.cleanUp(request, reply));
+  }
+
+  private TxnRequest unlessFirst(Place mine, TxnRequest request) {
+    Compare.Builder noneIsOlder =
+        createdAt(ByteString.copyFrom(prefix), mine.createRevision() - 1).toBuilder()
+            .setRangeEnd(ByteString.copyFrom(KeyRange.prefix(prefix).end()))
+            .setResult(Compare.CompareResult.GREATER);
+    return TxnRequest.newBuilder()
+        .addCompare(noneIsOlder)
+        .addFailure(RequestOp.newBuilder().setRequestTxn(request))
+        .build();
   }
 
   /** A transaction that deletes a key if it is still the one created at that revision. */

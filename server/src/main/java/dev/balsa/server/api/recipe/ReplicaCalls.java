@@ -119,17 +119,9 @@ public final class ReplicaCalls {
         .thenApply(outcome -> ((CommandOutcome.LeaseGranted) outcome).id());
   }
 
-  /**
-   * Proposes the delete of an abandoned key.
-   *
-   * @param asServer whether to use the server's own permissions, whatever the client's are by now
-   */
-  void cleanUp(TxnRequest request, boolean asServer, CommandReply reply) {
-    if (asServer) {
-      memberApi.writes().propose(CommandKind.TXN, request.toByteArray(), Caller.SERVER, reply);
-    } else {
-      onBehalf.propose(CommandKind.TXN, request.toByteArray(), reply);
-    }
+  /** Proposes a transaction with the server's own permissions, whatever the client's are by now. */
+  void cleanUp(TxnRequest request, CommandReply reply) {
+    memberApi.writes().propose(CommandKind.TXN, request.toByteArray(), Caller.SERVER, reply);
   }
 
   /** Revokes a lease granted by {@link #grantLease}, which deletes its keys. */

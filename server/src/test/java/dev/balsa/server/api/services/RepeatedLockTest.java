@@ -1,0 +1,101 @@
+package dev.balsa.server.api.services;
+
+import static dev.balsa.server.api.services.Calls.bytes;
+import static dev.balsa.server.api.services.Calls.rangeOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.api.AuthUserDeleteRequest;
+import dev.balsa.api.KVGrpc;
+import dev.balsa.api.LeaseGrantRequest;
+import dev.balsa.api.LeaseGrpc;
+import dev.balsa.api.Permission;
+import dev.balsa.server.api.calls.ApiSettings;
+import dev.balsa.server.api.recipe.CleanUpRetries;
+import dev.balsa.server.api.recipe.QueueAcquisition;
+import dev.balsa.server.api.recipe.ReplicaCalls;
+import dev.balsa.server.api.transport.ServerFixture;
+import dev.balsa.server.state.auth.Credentials;
+import io.grpc.Channel;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Two calls with one lease share a key, in whichever order they arrive and end. */
+@Timeout(60)
+class RepeatedLockTest {
+  private final DirectReplica replica = new DirectReplica();
+  @AutoClose private final ServerFixture server = new ServerFixture(replica, ApiSettings.DEFAULT);
+  private final TestUsers people = new TestUsers(server.channel);
+  private final Channel root = people.enable();
+  private Credentials eve;
+
+  @BeforeEach
+  void theFirstLeaseHoldsTheLock() {
+    people.add("eve", Permission.Type.READWRITE, "l/", bytes("l0"));
+    eve = new Credentials(people.logIn("eve"), null);
+    grant(1);
+    grant(2);
+    enter(newCall(), 1);
+  }
+
+  @Test
+  void aCancelledCallThatItsRetryHasOvertakenDoesNotReleaseTheLock() {
+    enter(newCall(), 2);
+    enterCancelled(1);
+    assertEquals(List.of("l/1", "l/2"), keys());
+  }
+
+  @Test
+  void aRetryThatIsCancelledAtOnceGivesUpThePlaceInTheQueue() {
+    QueueAcquisition first = enter(newCall(), 2);
+    enterCancelled(2);
+    first.leave();
+    assertEquals(List.of("l/1"), keys());
+  }
+
+  @Test
+  void theRetryOfADeletedUserLeavesNoKeyBehind() {
+    List<QueueAcquisition> calls = List.of(enter(newCall(), 2), enter(newCall(), 2));
+    var unused =
+        people.admin().userDelete(AuthUserDeleteRequest.newBuilder().setName("eve").build());
+    calls.forEach(QueueAcquisition::leave);
+    assertEquals(List.of("l/1"), keys());
+  }
+
+  private QueueAcquisition newCall() {
+    return new QueueAcquisition(
+        new ReplicaCalls(replica.api(), eve), new CleanUpRetries(), bytes("l"));
+  }
+
+  private static QueueAcquisition enter(QueueAcquisition call, long lease) {
+    call.enter(lease, () -> ByteString.EMPTY, /* keepsValue= */ true).join();
+    return call;
+  }
+
+  private void enterCancelled(long lease) {
+    QueueAcquisition call = newCall();
+    call.leave();
+    assertThrows(CompletionException.class, () -> enter(call, lease));
+  }
+
+  private void grant(long lease) {
+    var unused =
+        LeaseGrpc.newBlockingStub(root)
+            .leaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(600).build());
+  }
+
+  private List<String> keys() {
+    grant(3); // is applied after the deletes
+    return KVGrpc.newBlockingStub(root)
+        .range(rangeOf("l/").setRangeEnd(bytes("l0")).build())
+        .getKvsList()
+        .stream()
+        .map(kv -> kv.getKey().toStringUtf8())
+        .toList();
+  }
+}
