@@ -6,7 +6,7 @@ import java.util.Locale;
 enum Day {
   /** Nothing. The workloads run one after another, so their CPU times can be compared. */
   QUIET,
-  /** All members stop and start again, which invalidates every token. */
+  /** All members stop and start again. */
   RESTART,
   /** The members are replaced in turn, with a round after the first and after the last one. */
   UPGRADE,
