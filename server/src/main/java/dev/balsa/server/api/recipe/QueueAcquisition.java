@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  *
  * <p>The rules are those of etcd's concurrency package, so that both can compete for one name.
  * Unlike there, a call also writes a key that its lease has already. The delete for an earlier,
- * cancelled call may still be under way on any member, and the write makes it miss.
+ * cancelled call may still be under way on any member, and the write makes it miss. {@link
+ * GrantedKeys} has the exception.
  */
 public final class QueueAcquisition {
 
@@ -49,8 +50,12 @@ public final class QueueAcquisition {
 
   private static final long RENEWAL_NANOS = OWN_LEASE_SECONDS * 1_000_000_000L / 3;
 
+  /** A larger value is written again instead of being sent twice. */
+  private static final int MAX_COMPARED_BYTES = 4 << 10;
+
   private final ReplicaCalls calls;
   private final CleanUpRetries cleanUps;
+  private final GrantedKeys granted;
   private final byte[] prefix;
 
   /** Guarded by this: the current wait; null if there is none. */
@@ -61,6 +66,9 @@ public final class QueueAcquisition {
 
   /** Guarded by this: whether this call created the key; false if it existed before. */
   private boolean created;
+
+  /** Guarded by this: the key's last change when this call entered. */
+  private long modRevision;
 
   /**
    * Guarded by this: the lease that the server granted for this call; 0 if the client has its own.
@@ -78,7 +86,9 @@ public final class QueueAcquisition {
   /**
    * @param name the name of the lock or election
    */
-  public QueueAcquisition(ReplicaCalls calls, CleanUpRetries cleanUps, ByteString name) {
+  public QueueAcquisition(
+      ReplicaCalls calls, CleanUpRetries cleanUps, GrantedKeys granted, ByteString name) {
+    this.granted = granted;
     this.cleanUps = cleanUps;
     this.calls = calls;
     this.prefix = prefix(name);
@@ -134,6 +144,10 @@ public final class QueueAcquisition {
     }
   }
 
+  private synchronized long modRevision() {
+    return modRevision;
+  }
+
   private synchronized long ownLease() {
     return ownLease;
   }
@@ -156,22 +170,49 @@ public final class QueueAcquisition {
           .addFailure(RequestOp.newBuilder().setRequestPut(touch))
           .addFailure(get);
     }
-    return calls.txn(enter.build()).thenApply(result -> entered(key, leaseId, result));
+    long held = granted.modRevisionOf(key);
+    if (held == 0 || value.size() > MAX_COMPARED_BYTES) {
+      return calls
+          .txn(enter.build())
+          .thenApply(result -> entered(key, leaseId, result, /* wrote= */ true));
+    }
+    TxnRequest.Builder again =
+        TxnRequest.newBuilder()
+            .addCompare(modifiedAt(key, held))
+            .addSuccess(get)
+            .addFailure(RequestOp.newBuilder().setRequestTxn(enter))
+            .addFailure(get);
+    if (!keepsValue) {
+      again.addCompare(
+          Compare.newBuilder().setKey(key).setTarget(Compare.CompareTarget.VALUE).setValue(value));
+    }
+    return calls
+        .txn(again.build())
+        .thenApply(result -> entered(key, leaseId, result, !result.succeeded()));
   }
 
-  private Place entered(ByteString key, long leaseId, OpResult.TxnResult result) {
+  /** The call is answered with success, so it will not {@link #leave}. */
+  public synchronized void granted() {
+    granted.add(ByteString.copyFrom(place.key()), modRevision);
+  }
+
+  private Place entered(ByteString key, long leaseId, OpResult.TxnResult result, boolean wrote) {
     OpResult.RangeResult own =
         (OpResult.RangeResult) result.results().get(result.results().size() - 1);
     KeyValue kv = own.kvs().get(0);
-    Place entered = new Place(key.toByteArray(), kv.createRevision(), leaseId, kv.modRevision());
+    boolean isNew = wrote && kv.version() == 1;
+    // etcd answers with the revision at which it has found an existing key.
+    long revision = wrote && !isNew ? result.revision() - 1 : result.revision();
+    Place entered = new Place(key.toByteArray(), kv.createRevision(), leaseId, revision);
     boolean alreadyLeft;
     synchronized (this) {
       place = entered;
-      created = kv.version() == 1;
+      created = isNew;
+      modRevision = kv.modRevision();
       alreadyLeft = left;
     }
     if (alreadyLeft) {
-      abandon(entered, kv.version() == 1);
+      abandon(entered, isNew);
       throw EtcdError.CANCELED.asException();
     }
     return entered;
@@ -277,11 +318,7 @@ public final class QueueAcquisition {
    */
   private void abandon(Place entered, boolean mayRelease) {
     ByteString key = ByteString.copyFrom(entered.key());
-    Compare.Builder unchanged =
-        Compare.newBuilder()
-            .setKey(key)
-            .setTarget(Compare.CompareTarget.MOD)
-            .setModRevision(entered.revision());
+    Compare unchanged = modifiedAt(key, modRevision());
     TxnRequest delete =
         resignation(key, entered.createRevision()).toBuilder().setCompare(0, unchanged).build();
     TxnRequest request = mayRelease ? delete : unlessFirst(entered, delete);
@@ -342,6 +379,14 @@ public final class QueueAcquisition {
         0,
         0,
         0);
+  }
+
+  private static Compare modifiedAt(ByteString key, long revision) {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(Compare.CompareTarget.MOD)
+        .setModRevision(revision)
+        .build();
   }
 
   private static Compare createdAt(ByteString key, long revision) {

@@ -16,7 +16,7 @@
  *
  * <pre>{@code
  * QueueAcquisition acquisition =
- *     new QueueAcquisition(new ReplicaCalls(memberApi, credentials), cleanUps, name);
+ *     new QueueAcquisition(new ReplicaCalls(memberApi, credentials), cleanUps, granted, name);
  * acquisition.enter(leaseId, value, false)
  *     .thenCompose(acquisition::whenFirst)
  *     .whenComplete((place, failure) -> ...);

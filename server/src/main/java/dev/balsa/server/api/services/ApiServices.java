@@ -13,6 +13,7 @@ import dev.balsa.server.api.calls.PiecewiseResponses;
 import dev.balsa.server.api.calls.UnknownMethods;
 import dev.balsa.server.api.calls.WaitingCalls;
 import dev.balsa.server.api.recipe.CleanUpRetries;
+import dev.balsa.server.api.recipe.GrantedKeys;
 import dev.balsa.server.api.top.UsageMeter;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Clock;
@@ -118,8 +119,8 @@ public final class ApiServices {
             new HistoryService(context).bind(binder),
             new AutopilotService(context).bind(binder),
             new MoveService(context).bind(binder),
-            new LockService(context, waiting, cleanUps).bind(binder),
-            new ElectionService(context, waiting, cleanUps).bind(binder),
+            new LockService(context, waiting, cleanUps, new GrantedKeys()).bind(binder),
+            new ElectionService(context, waiting, cleanUps, new GrantedKeys()).bind(binder),
             health.bind(binder));
     this.unknownMethods =
         new UnknownMethods(

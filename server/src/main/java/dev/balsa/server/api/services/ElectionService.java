@@ -22,6 +22,7 @@ import dev.balsa.server.api.calls.StreamCall;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.calls.WaitingCalls;
 import dev.balsa.server.api.recipe.CleanUpRetries;
+import dev.balsa.server.api.recipe.GrantedKeys;
 import dev.balsa.server.api.recipe.LeaderWatch;
 import dev.balsa.server.api.recipe.QueueAcquisition;
 import dev.balsa.server.api.recipe.ReplicaCalls;
@@ -39,7 +40,8 @@ import java.util.function.Supplier;
  * {@code v3electionpb.Election}: the owner of the oldest key below a prefix is the leader, and the
  * key's value is what the leader proclaims.
  */
-record ElectionService(ApiContext context, WaitingCalls waiting, CleanUpRetries cleanUps) {
+record ElectionService(
+    ApiContext context, WaitingCalls waiting, CleanUpRetries cleanUps, GrantedKeys granted) {
 
   ServerServiceDefinition bind(MethodBinder binder) {
     return binder
@@ -64,7 +66,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting, CleanUpRetries 
     ReplicaCalls calls = calls(call);
     ByteString name = request.getName(); // a call that waits must not keep the value
     Supplier<ByteString> value = call.whileOpen(request.getValue());
-    QueueAcquisition acquisition = new QueueAcquisition(calls, cleanUps, name);
+    QueueAcquisition acquisition = new QueueAcquisition(calls, cleanUps, granted, name);
     if (waiting.add(call, acquisition)) {
       CompletableFuture<QueueAcquisition.Place> unused =
           acquisition
@@ -92,6 +94,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting, CleanUpRetries 
       }
       call.fail(StatusMapper.ofStep(failure));
     } else if (waiting.done(call)) {
+      acquisition.granted();
       LeaderKey leader =
           LeaderKey.newBuilder()
               .setName(name)

@@ -13,6 +13,7 @@ import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.calls.WaitingCalls;
 import dev.balsa.server.api.recipe.CleanUpRetries;
+import dev.balsa.server.api.recipe.GrantedKeys;
 import dev.balsa.server.api.recipe.QueueAcquisition;
 import dev.balsa.server.api.recipe.ReplicaCalls;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -24,7 +25,8 @@ import java.util.concurrent.CompletableFuture;
  * {@code v3lockpb.Lock}: the owner of the oldest key below a prefix holds the lock. A call waits
  * until it has the lock; a client that disconnects before that loses its place in the queue.
  */
-record LockService(ApiContext context, WaitingCalls waiting, CleanUpRetries cleanUps) {
+record LockService(
+    ApiContext context, WaitingCalls waiting, CleanUpRetries cleanUps, GrantedKeys granted) {
 
   ServerServiceDefinition bind(MethodBinder binder) {
     return binder
@@ -43,7 +45,8 @@ record LockService(ApiContext context, WaitingCalls waiting, CleanUpRetries clea
 
   private void lock(byte[] bytes, UnaryCall call) throws IOException {
     LockRequest request = LockRequest.parseFrom(bytes);
-    QueueAcquisition acquisition = new QueueAcquisition(calls(call), cleanUps, request.getName());
+    QueueAcquisition acquisition =
+        new QueueAcquisition(calls(call), cleanUps, granted, request.getName());
     if (waiting.add(call, acquisition)) {
       CompletableFuture<QueueAcquisition.Place> unused =
           acquisition
@@ -65,6 +68,7 @@ record LockService(ApiContext context, WaitingCalls waiting, CleanUpRetries clea
       }
       call.fail(StatusMapper.ofStep(failure));
     } else if (waiting.done(call)) {
+      acquisition.granted();
       call.answer(
           LockResponse.newBuilder()
               .setHeader(context.headers().message(place.revision()))

@@ -13,6 +13,7 @@ import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.Permission;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.recipe.CleanUpRetries;
+import dev.balsa.server.api.recipe.GrantedKeys;
 import dev.balsa.server.api.recipe.QueueAcquisition;
 import dev.balsa.server.api.recipe.ReplicaCalls;
 import dev.balsa.server.api.transport.ServerFixture;
@@ -32,7 +33,9 @@ class RepeatedLockTest {
   @AutoClose private final ServerFixture server = new ServerFixture(replica, ApiSettings.DEFAULT);
   private final TestUsers people = new TestUsers(server.channel);
   private final Channel root = people.enable();
+  private final GrantedKeys granted = new GrantedKeys();
   private Credentials eve;
+  private QueueAcquisition holder;
 
   @BeforeEach
   void theFirstLeaseHoldsTheLock() {
@@ -40,7 +43,7 @@ class RepeatedLockTest {
     eve = new Credentials(people.logIn("eve"), null);
     grant(1);
     grant(2);
-    enter(newCall(), 1);
+    holder = enter(newCall(), 1);
   }
 
   @Test
@@ -67,9 +70,29 @@ class RepeatedLockTest {
     assertEquals(List.of("l/1"), keys());
   }
 
+  @Test
+  void aHolderLocksAgainWithoutANewRevisionAndKeepsTheLockIfItCancels() {
+    holder.granted();
+    long revision = replica.view().revision();
+    enter(newCall(), 1);
+    enterCancelled(1);
+    assertEquals(List.of("l/1"), keys());
+    assertEquals(revision, replica.view().revision());
+  }
+
+  @Test
+  void aFormerHolderTakesANewPlaceAndCanGiveItUp() {
+    holder.granted();
+    new ReplicaCalls(replica.api(), eve).delete(bytes("l/1")).join();
+    QueueAcquisition next = enter(newCall(), 1);
+    assertEquals(List.of("l/1"), keys());
+    next.leave();
+    assertEquals(List.of(), keys());
+  }
+
   private QueueAcquisition newCall() {
     return new QueueAcquisition(
-        new ReplicaCalls(replica.api(), eve), new CleanUpRetries(), bytes("l"));
+        new ReplicaCalls(replica.api(), eve), new CleanUpRetries(), granted, bytes("l"));
   }
 
   private static QueueAcquisition enter(QueueAcquisition call, long lease) {
@@ -90,7 +113,7 @@ class RepeatedLockTest {
   }
 
   private List<String> keys() {
-    grant(3); // is applied after the deletes
+    grant(0); // is applied after the deletes
     return KVGrpc.newBlockingStub(root)
         .range(rangeOf("l/").setRangeEnd(bytes("l0")).build())
         .getKvsList()
