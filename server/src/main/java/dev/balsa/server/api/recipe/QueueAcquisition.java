@@ -163,12 +163,7 @@ public final class QueueAcquisition {
     TxnRequest.Builder enter =
         TxnRequest.newBuilder().addSuccess(put(key, value, leaseId)).addSuccess(get);
     if (keepsValue) {
-      PutRequest.Builder touch =
-          PutRequest.newBuilder().setKey(key).setIgnoreValue(true).setIgnoreLease(true);
-      enter
-          .addCompare(createdAt(key, 0))
-          .addFailure(RequestOp.newBuilder().setRequestPut(touch))
-          .addFailure(get);
+      enter.addCompare(createdAt(key, 0)).addFailure(touch(key)).addFailure(get);
     }
     long held = granted.modRevisionOf(key);
     if (held == 0 || value.size() > MAX_COMPARED_BYTES) {
@@ -274,12 +269,37 @@ public final class QueueAcquisition {
   private CompletableFuture<Place> present(Place mine, EtcdError gone) {
     return calls
         .read(Op.Range.of(KeyRange.single(mine.key()), 0))
-        .thenApply(
+        .thenCompose(
             own -> {
               if (own.kvs().isEmpty()) {
                 throw gone.asException();
               }
-              return mine.at(own.revision());
+              return own.kvs().get(0).modRevision() == modRevision()
+                  ? CompletableFuture.completedFuture(mine.at(own.revision()))
+                  : claim(mine, gone);
+            });
+  }
+
+  /**
+   * Another call with this lease has written the key since, and may still delete its version. No
+   * call deletes the version written here, because the other one may have been answered with the
+   * lock too.
+   */
+  private CompletableFuture<Place> claim(Place mine, EtcdError gone) {
+    ByteString key = ByteString.copyFrom(mine.key());
+    TxnRequest claim =
+        TxnRequest.newBuilder()
+            .addCompare(createdAt(key, mine.createRevision()))
+            .addSuccess(touch(key))
+            .build();
+    return calls
+        .txn(claim)
+        .thenApply(
+            result -> {
+              if (!result.succeeded()) {
+                throw gone.asException();
+              }
+              return mine.at(result.revision());
             });
   }
 
@@ -395,6 +415,13 @@ public final class QueueAcquisition {
         .setTarget(Compare.CompareTarget.CREATE)
         .setResult(Compare.CompareResult.EQUAL)
         .setCreateRevision(revision)
+        .build();
+  }
+
+  private static RequestOp touch(ByteString key) {
+    return RequestOp.newBuilder()
+        .setRequestPut(
+            PutRequest.newBuilder().setKey(key).setIgnoreValue(true).setIgnoreLease(true))
         .build();
   }
 

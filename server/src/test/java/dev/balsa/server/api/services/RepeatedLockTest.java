@@ -15,12 +15,18 @@ import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.recipe.CleanUpRetries;
 import dev.balsa.server.api.recipe.GrantedKeys;
 import dev.balsa.server.api.recipe.QueueAcquisition;
+import dev.balsa.server.api.recipe.QueueAcquisition.Place;
 import dev.balsa.server.api.recipe.ReplicaCalls;
 import dev.balsa.server.api.transport.ServerFixture;
+import dev.balsa.server.member.WatchSession;
+import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.Credentials;
+import dev.balsa.watch.WatchSink;
 import io.grpc.Channel;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +35,15 @@ import org.junit.jupiter.api.Timeout;
 /** Two calls with one lease share a key, in whichever order they arrive and end. */
 @Timeout(60)
 class RepeatedLockTest {
-  private final DirectReplica replica = new DirectReplica();
+  private final Semaphore waiters = new Semaphore(0);
+  private final DirectReplica replica =
+      new DirectReplica() {
+        @Override
+        public WatchSession openWatch(WatchSink sink, Runnable overloaded) {
+          waiters.release();
+          return super.openWatch(sink, overloaded);
+        }
+      };
   @AutoClose private final ServerFixture server = new ServerFixture(replica, ApiSettings.DEFAULT);
   private final TestUsers people = new TestUsers(server.channel);
   private final Channel root = people.enable();
@@ -88,6 +102,45 @@ class RepeatedLockTest {
     assertEquals(List.of("l/1"), keys());
     next.leave();
     assertEquals(List.of(), keys());
+  }
+
+  @Test
+  void anOvertakenCallThatHasWaitedDoesNotReleaseTheLockOfItsRetry() throws InterruptedException {
+    CompletableFuture<Place> retry = lock(newCall(), 2);
+    QueueAcquisition overtaken = newCall();
+    CompletableFuture<Place> unanswered = queueUp(overtaken, 2);
+    waiters.acquire(2);
+    holder.leave();
+    retry.join();
+    unanswered.join();
+
+    overtaken.leave();
+
+    assertEquals(List.of("l/2"), keys());
+  }
+
+  @Test
+  void aCallWhosePlaceWasGivenUpIsNotGrantedTheLockThroughALaterKeyOfItsLease() {
+    grant(3);
+    CompletableFuture<Place> first = lock(newCall(), 2);
+    enterCancelled(2);
+    enter(newCall(), 3);
+    enter(newCall(), 2);
+
+    holder.leave();
+
+    Throwable failure = assertThrows(CompletionException.class, first::join).getCause();
+    assertEquals(EtcdError.SESSION_EXPIRED.asException().getMessage(), failure.getMessage());
+    assertEquals(List.of("l/2", "l/3"), keys());
+  }
+
+  private static CompletableFuture<Place> queueUp(QueueAcquisition call, long lease) {
+    return call.whenFirst(call.enter(lease, () -> ByteString.EMPTY, /* keepsValue= */ true).join());
+  }
+
+  private static CompletableFuture<Place> lock(QueueAcquisition call, long lease) {
+    return queueUp(call, lease)
+        .thenCompose(place -> call.verifyExists(place, EtcdError.SESSION_EXPIRED));
   }
 
   private QueueAcquisition newCall() {
