@@ -669,6 +669,23 @@
                   <arg>-Werror</arg>
                   <!-- Byte arrays are passed on without a copy, and by convention never modified. -->
                   <arg>-Xep:ArrayRecordComponent:OFF</arg>
+                  <!-- These checks are about libraries that Balsa does not use, and would take a tenth of Error Prone's time. -->
+                  <arg>-Xep:ASTHelpersSuggestions:OFF</arg>
+                  <arg>-Xep:AutoValueSubclassLeaked:OFF</arg>
+                  <arg>-Xep:ChainedAssertionLosesContext:OFF</arg>
+                  <arg>-Xep:DirectInvocationOnMock:OFF</arg>
+                  <arg>-Xep:DoNotMock:OFF</arg>
+                  <arg>-Xep:FloggerArgumentToString:OFF</arg>
+                  <arg>-Xep:JodaDateTimeConstants:OFF</arg>
+                  <arg>-Xep:JodaPlusMinusLong:OFF</arg>
+                  <arg>-Xep:JodaToSelf:OFF</arg>
+                  <arg>-Xep:JUnit3TestNotRun:OFF</arg>
+                  <arg>-Xep:MemoizeConstantVisitorStateLookups:OFF</arg>
+                  <arg>-Xep:MisformattedTestData:OFF</arg>
+                  <arg>-Xep:MissingTestCall:OFF</arg>
+                  <arg>-Xep:MockNotUsedInProduction:OFF</arg>
+                  <arg>-Xep:PrivateSecurityContractProtoAccess:OFF</arg>
+                  <arg>-Xep:TruthIncompatibleType:OFF</arg>
                   <arg>-XepDisableWarningsInGeneratedCode</arg>
                   <arg>-XepExcludedPaths:${errorprone.excluded}</arg>
                 </compilerArgs>

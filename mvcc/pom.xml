@@ -11,6 +11,11 @@
   <name>Balsa mvcc</name>
   <description>The replicated key space: key index, revisions, transactions, compaction, leases as data.</description>
 
+  <properties>
+    <!-- The server waits for this module, and the others have finished by then. -->
+    <test.jvms>2</test.jvms>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.rocksdb</groupId>
