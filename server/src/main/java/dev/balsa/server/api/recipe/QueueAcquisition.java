@@ -274,7 +274,14 @@ public final class QueueAcquisition {
               if (own.kvs().isEmpty()) {
                 throw gone.asException();
               }
-              return own.kvs().get(0).modRevision() == modRevision()
+              KeyValue kv = own.kvs().get(0);
+              if (kv.createRevision() != mine.createRevision()) {
+                // Other calls with this lease have given up its place, and taken a later one.
+                Place later =
+                    new Place(mine.key(), kv.createRevision(), mine.leaseId(), own.revision());
+                return whenFirst(later).thenCompose(first -> present(first, gone));
+              }
+              return kv.modRevision() == modRevision()
                   ? CompletableFuture.completedFuture(mine.at(own.revision()))
                   : claim(mine, gone);
             });
@@ -286,6 +293,11 @@ public final class QueueAcquisition {
    * lock too.
    */
   private CompletableFuture<Place> claim(Place mine, EtcdError gone) {
+    synchronized (this) {
+      if (left) {
+        throw EtcdError.CANCELED.asException();
+      }
+    }
     ByteString key = ByteString.copyFrom(mine.key());
     TxnRequest claim =
         TxnRequest.newBuilder()
@@ -294,13 +306,11 @@ public final class QueueAcquisition {
             .build();
     return calls
         .txn(claim)
-        .thenApply(
-            result -> {
-              if (!result.succeeded()) {
-                throw gone.asException();
-              }
-              return mine.at(result.revision());
-            });
+        .thenCompose(
+            result ->
+                result.succeeded()
+                    ? CompletableFuture.completedFuture(mine.at(result.revision()))
+                    : present(mine, gone));
   }
 
   /**

@@ -77,7 +77,11 @@ record ElectionService(
                   place ->
                       acquisition
                           .verifyExists(place, EtcdError.LEASE_NOT_FOUND)
-                          .thenApply(present -> place))
+                          .thenApply(
+                              present ->
+                                  present.createRevision() == place.createRevision()
+                                      ? place
+                                      : present))
               .whenComplete((place, failure) -> elected(call, name, acquisition, place, failure));
     }
   }

@@ -3,6 +3,7 @@ package dev.balsa.server.api.services;
 import static dev.balsa.server.api.services.Calls.bytes;
 import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
@@ -120,18 +121,22 @@ class RepeatedLockTest {
   }
 
   @Test
-  void aCallWhosePlaceWasGivenUpIsNotGrantedTheLockThroughALaterKeyOfItsLease() {
+  void aCallWhosePlaceWasGivenUpWaitsAtTheLaterPlaceOfItsLease() throws InterruptedException {
     grant(3);
     CompletableFuture<Place> first = lock(newCall(), 2);
+    waiters.acquire();
     enterCancelled(2);
-    enter(newCall(), 3);
+    QueueAcquisition rival = enter(newCall(), 3);
     enter(newCall(), 2);
+    long laterPlace = replica.view().revision();
 
     holder.leave();
+    waiters.acquire();
+    assertFalse(first.isDone());
+    rival.leave();
 
-    Throwable failure = assertThrows(CompletionException.class, first::join).getCause();
-    assertEquals(EtcdError.SESSION_EXPIRED.asException().getMessage(), failure.getMessage());
-    assertEquals(List.of("l/2", "l/3"), keys());
+    assertEquals(laterPlace, first.join().createRevision());
+    assertEquals(List.of("l/2"), keys());
   }
 
   private static CompletableFuture<Place> queueUp(QueueAcquisition call, long lease) {
