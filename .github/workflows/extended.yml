@@ -42,3 +42,8 @@ jobs:
           mvn -B -ntp -q -f "$RUNNER_TEMP/older" -DskipTests package
           mvn -B -ntp -pl tools -am verify -Pextended -Dtest=RollbackTest -Dsurefire.failIfNoSpecifiedTests=false \
             -Dbalsa.previous="$RUNNER_TEMP/older"
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports
+          path: '**/target/surefire-reports'
