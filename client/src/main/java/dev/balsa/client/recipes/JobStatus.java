@@ -123,8 +123,8 @@ public final class JobStatus {
 
   /**
    * Returns for how long a due time has been waiting for a success, even if it was given up for
-   * later ones that failed, too. A first attempt is late only once it holds up the next time, and a
-   * paused or disabled job is never late.
+   * later ones that failed, too. A first attempt counts as late only if it is still running when
+   * the next run is due. A paused or disabled job is never late.
    */
   public Duration late() {
     boolean inTime =

@@ -75,7 +75,9 @@ final class JobCommand extends CtlCommand {
         });
   }
 
-  @Command(name = "resume", description = "Ends a pause. Its times count as missed.")
+  @Command(
+      name = "resume",
+      description = "Ends a pause. Runs that were due during it count as missed.")
   int resume(@Parameters(paramLabel = "NAME", description = NAME) String name) {
     return steer(
         name,
