@@ -6,6 +6,27 @@
  * <p>The member that receives a request decides before it proposes it. So a refused request has no
  * effect, and applying the log never depends on a heap.
  *
- * <p>The manual lists the rules in {@code memory.md}; a new rule needs a line there.
+ * <p>As the share fills, counting the writes under way:
+ *
+ * <ol>
+ *   <li>At 85 %, or if a write does not fit, the leader compacts the older half of the history, as
+ *       long as that makes room and no voter keeps its history.
+ *   <li>At 87.5 %, puts and grants are refused.
+ *   <li>At 93.75 %, so are leases of up to ten minutes, and locks and elections, which are
+ *       recognized by their keys: {@code NAME/LEASE}, with the lease in hex. The writes that a lock
+ *       guards are ordinary ones.
+ *   <li>At 100 %, so are watchers, which also get no more than half of the share.
+ *   <li>At 125 %, so are users and Kubernetes' compactor.
+ * </ol>
+ *
+ * <p>A delete or an {@code ignore_value} transaction that the heap could not apply is refused at
+ * any level, and so is a put that makes its lease too large to revoke. While a delete runs, each
+ * key takes about 256 bytes plus five times its length.
+ *
+ * <p>An observer's share grows while its heap has room. So does that of a voter which had no say in
+ * its data: see {@link dev.balsa.server.member.heap.ShareUse}. A share is new until a voter has
+ * started within it, and again after a run with another size, but not after a rollback.
+ *
+ * <p>{@code memory.md} in the manual has what an operator acts on.
  */
 package dev.balsa.server.member.heap;
