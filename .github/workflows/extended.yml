@@ -33,15 +33,17 @@ jobs:
           sudo apt-get install -y --no-install-recommends etcd-server etcd-client haproxy logrotate strace python3-etcd3 python3-etcd3gw
       - name: Build the previous release for the rollback test and the ordinary days
         run: |
-          git worktree add "$RUNNER_TEMP/previous" 9eacf4c7
+          git worktree add "$RUNNER_TEMP/previous" b1e29114
           mvn -B -ntp -q -f "$RUNNER_TEMP/previous" -DskipTests package
       - run: mvn -B -ntp verify -Pextended -Dfuzz.seed=random -Dbalsa.previous="$RUNNER_TEMP/previous"
-      - name: Upgrade from the last release with the first cluster format, and go back to it
+      - name: Upgrade from the last release of each earlier cluster format, and go back to it
         run: |
-          git worktree add "$RUNNER_TEMP/older" 182f6760
-          mvn -B -ntp -q -f "$RUNNER_TEMP/older" -DskipTests package
-          mvn -B -ntp -pl tools -am verify -Pextended -Dtest=RollbackTest -Dsurefire.failIfNoSpecifiedTests=false \
-            -Dbalsa.previous="$RUNNER_TEMP/older"
+          for release in 182f6760 9eacf4c7; do
+            git worktree add "$RUNNER_TEMP/$release" "$release"
+            mvn -B -ntp -q -f "$RUNNER_TEMP/$release" -DskipTests package
+            mvn -B -ntp -pl tools -am verify -Pextended -Dtest=RollbackTest -Dsurefire.failIfNoSpecifiedTests=false \
+              -Dbalsa.previous="$RUNNER_TEMP/$release"
+          done
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
