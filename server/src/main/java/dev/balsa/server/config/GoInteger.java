@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
  * Integers in the notations that Go's flags accept: decimal, {@code 0x10}, {@code 0o17} or {@code
  * 017}, {@code 0b11}, and {@code 1_000}.
  */
-final class GoInteger {
+public final class GoInteger {
 
   private static final Pattern PATTERN =
       Pattern.compile(
@@ -20,7 +20,7 @@ final class GoInteger {
    *
    * @throws IllegalArgumentException if the text is not an integer or out of bounds
    */
-  static long parse(String text, long min, long max) {
+  public static long parse(String text, long min, long max) {
     if (PATTERN.matcher(text).matches()) {
       String digits = text.replace("_", "").toLowerCase(java.util.Locale.ROOT);
       boolean negative = digits.startsWith("-");

@@ -62,7 +62,8 @@ public final class RawArguments {
         : words.subList(words.size() - decoded.length, words.size()).toArray(String[]::new);
   }
 
-  private static String text(ByteBuffer bytes) {
+  /** Returns the argument that consists of these bytes. */
+  public static String text(ByteBuffer bytes) {
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
     CharBuffer text = CharBuffer.allocate(bytes.remaining());
     for (CoderResult end = decoder.decode(bytes, text, true);

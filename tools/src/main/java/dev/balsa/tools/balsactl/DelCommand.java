@@ -3,6 +3,7 @@ package dev.balsa.tools.balsactl;
 import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.DeleteRangeResponse;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.RequestOp;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Option;
     name = "del",
     description =
         "Deletes a key, or the keys of a range [key, range_end), and prints their " + "number.")
-final class DelCommand extends CtlCommand {
+final class DelCommand extends TxnOperation {
 
   @Mixin private KeyArguments keys;
 
@@ -36,19 +37,25 @@ final class DelCommand extends CtlCommand {
 
   @Override
   public Integer call() {
-    Ranges range = keys.range("del");
-    DeleteRangeResponse response =
-        write(
-            KVGrpc.getDeleteRangeMethod(),
-            DeleteRangeRequest.newBuilder()
-                .setKey(range.key())
-                .setRangeEnd(range.end())
-                .setPrevKv(previous)
-                .build());
+    DeleteRangeResponse response = write(KVGrpc.getDeleteRangeMethod(), request());
     return print(
         CommandOutput.of(response)
             .simple(() -> simple(response))
             .fields(() -> fields(new FieldsOutput(), response)));
+  }
+
+  @Override
+  RequestOp operation() {
+    return RequestOp.newBuilder().setRequestDeleteRange(request()).build();
+  }
+
+  private DeleteRangeRequest request() {
+    Ranges range = keys.range("del");
+    return DeleteRangeRequest.newBuilder()
+        .setKey(range.key())
+        .setRangeEnd(range.end())
+        .setPrevKv(previous)
+        .build();
   }
 
   private List<String> simple(DeleteRangeResponse response) {

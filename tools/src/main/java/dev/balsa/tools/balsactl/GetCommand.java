@@ -4,6 +4,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.KeyValue;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.api.RequestOp;
 import dev.balsa.server.state.history.Moment;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code balsactl get}. */
 @Command(name = "get", description = "Prints a key, or the keys of a range [key, range_end).")
-final class GetCommand extends CtlCommand {
+final class GetCommand extends TxnOperation {
 
   @Mixin private KeyArguments keys;
 
@@ -112,6 +113,11 @@ final class GetCommand extends CtlCommand {
     return stream
         ? RangeParts.read(request, part -> read(KVGrpc.getRangeMethod(), part))
         : read(KVGrpc.getRangeMethod(), request);
+  }
+
+  @Override
+  RequestOp operation() {
+    return RequestOp.newBuilder().setRequestRange(request()).build();
   }
 
   private RangeRequest request() {

@@ -5,8 +5,10 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.KeyValue;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.PutResponse;
+import dev.balsa.api.RequestOp;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,9 +18,9 @@ import picocli.CommandLine.Parameters;
     description =
         "Stores a value. If none is given, reads it from standard input. Put -- before a"
             + " value that begins with -.")
-final class PutCommand extends CtlCommand {
+final class PutCommand extends TxnOperation {
 
-  static final String ARGUMENTS =
+  private static final String ARGUMENTS =
       "put command needs 1 argument and input from stdin or 2 arguments";
 
   @Parameters(
@@ -48,14 +50,27 @@ final class PutCommand extends CtlCommand {
 
   @Override
   public Integer call() {
-    PutResponse response = write(KVGrpc.getPutMethod(), request());
+    PutResponse response = write(KVGrpc.getPutMethod(), request(this::input));
     return print(
         CommandOutput.of(response)
             .simple(() -> simple(response))
             .fields(() -> fields(new FieldsOutput(), response)));
   }
 
-  private PutRequest request() {
+  @Override
+  RequestOp operation() {
+    PutRequest request =
+        request(
+            () -> {
+              throw new UserError(UserError.BAD_ARGS, ARGUMENTS);
+            });
+    return RequestOp.newBuilder().setRequestPut(request).build();
+  }
+
+  /**
+   * @param missing gives the value if the arguments have none
+   */
+  private PutRequest request(Supplier<ByteString> missing) {
     List<String> given = orEmpty(arguments);
     if (given.isEmpty() || given.size() > 2) {
       throw new UserError(UserError.BAD_ARGS, ARGUMENTS);
@@ -66,7 +81,7 @@ final class PutCommand extends CtlCommand {
     }
     return PutRequest.newBuilder()
         .setKey(bytes(given.get(0)))
-        .setValue(value(given))
+        .setValue(value(given, missing))
         .setLease(hexId(lease, "lease ID"))
         .setPrevKv(previous)
         .setIgnoreValue(ignoreValue)
@@ -74,13 +89,15 @@ final class PutCommand extends CtlCommand {
         .build();
   }
 
-  private ByteString value(List<String> given) {
+  private ByteString value(List<String> given, Supplier<ByteString> missing) {
     if (ignoreValue) {
       return ByteString.EMPTY;
     }
-    return given.size() == 2
-        ? bytes(given.get(1))
-        : ByteString.copyFrom(terminal().readAll(), StandardCharsets.ISO_8859_1);
+    return given.size() == 2 ? bytes(given.get(1)) : missing.get();
+  }
+
+  private ByteString input() {
+    return ByteString.copyFrom(terminal().readAll(), StandardCharsets.ISO_8859_1);
   }
 
   private List<String> simple(PutResponse response) {

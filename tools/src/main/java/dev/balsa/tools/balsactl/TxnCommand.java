@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
     name = "txn",
     description =
         "Reads a transaction from standard input: comparisons, requests on success, and"
-            + " requests on failure. An empty line ends each part.",
+            + " requests on failure. An empty line ends each of the three parts. The requests are"
+            + " written like the commands put, get and del.",
     footer = {
       "",
       "  value(\"greeting\") = \"hello\"        also create, mod, version, lease; =, !=, <, >",
@@ -34,7 +35,7 @@ final class TxnCommand extends CtlCommand {
 
   @Override
   public Integer call() {
-    TxnText text = new TxnText();
+    TxnText text = new TxnText(ctl());
     TxnRequest.Builder request = TxnRequest.newBuilder();
     section("compares:", line -> request.addCompare(text.compare(line)));
     section("success requests (get, put, del):", line -> request.addSuccess(text.request(line)));
@@ -50,7 +51,12 @@ final class TxnCommand extends CtlCommand {
       terminal().println(title);
     }
     for (String line = terminal().readLine(); ; line = terminal().readLine()) {
-      if (line == null || line.isBlank()) {
+      if (line == null) {
+        throw new UserError(
+            UserError.BAD_INPUT,
+            "EOF: the input ended early, so nothing was done; end the comparisons, the success"
+                + " requests and the failure requests with an empty line each");
+      } else if (line.isBlank()) {
         return;
       }
       take.accept(line.strip());

@@ -110,7 +110,7 @@ final class WatchCommand extends CtlCommand {
     List<Watcher> watchers = new ArrayList<>();
     try {
       for (String line = terminal().readLine(); line != null; line = terminal().readLine()) {
-        List<String> words = TxnText.words(line.strip());
+        List<String> words = InputWords.of(line.strip());
         if (words.isEmpty()) {
           continue;
         }
