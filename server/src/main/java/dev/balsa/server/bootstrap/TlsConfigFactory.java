@@ -128,7 +128,7 @@ public final class TlsConfigFactory {
         path(ClientTlsSettings.TRUSTED_CA_FILE),
         given && config.get(ClientTlsSettings.CLIENT_CERT_AUTH),
         path(ClientTlsSettings.CLIENT_CRL_FILE),
-        List.of(),
+        config.words(ClientTlsSettings.CLIENT_CERT_ALLOWED_CN),
         config.words(ClientTlsSettings.CLIENT_CERT_ALLOWED_HOSTNAME),
         false,
         versions(),

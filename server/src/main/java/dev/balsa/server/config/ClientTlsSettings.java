@@ -46,6 +46,13 @@ public final class ClientTlsSettings {
           "HOST,...",
           "A client certificate must match one of these hosts.");
 
+  /** etcd has this only in its file, as {@code allowed-cn} of {@code client-transport-security}. */
+  public static final Setting<String> CLIENT_CERT_ALLOWED_CN =
+      Setting.text(
+          "balsa-client-cert-allowed-cn",
+          "NAME,...",
+          "A client certificate must have one of these common names; allowed-cn in etcd's file.");
+
   public static final Setting<Boolean> AUTO_TLS =
       Setting.off("auto-tls", "Generate a self-signed server certificate if none is configured.");
 
@@ -61,6 +68,7 @@ public final class ClientTlsSettings {
             TRUSTED_CA_FILE,
             CLIENT_CRL_FILE,
             CLIENT_CERT_ALLOWED_HOSTNAME,
+            CLIENT_CERT_ALLOWED_CN,
             AUTO_TLS));
   }
 }

@@ -54,6 +54,7 @@ final class ConfigFile {
   /** Keys in these sections whose flags have another name. */
   private static final Map<String, String> NAMES =
       Map.of(
+          "client-transport-security.allowed-cn", "balsa-client-cert-allowed-cn",
           "client-transport-security.allowed-hostname", "client-cert-allowed-hostname",
           "peer-transport-security.allowed-cn", "peer-cert-allowed-cn",
           "peer-transport-security.allowed-hostname", "peer-cert-allowed-hostname",
@@ -170,10 +171,27 @@ final class ConfigFile {
   }
 
   private void add(String flag, String path, Node value) {
+    if (flag.equals(ClientTlsSettings.CLIENT_CERT_ALLOWED_CN.name())) {
+      requireWholeNames(path, value);
+    }
     if (!isNull(value)) {
       // An unknown key only causes a warning, whatever it holds: files keep their anchors there.
       String text = settings.isKnown(flag) ? text(path, value) : "";
       entries.put(flag, new Entry(text, lineOf(value)));
+    }
+  }
+
+  /** A list becomes text with commas, in which such a name would admit other certificates. */
+  private static void requireWholeNames(String path, Node value) {
+    if (value instanceof SequenceNode list) {
+      for (Node each : list.getValue()) {
+        String name = text(path, each);
+        if (name.isBlank() || name.contains(",")) {
+          throw new ConfigException(
+              "error parsing --config-file: a name in %s must not be empty or contain a comma%s"
+                  .formatted(path, at(lineOf(each))));
+        }
+      }
     }
   }
 

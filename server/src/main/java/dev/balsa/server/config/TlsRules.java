@@ -28,7 +28,10 @@ final class TlsRules {
     TlsRules rules = new TlsRules(config);
     rules.checkVersions();
     rules.checkPairs();
-    rules.checkAllowed();
+    rules.checkAllowed(
+        ClientTlsSettings.CLIENT_CERT_ALLOWED_CN, ClientTlsSettings.CLIENT_CERT_ALLOWED_HOSTNAME);
+    rules.checkAllowed(
+        PeerTlsSettings.PEER_CERT_ALLOWED_CN, PeerTlsSettings.PEER_CERT_ALLOWED_HOSTNAME);
     rules.checkClientUrls();
     rules.checkPeerUrls();
     return rules.warnings;
@@ -83,15 +86,13 @@ final class TlsRules {
     }
   }
 
-  private void checkAllowed() {
-    String names = config.get(PeerTlsSettings.PEER_CERT_ALLOWED_CN);
-    String hosts = config.get(PeerTlsSettings.PEER_CERT_ALLOWED_HOSTNAME);
-    if (!names.isEmpty() && !hosts.isEmpty()) {
+  private void checkAllowed(Setting<String> names, Setting<String> hosts) {
+    if (!config.get(names).isEmpty() && !config.get(hosts).isEmpty()) {
       throw new ConfigException(
           "AllowedCNs and AllowedHostnames are mutually exclusive (cns="
-              + quoted(PeerTlsSettings.PEER_CERT_ALLOWED_CN)
+              + quoted(names)
               + ", hostnames="
-              + quoted(PeerTlsSettings.PEER_CERT_ALLOWED_HOSTNAME)
+              + quoted(hosts)
               + ")");
     }
   }

@@ -51,6 +51,7 @@ class SettingsTest {
       balsa-backup-recipient ""
       balsa-backup-retention 7
       balsa-bootstrap true
+      balsa-client-cert-allowed-cn ""
       balsa-console on
       balsa-discovery-dns ""
       balsa-early-compaction false
