@@ -26,7 +26,7 @@ record ClockBarrier(EmbeddedSettings settings, List<EmbeddedMember> members, Loc
   private static final long UNKNOWN = Long.MAX_VALUE;
 
   /** A member that is neither stopped nor paused. */
-  private record Active(long id, MemberApi api, MemberStorage.Breakable faults) {}
+  private record Active(long id, MemberApi api) {}
 
   /** Returns at once if the faults leave no majority, because nothing can happen then. */
   void await() {
@@ -76,11 +76,10 @@ record ClockBarrier(EmbeddedSettings settings, List<EmbeddedMember> members, Loc
     if (!settings.flags().containsKey("auto-compaction-retention")) {
       return true;
     }
-    // The first tick may have read the old time, and the third shows that the second has ended.
-    for (int i = 0; i < 3; i++) {
-      if (!answer(leader.faults().nextTick().thenApply(tick -> true), false)) {
-        return false;
-      }
+    CompletableFuture<Boolean> proposed = new CompletableFuture<>();
+    leader.api().maintenance().compactIfDue(() -> proposed.complete(true));
+    if (!answer(proposed, false)) {
+      return false;
     }
     // A command without an effect, which follows the compaction through the log.
     CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
@@ -123,7 +122,7 @@ record ClockBarrier(EmbeddedSettings settings, List<EmbeddedMember> members, Loc
       member
           .serving()
           .filter(server -> !faults.isPaused())
-          .ifPresent(server -> active.add(new Active(member.id(), server.memberApi(), faults)));
+          .ifPresent(server -> active.add(new Active(member.id(), server.memberApi())));
     }
     return active;
   }

@@ -7,8 +7,6 @@ import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.MemoryDisk;
 import java.net.SocketAddress;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Keeps a member's log and store on the heap, and injects faults into its disk, clock and threads.
@@ -19,8 +17,6 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   private final String name;
   private final LocalNetwork network;
   private final ShiftedClock clock;
-  private final AtomicReference<CompletableFuture<Void>> tick =
-      new AtomicReference<>(new CompletableFuture<>());
   private MemoryDisk kept = MemoryDisk.crashable();
   private MemoryStoreLocation location = new MemoryStoreLocation();
   private boolean full;
@@ -52,9 +48,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
         delegate,
         location,
         HeapStorage.LOG,
-        Optional.of(
-            network.port(
-                delegate, self -> tick.getAndSet(new CompletableFuture<>()).complete(null))),
+        Optional.of(network.port(delegate)),
         Optional.ofNullable(inProcessAddress),
         listens,
         Optional.of(gate));
@@ -97,11 +91,6 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   @Override
   public synchronized boolean isPaused() {
     return gate != null && gate.isClosed();
-  }
-
-  @Override
-  public CompletableFuture<?> nextTick() {
-    return tick.get();
   }
 
   @Override

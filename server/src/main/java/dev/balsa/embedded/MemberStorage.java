@@ -89,9 +89,6 @@ interface MemberStorage {
     /** Whether the member is paused. */
     boolean isPaused();
 
-    /** Completes at the member's next tick, just before its periodic tasks run. */
-    CompletableFuture<?> nextTick();
-
     /** Resumes the member. */
     void resume();
 

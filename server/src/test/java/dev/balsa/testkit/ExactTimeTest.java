@@ -90,4 +90,22 @@ class ExactTimeTest {
       assertThrows(CompactedException.class, client.kv().get(Get.prefix("a").atRevision(2))::await);
     }
   }
+
+  /** The leader's tasks run every 200 ms, which these steps are too short to reach. */
+  @Nested
+  @BalsaTest(flags = "auto-compaction-retention=1ms")
+  class WithAShortRetention {
+    @Test
+    void aStepCompactsWithoutWaitingForATick(BalsaClient client, Faults faults) {
+      for (int round = 0; round < 20; round++) {
+        long old = client.kv().put("a", "old").await().revision();
+        client.kv().put("a", "new").await();
+        for (int step = 0; step < 6; step++) { // a retention has eleven samples
+          faults.advanceClock(Duration.ofMillis(1));
+        }
+        assertThrows(
+            CompactedException.class, client.kv().get(Get.prefix("a").atRevision(old))::await);
+      }
+    }
+  }
 }

@@ -15,7 +15,8 @@ record LocalMaintenance(
     Store store,
     Environment environment,
     Metrics metrics,
-    DamageMonitor damage)
+    DamageMonitor damage,
+    Runnable compactionTasks)
     implements MaintenanceApi {
 
   private static final double NANOS_PER_SECOND = 1e9;
@@ -28,6 +29,16 @@ record LocalMaintenance(
   @Override
   public long storeSizeInUseBytes() {
     return store.sizeInUseBytes();
+  }
+
+  @Override
+  public void compactIfDue(Runnable then) {
+    node.awaitRaftStatus(
+        any -> true,
+        status -> {
+          compactionTasks.run();
+          then.run();
+        });
   }
 
   @Override

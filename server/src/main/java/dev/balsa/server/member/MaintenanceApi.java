@@ -33,6 +33,16 @@ public interface MaintenanceApi {
     defragment(whenDone);
   }
 
+  /**
+   * Proposes the automatic compaction that is due, without waiting for a tick. For tests that
+   * advance the clock. A member without periodic tasks has none.
+   *
+   * @param then called when a later proposal would follow that compaction
+   */
+  default void compactIfDue(Runnable then) {
+    then.run();
+  }
+
   /** Whether the revisions of a compaction are still being removed. */
   boolean isCompacting();
 

@@ -70,6 +70,7 @@ public final class Member implements AutoCloseable {
   private final DuplicateGuard duplicates;
   private final DamageMonitor damage;
   private final FoundingFormat founding;
+  private volatile TaskRunner tasks;
 
   /** Starts a member without a listener for its own commands. */
   public static Member start(
@@ -232,7 +233,13 @@ public final class Member implements AutoCloseable {
             LocalWatches.of(node, state.watchers(), heap, environment),
             leases,
             membership,
-            new LocalMaintenance(node, store, environment, metrics, damage),
+            new LocalMaintenance(
+                node,
+                store,
+                environment,
+                metrics,
+                damage,
+                () -> tasks.runOnDemand(environment.clock().nanoTime(), node.status().leader())),
             state.authority(),
             environment);
     return new LocalHost.Services(all, leases, membership, this::release);
@@ -281,6 +288,7 @@ public final class Member implements AutoCloseable {
             claims,
             duplicates,
             snapshotReceiver::tick);
+    tasks = periodicTasks.apply(parts);
     LongSupplier random = () -> environment.secrets("history").nextLong();
     node.start(
         peers,
@@ -288,7 +296,7 @@ public final class Member implements AutoCloseable {
             start.memberId(),
             metrics,
             cluster.health(),
-            periodicTasks.apply(parts),
+            tasks,
             health::onDeposed,
             this::fail,
             damage,

@@ -120,13 +120,16 @@ public final class MemberTasks {
       api.writes().beforeAlarm(disk::makesRoomFor);
       tasks.every(SECOND / 10, disk);
     }
-    tasks.every(SECOND / 5, new SpaceMonitor(member, retentions, disk));
+    tasks.every(SECOND / 5, new SpaceMonitor(member, retentions, disk)).alsoOnDemand();
     tasks
         .every(SECOND / 5, new ShareMarker(besideLog(DirectoryEntry.HEAP_SHARE), member.heap()))
         .when(member.isReady());
-    tasks.eachTick(retentions);
-    tasks.every(
-        SECOND / 5, new CompactionTask(api, retentions, () -> member.health().reports(Map.of())));
+    tasks.eachTick(retentions).alsoOnDemand();
+    tasks
+        .every(
+            SECOND / 5,
+            new CompactionTask(api, retentions, () -> member.health().reports(Map.of())))
+        .alsoOnDemand();
     tasks.every(
         SECOND / 5, new HeapAlarm(api.cluster().health(), member.config().name(), member.heap()));
     if (node.quotaBytes() > 0 && settings.autoDisarm()) {

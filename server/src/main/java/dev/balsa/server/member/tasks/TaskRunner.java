@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 public final class TaskRunner {
   private final List<Schedule> all = new ArrayList<>();
   private final List<Schedule> eager = new ArrayList<>();
+  private final List<Schedule> onDemand = new ArrayList<>();
   private long nowNanos;
 
   /** Creates a runner without tasks, at the given time. */
@@ -41,6 +42,15 @@ public final class TaskRunner {
   /** Runs the due tasks that do not wait for a tick; see {@link Schedule#alsoBetweenTicks}. */
   public void statusChanged(boolean leads) {
     for (Schedule each : eager) {
+      each.runIfDue(leads);
+    }
+  }
+
+  /** Runs tasks whatever their intervals; see {@link Schedule#alsoOnDemand}. */
+  public void runOnDemand(long atNanos, boolean leads) {
+    nowNanos = atNanos;
+    for (Schedule each : onDemand) {
+      each.dueNanos = atNanos;
       each.runIfDue(leads);
     }
   }
@@ -84,6 +94,11 @@ public final class TaskRunner {
     /** Also runs the task when the state of consensus changes, because a start waits for it. */
     public void alsoBetweenTicks() {
       eager.add(this);
+    }
+
+    /** Also runs the task when a test that has advanced the clock waits for it. */
+    public void alsoOnDemand() {
+      onDemand.add(this);
     }
 
     private void runIfDue(boolean leads) {
