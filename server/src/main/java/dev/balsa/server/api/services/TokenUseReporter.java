@@ -4,11 +4,11 @@ import dev.balsa.api.WireExtension;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.CommandKind;
-import dev.balsa.server.state.auth.TokenProvider;
 import dev.balsa.server.state.command.InternalAuthenticateRequest;
 import dev.balsa.server.state.command.TokenUsesProto.TokenUse;
 import dev.balsa.server.state.command.TokenUsesProto.TokenUses;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Writes the use of simple tokens to the log, so that they stay valid on all members. */
 record TokenUseReporter(ApiContext context) {
@@ -25,8 +25,8 @@ record TokenUseReporter(ApiContext context) {
   void tick() {
     // Read first: a revocation that the uses miss then has a later revision.
     long authRevision = context.authority().snapshot().revision();
-    TokenProvider tokens = context.authority().tokens();
-    for (List<TokenUse> uses = tokens.takeUses(); !uses.isEmpty(); uses = tokens.takeUses()) {
+    Supplier<List<TokenUse>> due = context.authority()::takeTokenUses;
+    for (List<TokenUse> uses = due.get(); !uses.isEmpty(); uses = due.get()) {
       if (storesTokens()) {
         byte[] body = with(InternalAuthenticateRequest.newBuilder(), authRevision, uses);
         context.writes().propose(CommandKind.AUTHENTICATE, body, outcome -> {});

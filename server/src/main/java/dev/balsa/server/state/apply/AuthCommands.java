@@ -49,14 +49,16 @@ record AuthCommands(AuthState auth, ClusterState cluster, Store store) {
 
   private CommandOutcome logIn(long index, InternalAuthenticateRequest r) {
     Optional<ByteString> uses = WireExtension.TOKEN_USES.bytesIn(r);
+    TokenUses report = TokenUses.getDefaultInstance();
     if (uses.isPresent() && cluster.snapshot().has(ClusterFeature.STORED_TOKENS)) {
-      auth.recordUses(parse(uses.get()));
+      report = parse(uses.get());
+      auth.recordUses(report);
       if (r.getName().isEmpty()) {
         return new CommandOutcome.Done(store.revision());
       }
     }
     String token = r.getSimpleToken().isEmpty() ? "" : r.getSimpleToken() + "." + index;
-    EtcdError refused = auth.logIn(r.getName(), token);
+    EtcdError refused = auth.logIn(r.getName(), token, report.getUsesList());
     return refused == null
         ? new CommandOutcome.LoggedIn(
             r.getName(), auth.snapshot().revision(), token, store.revision())

@@ -108,17 +108,20 @@ public final class AuthState {
    * on.
    *
    * @param token the complete token; empty if tokens are not kept in memory
+   * @param uses what the log-in's entry has for the {@link TokenTable}; empty before format 3
    * @return null if the log-in succeeds
    */
-  public EtcdError logIn(String userName, String token) {
+  public EtcdError logIn(String userName, String token, List<TokenUse> uses) {
     User user = tables.user(userName);
     if (!tables.isEnabled()) {
       return EtcdError.AUTH_NOT_ENABLED;
     } else if (user == null || user.getOptions().getNoPassword()) {
       return EtcdError.AUTH_FAILED;
     }
-    if (!token.isEmpty()) {
+    if (!token.isEmpty() && uses.isEmpty()) {
       tokens.assign(userName, token);
+    } else if (!token.isEmpty()) {
+      tokens.assign(userName, token, uses.get(0).getExpiresMillis());
     }
     return null;
   }
@@ -136,6 +139,11 @@ public final class AuthState {
     if (tables.isEnabled() && report.getAuthRevision() == snapshot.revision()) {
       report.getUsesList().forEach(storedTokens::record);
     }
+  }
+
+  /** See {@link TokenProvider#takeUses}. Any thread. */
+  List<TokenUse> takeUses() {
+    return tokens.takeUses(storedTokens::lastUse);
   }
 
   /** Passes a stored token to the provider; returns whether there is one. Any thread. */

@@ -1,6 +1,8 @@
 package dev.balsa.server.state.auth;
 
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.command.TokenUsesProto.TokenUse;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
@@ -55,6 +57,11 @@ public final class Authority {
   /** The provider of tokens. */
   public TokenProvider tokens() {
     return tokens;
+  }
+
+  /** See {@link TokenProvider#takeUses}. */
+  public List<TokenUse> takeTokenUses() {
+    return state.takeUses();
   }
 
   /** See {@link AuthState#assignToken}. */

@@ -16,12 +16,17 @@ import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
  * Tokens that every member keeps in memory: sixteen random letters, a dot, and the index of the log
  * entry of the log-in. They expire when they are not used for some time. Their use is reported to
  * the {@link TokenTable}, from which a member restores those that it lacks.
+ *
+ * <p>A member that applies a log-in late gives the token a whole TTL, as in etcd: it cannot tell
+ * that from a clock that differs. But it reports no use of a token that has expired on the other
+ * members, where the report would make it valid again.
  *
  * <p>The index tells a lagging member how far it must catch up before it can verify a token. The
  * letters alone identify the token, because members do not agree on the index: since 3.6 etcd uses
@@ -48,7 +53,11 @@ final class SimpleTokens implements TokenProvider {
     /** The end as of the last report. */
     volatile long reportedEndNanos;
 
-    Holder(String user, long endNanos) {
+    /** The end on the other members, by the wall clock, once they learn of the uses so far. */
+    volatile long sharedEndMillis;
+
+    Holder(String user, long endNanos, long sharedEndMillis) {
+      this.sharedEndMillis = sharedEndMillis;
       this.user = user;
       this.endNanos = endNanos;
       this.reportedEndNanos = endNanos;
@@ -101,8 +110,16 @@ final class SimpleTokens implements TokenProvider {
 
   @Override
   public void assign(String user, String token) {
+    assign(user, token, clock.wallMillis() + NANOSECONDS.toMillis(ttlNanos));
+  }
+
+  @Override
+  public void assign(String user, String token, long expiresMillis) {
     long now = clock.nanoTime();
-    holders.put(lettersOf(token), new Holder(user, now + ttlNanos));
+    Holder holder = new Holder(user, now + ttlNanos, expiresMillis);
+    long leftNanos = MILLISECONDS.toNanos(Math.max(0, expiresMillis - clock.wallMillis()));
+    holder.reportedEndNanos = now + Math.min(ttlNanos, leftNanos);
+    holders.put(lettersOf(token), holder);
     sweep(now);
   }
 
@@ -150,6 +167,10 @@ final class SimpleTokens implements TokenProvider {
       return null;
     }
     holder.endNanos = now + ttlNanos;
+    long nowMillis = clock.wallMillis();
+    if (nowMillis <= holder.sharedEndMillis) {
+      holder.sharedEndMillis = nowMillis + NANOSECONDS.toMillis(ttlNanos);
+    }
     if (holder.endNanos - holder.reportedEndNanos > ttlNanos / REPORTS_PER_TTL) {
       holder.reportedEndNanos = holder.endNanos;
       unreported.add(letters);
@@ -163,18 +184,24 @@ final class SimpleTokens implements TokenProvider {
   }
 
   @Override
-  public List<TokenUse> takeUses() {
+  public List<TokenUse> takeUses(Function<ByteString, TokenUse> table) {
     List<TokenUse> uses = new ArrayList<>();
     int bytes = 0;
     for (String letters; bytes < REPORT_BYTES && (letters = unreported.pollFirst()) != null; ) {
       Holder holder = holders.get(letters);
-      if (holder != null) {
+      if (holder != null && isValidElsewhere(holder, table.apply(digestOf(letters)))) {
         TokenUse use = useOf(letters, holder.user, holder.endNanos - clock.nanoTime());
+        holder.sharedEndMillis = use.getExpiresMillis();
         uses.add(use);
         bytes += use.getSerializedSize();
       }
     }
     return uses;
+  }
+
+  private boolean isValidElsewhere(Holder holder, TokenUse stored) {
+    long now = clock.wallMillis();
+    return now <= holder.sharedEndMillis || (stored != null && now <= stored.getExpiresMillis());
   }
 
   private TokenUse useOf(String letters, String user, long remainingNanos) {
@@ -194,7 +221,9 @@ final class SimpleTokens implements TokenProvider {
     long idleNanos = MILLISECONDS.toNanos(Math.abs(now - last.getUsedMillis()));
     if (now <= last.getExpiresMillis() && idleNanos <= ttlNanos) {
       holders.put(
-          lettersOf(token), new Holder(last.getUser(), clock.nanoTime() + ttlNanos - idleNanos));
+          lettersOf(token),
+          new Holder(
+              last.getUser(), clock.nanoTime() + ttlNanos - idleNanos, last.getExpiresMillis()));
     }
   }
 

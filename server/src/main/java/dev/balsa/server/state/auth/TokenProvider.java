@@ -1,8 +1,10 @@
 package dev.balsa.server.state.auth;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.command.TokenUsesProto.TokenUse;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Issues and verifies the tokens of logged-in users. Thread-safe.
@@ -48,6 +50,13 @@ public interface TokenProvider {
   /** Assigns a token to a user who logs in. Any thread. */
   default void assign(String user, String token) {}
 
+  /**
+   * Assigns a token whose log-in has a time in the log, which may be long past. Any thread.
+   *
+   * @param expiresMillis when the token expires on the members that have applied the log-in at once
+   */
+  default void assign(String user, String token, long expiresMillis) {}
+
   /** Revokes all tokens of a user. */
   default void revoke(String user) {}
 
@@ -78,8 +87,12 @@ public interface TokenProvider {
     return List.of();
   }
 
-  /** Removes and returns uses of valid tokens that the table should learn of; one entry's worth. */
-  default List<TokenUse> takeUses() {
+  /**
+   * Removes and returns uses of valid tokens that the table should learn of; one entry's worth.
+   *
+   * @param table returns the last use of the token with a digest; null if it has none
+   */
+  default List<TokenUse> takeUses(Function<ByteString, TokenUse> table) {
     return List.of();
   }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restart neither ends a simple token nor brings one back. */
@@ -67,8 +68,9 @@ class StoredTokensTest {
   }
 
   private void logIn(String token) {
-    first.auth.recordUses(report(first.tokens.usesOfLogIn("alice", token)));
-    assertNull(first.auth.logIn("alice", token));
+    List<TokenUse> uses = first.tokens.usesOfLogIn("alice", token);
+    first.auth.recordUses(report(uses));
+    assertNull(first.auth.logIn("alice", token, uses));
   }
 
   private TokenUses report(List<TokenUse> uses) {
@@ -82,7 +84,7 @@ class StoredTokensTest {
   void aTokenLastsItsTtlFromTheLastReportedUse() {
     seconds = 200;
     assertTrue(first.accepts(TOKEN));
-    first.auth.recordUses(report(first.tokens.takeUses()));
+    first.auth.recordUses(report(first.auth.takeUses()));
     seconds = 500;
     assertTrue(new Started().accepts(TOKEN));
     seconds = 501;
@@ -94,9 +96,38 @@ class StoredTokensTest {
     int reports = 0;
     for (; seconds < 100; seconds++) {
       assertTrue(first.accepts(TOKEN));
-      reports += first.tokens.takeUses().size();
+      reports += first.auth.takeUses().size();
     }
     assertEquals(3, reports);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, 299, 1", "200, 301, 0", "900, 901, 0"})
+  void aMemberThatAppliesALogInLateReportsOnlyUsesBeforeItsExpiry(
+      long applied, long used, int reports) {
+    Started late = appliesTheLogInAt(applied);
+    seconds = used;
+    assertTrue(late.accepts(TOKEN)); // for all it knows, its clock is ahead
+    assertEquals(reports, late.auth.takeUses().size());
+  }
+
+  @Test
+  void aLateMemberReportsATokenThatOthersHaveKeptValid() {
+    seconds = 200;
+    assertTrue(first.accepts(TOKEN));
+    Started late = appliesTheLogInAt(400);
+    late.auth.recordUses(report(first.auth.takeUses()));
+    assertTrue(late.accepts(TOKEN));
+    assertEquals(1, late.auth.takeUses().size());
+  }
+
+  private Started appliesTheLogInAt(long time) {
+    seconds = 0;
+    List<TokenUse> logIn = first.tokens.usesOfLogIn("alice", TOKEN);
+    Started late = new Started();
+    seconds = time;
+    assertNull(late.auth.logIn("alice", TOKEN, logIn));
+    return late;
   }
 
   @Test
@@ -111,7 +142,7 @@ class StoredTokensTest {
     seconds = 100;
     Started lagging = new Started();
     assertTrue(lagging.accepts(TOKEN));
-    TokenUses late = report(lagging.tokens.takeUses());
+    TokenUses late = report(lagging.auth.takeUses());
     assertEquals(1, late.getUsesCount());
 
     var password =
