@@ -10,6 +10,7 @@ import dev.balsa.watch.WatchSink;
 import io.grpc.StatusRuntimeException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Waits for the first put or delete of a key, or of any key with a prefix. Thread-safe.
@@ -53,6 +54,20 @@ final class KeyWatch implements WatchSink, AutoCloseable {
 
   CompletableFuture<Event> first() {
     return first;
+  }
+
+  /** Completes another future with the result, and ends when that one does. */
+  <T> void forward(Function<Event, T> result, CompletableFuture<T> to) {
+    CompletableFuture<T> unusedEnd = to.whenComplete((value, failure) -> close());
+    CompletableFuture<Event> unusedResult =
+        first.whenComplete(
+            (event, failure) -> {
+              if (failure == null) {
+                to.complete(result.apply(event));
+              } else {
+                to.completeExceptionally(failure);
+              }
+            });
   }
 
   private void overloaded() {

@@ -71,13 +71,13 @@ public final class LeaderWatch implements AutoCloseable {
   /** Reads the leader's key: one key, or none. */
   public static CompletableFuture<OpResult.RangeResult> leaderOf(
       ReplicaCalls calls, ByteString name) {
-    return calls.read(QueueAcquisition.owner(QueueAcquisition.prefix(name)));
+    return calls.read(QueueRequests.owner(QueueAcquisition.prefix(name)));
   }
 
   /** Reads the current leader, and continues from there. */
   public void readLeader() {
     then(
-        calls.read(QueueAcquisition.owner(prefix)),
+        calls.read(QueueRequests.owner(prefix)),
         found -> {
           if (found.kvs().isEmpty()) {
             awaitCandidate(found);

@@ -1,9 +1,12 @@
 package dev.balsa.server.api.recipe;
 
+import static dev.balsa.server.api.recipe.QueueRequests.createdAt;
+import static dev.balsa.server.api.recipe.QueueRequests.modifiedAt;
+import static dev.balsa.server.api.recipe.QueueRequests.put;
+import static dev.balsa.server.api.recipe.QueueRequests.touch;
+
 import com.google.protobuf.ByteString;
 import dev.balsa.api.Compare;
-import dev.balsa.api.DeleteRangeRequest;
-import dev.balsa.api.PutRequest;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
@@ -14,7 +17,9 @@ import dev.balsa.mvcc.OpResult;
 import dev.balsa.mvcc.SortOrder;
 import dev.balsa.mvcc.SortTarget;
 import dev.balsa.server.platform.errors.EtcdError;
+import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -22,10 +27,18 @@ import java.util.function.Supplier;
  * Acquires a lock or an election for one participant, and waits for it in a queue. Thread-safe;
  * used once.
  *
- * <p>The rules are those of etcd's concurrency package, so that both can compete for one name.
- * Unlike there, a call also writes a key that its lease has already. The delete for an earlier,
- * cancelled call may still be under way on any member, and the write makes it miss. {@link
- * GrantedKeys} has the exception.
+ * <p>The rules are those of etcd's concurrency package, so that both can compete for one name. But
+ * several calls with one lease share a key, and the delete for a cancelled one may be under way on
+ * any member. {@code LockModelTest} enumerates what these rules make of that:
+ *
+ * <ol>
+ *   <li>A call is granted only a version of the key that no other call can delete. So it writes a
+ *       key that exists already, and again at its turn if the key has changed. {@link GrantedKeys}
+ *       has the exception.
+ *   <li>A key behind another one has not been granted, so a cancelled call deletes it, whoever has
+ *       written it. The call cannot know whether the other writer is still alive.
+ *   <li>A call that has found its key in the queue takes a new place if that key is deleted.
+ * </ol>
  */
 public final class QueueAcquisition {
 
@@ -58,17 +71,25 @@ public final class QueueAcquisition {
   private final GrantedKeys granted;
   private final byte[] prefix;
 
-  /** Guarded by this: the current wait; null if there is none. */
-  private KeyWatch waiting;
+  /** Guarded by this: completed to end the current wait; null until the call has waited. */
+  private CompletableFuture<Boolean> waiting;
+
+  /** Guarded by this: completed by the next {@link #tick}; null if nothing waits for that. */
+  private CompletableFuture<Void> nextTick;
 
   /** Guarded by this: null until the key exists. */
   private Place place;
 
-  /** Guarded by this: whether this call created the key; false if it existed before. */
-  private boolean created;
+  /** Guarded by this: whether the key cannot have been granted before this call entered. */
+  private boolean ungranted;
 
-  /** Guarded by this: the key's last change when this call entered. */
+  /**
+   * Guarded by this: the key's last change when this call entered; 0 if it only follows the key.
+   */
   private long modRevision;
+
+  /** Guarded by this: the value for a new place; null unless the call has found another's key. */
+  private ByteString repeatedValue;
 
   /**
    * Guarded by this: the lease that the server granted for this call; 0 if the client has its own.
@@ -132,10 +153,18 @@ public final class QueueAcquisition {
   }
 
   /**
-   * Renews the lease that the server granted for a waiting call; must always be called by the same
-   * thread.
+   * Renews the lease that the server granted for a waiting call, and repeats a write that had no
+   * space; must always be called by the same thread.
    */
   public void tick(long nowNanos) {
+    CompletableFuture<Void> due;
+    synchronized (this) {
+      due = nextTick;
+      nextTick = null;
+    }
+    if (due != null) {
+      due.complete(null);
+    }
     long lease = ownLease();
     if (lease != 0 && (!everRenewed || nowNanos - renewedNanos >= RENEWAL_NANOS)) {
       everRenewed = true;
@@ -202,19 +231,32 @@ public final class QueueAcquisition {
     boolean alreadyLeft;
     synchronized (this) {
       place = entered;
-      created = isNew;
+      ungranted = isNew;
       modRevision = kv.modRevision();
+      if (!isNew) {
+        repeatedValue = ByteString.copyFrom(kv.value());
+      }
       alreadyLeft = left;
     }
     if (alreadyLeft) {
-      abandon(entered, isNew);
+      abandon();
       throw EtcdError.CANCELED.asException();
     }
     return entered;
   }
 
-  /** Waits until all earlier participants are gone; returns the place unchanged. */
+  /**
+   * Waits until all earlier participants are gone, or the key itself; returns the place unchanged.
+   * {@link #verifyExists} has to follow.
+   */
   public CompletableFuture<Place> whenFirst(Place mine) {
+    return whenFirst(mine, mine.revision());
+  }
+
+  /**
+   * @param seenRevision up to which the key is taken to exist
+   */
+  private CompletableFuture<Place> whenFirst(Place mine, long seenRevision) {
     Op.Range youngestBefore =
         new Op.Range(
             KeyRange.prefix(prefix),
@@ -234,19 +276,37 @@ public final class QueueAcquisition {
             before ->
                 before.kvs().isEmpty()
                     ? CompletableFuture.completedFuture(mine)
-                    : whenGone(before).thenCompose(gone -> whenFirst(mine)));
+                    : whenGone(before, mine, seenRevision)
+                        .thenCompose(
+                            isOwn ->
+                                isOwn
+                                    ? CompletableFuture.completedFuture(mine)
+                                    : whenFirst(mine, before.revision())));
   }
 
-  private CompletableFuture<?> whenGone(OpResult.RangeResult before) {
-    KeyWatch watch = KeyWatch.deletion(calls, before.kvs().get(0).key(), before.revision() + 1);
+  /** Completes with whether the deleted key is this call's own, which a repeated call watches. */
+  private CompletableFuture<Boolean> whenGone(
+      OpResult.RangeResult before, Place mine, long seenRevision) {
+    CompletableFuture<Boolean> gone = new CompletableFuture<>();
+    boolean repeated;
     synchronized (this) {
-      if (!left) {
-        waiting = watch;
-        return watch.first();
-      }
+      requireOpen();
+      waiting = gone;
+      ungranted = true;
+      repeated = repeatedValue != null;
     }
-    watch.close();
-    return watch.first();
+    KeyWatch.deletion(calls, before.kvs().get(0).key(), before.revision() + 1)
+        .forward(event -> false, gone);
+    if (repeated) {
+      KeyWatch.deletion(calls, mine.key(), seenRevision + 1).forward(Objects::nonNull, gone);
+    }
+    return gone;
+  }
+
+  private synchronized void requireOpen() {
+    if (left) {
+      throw EtcdError.CANCELED.asException();
+    }
   }
 
   /**
@@ -272,14 +332,12 @@ public final class QueueAcquisition {
         .thenCompose(
             own -> {
               if (own.kvs().isEmpty()) {
-                throw gone.asException();
+                return enterAgain(mine, gone);
               }
               KeyValue kv = own.kvs().get(0);
               if (kv.createRevision() != mine.createRevision()) {
-                // Other calls with this lease have given up its place, and taken a later one.
-                Place later =
-                    new Place(mine.key(), kv.createRevision(), mine.leaseId(), own.revision());
-                return whenFirst(later).thenCompose(first -> present(first, gone));
+                return whenFirst(follow(kv, mine, own.revision()))
+                    .thenCompose(first -> present(first, gone));
               }
               return kv.modRevision() == modRevision()
                   ? CompletableFuture.completedFuture(mine.at(own.revision()))
@@ -287,17 +345,44 @@ public final class QueueAcquisition {
             });
   }
 
+  private CompletableFuture<Place> enterAgain(Place mine, EtcdError gone) {
+    ByteString value;
+    synchronized (this) {
+      requireOpen();
+      value = repeatedValue;
+    }
+    if (value == null) {
+      throw gone.asException();
+    }
+    return enterWith(mine.leaseId(), value, /* keepsValue= */ true)
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    is(EtcdError.LEASE_NOT_FOUND, failure) ? gone.asException() : failure))
+        .thenCompose(this::whenFirst)
+        .thenCompose(first -> present(first, gone));
+  }
+
+  /** Other calls with this lease have given up its place, and taken a later one. */
+  private synchronized Place follow(KeyValue later, Place mine, long revision) {
+    requireOpen();
+    place = new Place(mine.key(), later.createRevision(), mine.leaseId(), revision);
+    modRevision = 0;
+    repeatedValue = ByteString.copyFrom(later.value());
+    return place;
+  }
+
+  private static boolean is(EtcdError error, Throwable failure) {
+    return error.text().equals(Status.fromThrowable(failure).getDescription());
+  }
+
   /**
    * Another call with this lease has written the key since, and may still delete its version. No
    * call deletes the version written here, because the other one may have been answered with the
-   * lock too.
+   * lock too. While the store is full, the call keeps its turn and waits.
    */
   private CompletableFuture<Place> claim(Place mine, EtcdError gone) {
-    synchronized (this) {
-      if (left) {
-        throw EtcdError.CANCELED.asException();
-      }
-    }
+    requireOpen();
     ByteString key = ByteString.copyFrom(mine.key());
     TxnRequest claim =
         TxnRequest.newBuilder()
@@ -306,11 +391,20 @@ public final class QueueAcquisition {
             .build();
     return calls
         .txn(claim)
+        .thenApply(result -> result.succeeded() ? mine.at(result.revision()) : null)
+        .exceptionallyCompose(
+            failure ->
+                is(EtcdError.NO_SPACE, failure)
+                    ? awaitTick().thenApply(tick -> null)
+                    : CompletableFuture.failedFuture(failure))
         .thenCompose(
-            result ->
-                result.succeeded()
-                    ? CompletableFuture.completedFuture(mine.at(result.revision()))
-                    : present(mine, gone));
+            claimed ->
+                claimed != null ? CompletableFuture.completedFuture(claimed) : present(mine, gone));
+  }
+
+  private synchronized CompletableFuture<Void> awaitTick() {
+    nextTick = new CompletableFuture<>();
+    return nextTick;
   }
 
   /**
@@ -319,125 +413,35 @@ public final class QueueAcquisition {
    * for this call with its own permissions.
    */
   public void leave() {
-    KeyWatch watch;
-    Place given;
-    boolean mayRelease;
+    CompletableFuture<Boolean> wait;
+    boolean entered;
     long lease;
     synchronized (this) {
       left = true;
-      watch = waiting;
-      given = place;
-      mayRelease = created || watch != null;
+      wait = waiting;
+      entered = place != null;
       lease = ownLease;
     }
-    if (watch != null) {
-      watch.close();
+    if (wait != null) {
+      wait.completeExceptionally(EtcdError.CANCELED.asException());
     }
     if (lease != 0) {
       cleanUps.start(reply -> calls.revokeOwnLease(lease, reply));
-    } else if (given != null) {
-      abandon(given, mayRelease);
+    } else if (entered) {
+      abandon();
     }
   }
 
-  /**
-   * Deletes the key unless it was written since this call entered.
-   *
-   * @param mayRelease false if another call with this lease may have acquired the lock before this
-   *     one entered, as a retry does that overtakes its original
-   */
-  private void abandon(Place entered, boolean mayRelease) {
-    ByteString key = ByteString.copyFrom(entered.key());
-    Compare unchanged = modifiedAt(key, modRevision());
-    TxnRequest delete =
-        resignation(key, entered.createRevision()).toBuilder().setCompare(0, unchanged).build();
-    TxnRequest request = mayRelease ? delete : unlessFirst(entered, delete);
+  private void abandon() {
+    TxnRequest request;
+    synchronized (this) {
+      request =
+          QueueRequests.abandonment(
+              prefix,
+              ByteString.copyFrom(place.key()),
+              place.createRevision(),
+              ungranted ? modRevision : 0);
+    }
     cleanUps.start(reply -> calls.cleanUp(request, reply));
-  }
-
-  private TxnRequest unlessFirst(Place mine, TxnRequest request) {
-    Compare.Builder noneIsOlder =
-        createdAt(ByteString.copyFrom(prefix), mine.createRevision() - 1).toBuilder()
-            .setRangeEnd(ByteString.copyFrom(KeyRange.prefix(prefix).end()))
-            .setResult(Compare.CompareResult.GREATER);
-    return TxnRequest.newBuilder()
-        .addCompare(noneIsOlder)
-        .addFailure(RequestOp.newBuilder().setRequestTxn(request))
-        .build();
-  }
-
-  /** A transaction that deletes a key if it is still the one created at that revision. */
-  public static TxnRequest resignation(ByteString key, long createRevision) {
-    return TxnRequest.newBuilder()
-        .addCompare(createdAt(key, createRevision))
-        .addSuccess(
-            RequestOp.newBuilder()
-                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)))
-        .build();
-  }
-
-  /**
-   * A transaction that changes the value of a key if it is still the one created at that revision.
-   *
-   * @param leaseId the key's lease from now on; 0 to keep its lease
-   */
-  public static TxnRequest proclamation(
-      ByteString key, long createRevision, ByteString value, long leaseId) {
-    return TxnRequest.newBuilder()
-        .addCompare(createdAt(key, createRevision))
-        .addSuccess(
-            leaseId == 0
-                ? RequestOp.newBuilder()
-                    .setRequestPut(
-                        PutRequest.newBuilder().setKey(key).setValue(value).setIgnoreLease(true))
-                    .build()
-                : put(key, value, leaseId))
-        .build();
-  }
-
-  /** The read that finds the owner of a name. */
-  static Op.Range owner(byte[] prefix) {
-    return new Op.Range(
-        KeyRange.prefix(prefix),
-        1,
-        0,
-        SortOrder.ASCEND,
-        SortTarget.CREATE,
-        false,
-        false,
-        0,
-        0,
-        0,
-        0);
-  }
-
-  private static Compare modifiedAt(ByteString key, long revision) {
-    return Compare.newBuilder()
-        .setKey(key)
-        .setTarget(Compare.CompareTarget.MOD)
-        .setModRevision(revision)
-        .build();
-  }
-
-  private static Compare createdAt(ByteString key, long revision) {
-    return Compare.newBuilder()
-        .setKey(key)
-        .setTarget(Compare.CompareTarget.CREATE)
-        .setResult(Compare.CompareResult.EQUAL)
-        .setCreateRevision(revision)
-        .build();
-  }
-
-  private static RequestOp touch(ByteString key) {
-    return RequestOp.newBuilder()
-        .setRequestPut(
-            PutRequest.newBuilder().setKey(key).setIgnoreValue(true).setIgnoreLease(true))
-        .build();
-  }
-
-  private static RequestOp put(ByteString key, ByteString value, long leaseId) {
-    return RequestOp.newBuilder()
-        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(leaseId))
-        .build();
   }
 }

@@ -25,6 +25,7 @@ import dev.balsa.server.api.recipe.CleanUpRetries;
 import dev.balsa.server.api.recipe.GrantedKeys;
 import dev.balsa.server.api.recipe.LeaderWatch;
 import dev.balsa.server.api.recipe.QueueAcquisition;
+import dev.balsa.server.api.recipe.QueueRequests;
 import dev.balsa.server.api.recipe.ReplicaCalls;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -124,7 +125,7 @@ record ElectionService(
     answer(
         call,
         calls.txn(
-            QueueAcquisition.proclamation(
+            QueueRequests.proclamation(
                 leader.getKey(), leader.getRev(), request.getValue(), leader.getLease())),
         result -> {
           requireLeader(result);
@@ -174,7 +175,7 @@ record ElectionService(
     // Resigning without being the leader succeeds and changes nothing.
     answer(
         call,
-        calls(call).txn(QueueAcquisition.resignation(leader.getKey(), leader.getRev())),
+        calls(call).txn(QueueRequests.resignation(leader.getKey(), leader.getRev())),
         result ->
             WireMessage.of(
                 ResignResponse.newBuilder()

@@ -11,6 +11,7 @@ import dev.balsa.api.AuthUserDeleteRequest;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.LeaseGrpc;
+import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.Permission;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.recipe.CleanUpRetries;
@@ -24,6 +25,7 @@ import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.Credentials;
 import dev.balsa.watch.WatchSink;
 import io.grpc.Channel;
+import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -37,12 +39,20 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class RepeatedLockTest {
   private final Semaphore waiters = new Semaphore(0);
+  private final Semaphore refusals = new Semaphore(0);
   private final DirectReplica replica =
       new DirectReplica() {
         @Override
         public WatchSession openWatch(WatchSink sink, Runnable overloaded) {
           waiters.release();
           return super.openWatch(sink, overloaded);
+        }
+
+        @Override
+        public EtcdError quotaError(long costBytes) {
+          EtcdError error = super.quotaError(costBytes);
+          refusals.release(error == null ? 0 : 1);
+          return error;
         }
       };
   @AutoClose private final ServerFixture server = new ServerFixture(replica, ApiSettings.DEFAULT);
@@ -137,6 +147,61 @@ class RepeatedLockTest {
 
     assertEquals(laterPlace, first.join().createRevision());
     assertEquals(List.of("l/2"), keys());
+  }
+
+  @Test
+  void aCancelledCallGivesUpAPlaceThatALostMemberHasWrittenSince() {
+    QueueAcquisition first = enter(newCall(), 2);
+    enter(newCall(), 2);
+    first.leave();
+    assertEquals(List.of("l/1"), keys());
+  }
+
+  @Test
+  void aRetryQueuesAgainWhenItsOriginalIsCancelled() throws InterruptedException {
+    QueueAcquisition original = enter(newCall(), 2);
+    CompletableFuture<Place> retry = lock(newCall(), 2);
+    waiters.acquire(2);
+
+    original.leave();
+    waiters.acquire(2);
+    assertEquals(List.of("l/1", "l/2"), keys());
+    holder.leave();
+
+    assertEquals(2, retry.join().leaseId());
+  }
+
+  @Test
+  void aRetryWhoseLeaseIsRevokedIsToldThatItsSessionHasExpired() {
+    enter(newCall(), 2);
+    CompletableFuture<Place> retry = lock(newCall(), 2);
+    var unused =
+        LeaseGrpc.newBlockingStub(root)
+            .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(2).build());
+
+    assertEquals(
+        EtcdError.SESSION_EXPIRED.text(),
+        Status.fromThrowable(assertThrows(CompletionException.class, retry::join))
+            .getDescription());
+  }
+
+  @Test
+  void aCallThatHasToWriteItsKeyAgainOutlastsAFullStore() {
+    QueueAcquisition call = newCall();
+    CompletableFuture<Place> waits = lock(call, 2);
+    enter(newCall(), 2);
+    replica.hasRoom = false;
+    holder.leave();
+    while (!refusals.tryAcquire(2) && !waits.isDone()) {
+      call.tick(0);
+    }
+
+    replica.hasRoom = true;
+    while (!waits.isDone()) {
+      call.tick(0);
+    }
+
+    assertEquals(2, waits.join().leaseId());
   }
 
   private static CompletableFuture<Place> queueUp(QueueAcquisition call, long lease) {
