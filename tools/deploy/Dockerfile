@@ -28,7 +28,7 @@ COPY --from=build /opt/balsa /opt/balsa
 # The server runs as an ordinary user. The root group may write its directories, for platforms that assign an arbitrary user ID.
 RUN groupadd --gid 10001 balsa \
  && useradd --uid 10001 --gid balsa --no-create-home --home-dir /var/lib/balsa --shell /usr/sbin/nologin balsa \
- && install -d -o balsa -g root -m 0770 /var/lib/balsa /backups \
+ && install -d -o balsa -g root -m 0770 /var/lib/balsa /backups /etcd-data \
  && ln -s /opt/balsa/bin/balsa /opt/balsa/bin/balsactl /opt/balsa/bin/balsautl /usr/local/bin/ \
  && ln -s /opt/balsa/bin/balsa /usr/local/bin/etcd \
  && ln -s /opt/balsa/bin/balsactl /usr/local/bin/etcdctl \
@@ -37,7 +37,8 @@ RUN groupadd --gid 10001 balsa \
 USER 10001:10001
 WORKDIR /var/lib/balsa
 ENV JAVA_HOME=/opt/balsa/java
-ENV ETCD_DATA_DIR=/var/lib/balsa
+# Not ETCD_DATA_DIR, which would conflict with a --data-dir in the command.
+ENV BALSA_DEFAULT_DATA_DIR=/var/lib/balsa
 VOLUME /var/lib/balsa
 EXPOSE 2379 2380
 STOPSIGNAL SIGTERM

@@ -41,6 +41,12 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
    */
   private static final String UNSUPPORTED_ARCH = "ETCD_UNSUPPORTED_ARCH";
 
+  /**
+   * The data directory if no other is given. An image sets this, because its {@code ETCD_DATA_DIR}
+   * would conflict with every command that has {@code --data-dir}.
+   */
+  private static final String DEFAULT_DATA_DIR = "BALSA_DEFAULT_DATA_DIR";
+
   public CommandLine {
     warnings = List.copyOf(warnings);
   }
@@ -49,7 +55,8 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
    * Parses arguments and variables.
    *
    * @param args the program's arguments
-   * @param variables the environment; only names that begin with {@code ETCD_} are read
+   * @param variables the environment; only {@code ETCD_…} and {@code BALSA_DEFAULT_DATA_DIR} are
+   *     read
    * @throws ConfigException if a flag is unknown, a value invalid, a setting is given both as flag
    *     and as variable, or the config file cannot be read
    */
@@ -87,6 +94,10 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
         throw new ConfigException(
             "Balsa has no %1$s command: run \"etcd %1$s start\" with etcd's own binary, and Balsa's client URLs as its --endpoints"
                 .formatted(args.get(0)));
+      }
+      String dataDir = variables.getOrDefault(DEFAULT_DATA_DIR, "");
+      if (!dataDir.isBlank()) {
+        reader.give(MemberSettings.DATA_DIR.name(), dataDir, DEFAULT_DATA_DIR);
       }
       try {
         new FlagReader(this::isKnown, this::isSwitch).read(args, this::flag);

@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -190,8 +191,18 @@ class DeployFilesTest {
       words.add((String) word);
     }
     assertEquals("/usr/local/bin/balsa", words.remove(0));
-    CommandLine line = CommandLine.parse(words, Map.of("ETCD_DATA_DIR", "/var/lib/balsa"));
-    assertEquals(Path.of("/var/lib/balsa"), line.config().dataDir());
+    Map<String, String> variables = new HashMap<>();
+    for (String each : lines) {
+      if (each.startsWith("ENV ")) {
+        String[] nameAndValue = each.substring("ENV ".length()).split("=", 2);
+        variables.put(nameAndValue[0], nameAndValue[1]);
+      }
+    }
+    assertEquals(Path.of("/var/lib/balsa"), CommandLine.parse(words, variables).config().dataDir());
+    List<String> ofEtcd = List.of("--name", "m1", "--data-dir", "/etcd-data");
+    assertEquals(Path.of("/etcd-data"), CommandLine.parse(ofEtcd, variables).config().dataDir());
+    variables.put("ETCD_DATA_DIR", "/other");
+    assertEquals(Path.of("/other"), CommandLine.parse(words, variables).config().dataDir());
     assertServes(words);
     assertTrue(lines.stream().anyMatch(each -> each.startsWith("USER 10001")));
     String image = text(container(), "image");
