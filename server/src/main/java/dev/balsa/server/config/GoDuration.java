@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Durations as Go writes them: {@code 300ms}, {@code 1.5h}, {@code 2h45m}, {@code 0}. */
-final class GoDuration {
+public final class GoDuration {
 
   private static final Pattern PART = Pattern.compile("([0-9]*\\.?[0-9]*)(ns|us|µs|μs|ms|s|m|h)");
 
@@ -18,7 +18,7 @@ final class GoDuration {
    *
    * @throws IllegalArgumentException if the text is not a duration
    */
-  static Duration parse(String text) {
+  public static Duration parse(String text) {
     String rest = text.startsWith("+") ? text.substring(1) : text;
     if (rest.equals("0")) {
       return Duration.ZERO;

@@ -41,7 +41,7 @@ final class AlarmCommand extends CtlCommand {
     return print(output(ended.build()));
   }
 
-  private static CommandOutput output(AlarmResponse response) {
+  private CommandOutput output(AlarmResponse response) {
     List<String> lines =
         response.getAlarmsList().stream()
             .map(
@@ -50,7 +50,7 @@ final class AlarmCommand extends CtlCommand {
                         + Long.toUnsignedString(each.getMemberID())
                         + " alarm:"
                         + each.getAlarm()
-                        + " ")
+                        + (style().etcd() ? "" : " "))
             .toList();
     FieldsOutput fields = FieldsOutput.of(response.getHeader());
     response
@@ -58,7 +58,7 @@ final class AlarmCommand extends CtlCommand {
         .forEach(
             each ->
                 fields
-                    .unsigned("MemberID", each.getMemberID())
+                    .id("MemberID", each.getMemberID())
                     .add("AlarmType", each.getAlarm())
                     .blank());
     return CommandOutput.of(response).simple(() -> lines).fields(fields);

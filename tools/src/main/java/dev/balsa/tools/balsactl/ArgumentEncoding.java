@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import dev.balsa.server.config.RawArguments;
+import dev.balsa.tools.grammar.ParsedLine;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,25 +14,33 @@ final class ArgumentEncoding {
 
   private static final Set<String> COMMANDS_ON_KEYS =
       Set.of("put", "get", "del", "watch", "tree", "history", "diff", "undo");
-
   private static final char NOT_UTF8 = '\ufffd';
 
   private ArgumentEncoding() {}
 
-  /** The reason why an argument or variable cannot be used; null if all can. */
-  static String problem(Map<String, String> environment, List<String> own, List<String> toRun) {
+  static void check(Map<String, String> environment) {
     for (Map.Entry<String, String> variable : environment.entrySet()) {
       if (variable.getValue().indexOf(NOT_UTF8) >= 0 && variable.getKey().startsWith("ETCDCTL_")) {
-        return "the value of " + variable.getKey() + " is not UTF-8";
+        throw new UserError(
+            UserError.BAD_ARGS, "the value of " + variable.getKey() + " is not UTF-8");
       }
     }
-    if (own.stream().noneMatch(COMMANDS_ON_KEYS::contains) && !isValidUtf8(own)) {
-      return "the arguments are not UTF-8; only keys and values may be binary";
-    }
-    return isValidUtf8(toRun) ? null : "the command to run is not UTF-8";
   }
 
-  private static boolean isValidUtf8(List<String> words) {
-    return words.stream().allMatch(RawArguments::isText);
+  static void check(ParsedLine line) {
+    if (line.path().stream().limit(1).noneMatch(COMMANDS_ON_KEYS::contains)) {
+      require(
+          List.of(line.words()), "the arguments are not UTF-8; only keys and values may be binary");
+    }
+  }
+
+  static void checkCommand(List<String> toRun) {
+    require(toRun, "the command to run is not UTF-8");
+  }
+
+  private static void require(List<String> words, String complaint) {
+    if (!words.stream().allMatch(RawArguments::isText)) {
+      throw new UserError(UserError.BAD_ARGS, complaint);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsactl;
 
+import com.google.protobuf.Message;
 import dev.balsa.api.AuthDisableRequest;
 import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthEnableResponse;
@@ -48,17 +49,24 @@ final class AuthCommand extends CtlCommand {
     if (!AuthWarning.of(response).isEmpty()) {
       terminal().printError("Warning: " + AuthWarning.of(response));
     }
-    return print(
-        CommandOutput.of(response).simple(RawBytes.of("Authentication Enabled")).headerFields());
+    return printDone(response, "Authentication Enabled");
+  }
+
+  /** etcdctl prints the sentence in every format. */
+  private int printDone(Message response, String sentence) {
+    if (style().etcd() || ctl().flags().format() == CommandOutput.Format.table) {
+      terminal().println(sentence);
+      return 0;
+    }
+    return print(CommandOutput.of(response).simple(sentence).headerFields());
   }
 
   @Command(
       name = "disable",
       description = "Disables authentication: every client may do everything.")
   int disable() {
-    return changeWithHeader(
-        AuthGrpc.getAuthDisableMethod(),
-        AuthDisableRequest.getDefaultInstance(),
+    return printDone(
+        write(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance()),
         "Authentication Disabled");
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.tools.balsactl;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.NotAllowedException;
+import dev.balsa.client.UnavailableException;
 import dev.balsa.server.config.RawArguments;
 import dev.balsa.tools.onecall.OneCall;
 import dev.balsa.tools.output.FailureText;
@@ -14,10 +15,10 @@ import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,7 +32,11 @@ import picocli.CommandLine.Mixin;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:Done.",
-      "1:The command failed; 2 to 5 mean the same as in etcdctl.",
+      "1:The command failed.",
+      "2:The login failed, or a lease could not be read or renewed.",
+      "3:The input cannot be parsed.",
+      "4:A flag's value or the output format is not supported.",
+      "5:A watch or snapshot was cut off.",
       "128:Wrong usage."
     },
     footer = {
@@ -48,18 +53,16 @@ import picocli.CommandLine.Mixin;
     })
 final class BalsaCtl implements AutoCloseable {
 
+  private static final String DEADLINE = "context deadline exceeded";
+
   @Mixin private GlobalFlags flags;
 
   private final Terminal terminal;
-  private final List<String> toRun;
+  private List<String> toRun;
   private BalsaClient client;
 
-  /**
-   * @param toRun the command behind {@code --}, for commands that run another one
-   */
-  BalsaCtl(Terminal terminal, List<String> toRun) {
+  BalsaCtl(Terminal terminal) {
     this.terminal = terminal;
-    this.toRun = toRun;
   }
 
   /** Runs the command and ends the process with its exit code. */
@@ -81,50 +84,46 @@ final class BalsaCtl implements AutoCloseable {
             new FileOutputStream(FileDescriptor.err),
             System.getenv(),
             screen,
-            typed ? prompt -> System.console().readPassword(prompt) : null);
-    Thread atEnd = new Thread(() -> interrupted(terminal), "balsactl-interrupted");
-    Runtime.getRuntime().addShutdownHook(atEnd);
-    int exitCode = run(terminal, RawArguments.of(args));
-    if (Runtime.getRuntime().removeShutdownHook(atEnd)) {
-      System.exit(exitCode);
+            typed ? HiddenInput::read : null);
+    CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+    Runtime.getRuntime()
+        .addShutdownHook(new Thread(() -> onSignal(terminal, exitCode), "balsactl-interrupted"));
+    try {
+      exitCode.complete(run(terminal, RawArguments.of(args)));
+    } finally {
+      exitCode.complete(UserError.FAILED);
     }
+    System.exit(exitCode.join());
   }
 
   /**
-   * Handles Ctrl-C: a command that holds a lock, lease or leadership releases it first; the exit
-   * code is 0.
+   * Handles Ctrl-C and SIGTERM. A command that waits for them releases what it holds, and ends with
+   * its own exit code; any other ends at once, with the signal's.
    */
-  private static void interrupted(Terminal terminal) {
-    if (terminal.interrupted().getNumberOfDependents() > 0) {
+  private static void onSignal(Terminal terminal, CompletableFuture<Integer> exitCode) {
+    if (!exitCode.isDone() && terminal.interrupted().getNumberOfDependents() > 0) {
       terminal.interrupted().complete(null);
-      Runtime.getRuntime().halt(0);
+      Runtime.getRuntime().halt(exitCode.join());
     }
   }
 
   /** Runs one command on a terminal; the exit code is etcdctl's. */
   static int run(Terminal terminal, String... args) {
-    int end = runsSubprocess(args) ? Arrays.asList(args).indexOf("--") : -1;
-    String[] own = end < 0 ? args : Arrays.copyOf(args, end);
-    List<String> toRun = end < 0 ? List.of() : List.of(args).subList(end + 1, args.length);
-    String unreadable = ArgumentEncoding.problem(terminal.environment(), List.of(own), toRun);
-    if (unreadable != null) {
-      terminal.printError("Error: " + unreadable);
-      return UserError.BAD_ARGS;
-    }
-    try (BalsaCtl ctl = new BalsaCtl(terminal, toRun)) {
-      Optional<FastCommandPath> line = FastCommandPath.of(terminal.environment(), own);
-      Optional<CtlCommand> command = line.flatMap(FastCommandPath::command);
-      if (command.isPresent()) {
-        ctl.flags = line.get().flags();
-        return ctl.run(command.get());
-      }
-      return Commands.execute(ctl, own);
+    try (BalsaCtl ctl = new BalsaCtl(terminal)) {
+      return ctl.run(args);
     }
   }
 
-  private int run(CtlCommand command) {
+  private int run(String... args) {
     try {
-      return command.call(this);
+      ArgumentEncoding.check(terminal.environment());
+      Optional<FastCommandPath> line = FastCommandPath.of(terminal.environment(), args);
+      Optional<CtlCommand> command = line.flatMap(FastCommandPath::command);
+      if (command.isPresent()) {
+        flags = line.get().flags();
+        return command.get().call(this);
+      }
+      return Commands.execute(this, args);
     } catch (Exception failure) {
       return reportError(failure);
     }
@@ -136,24 +135,22 @@ final class BalsaCtl implements AutoCloseable {
       return UserError.OUTPUT_CLOSED;
     }
     terminal.printError(terminal.coloured(Terminal.Colour.BAD, "Error:") + " " + explain(failure));
-    if (flags.debug()) {
+    if (flags != null && flags.debug()) {
       failure.printStackTrace(
           new PrintStream(terminal.errorStream(), true, StandardCharsets.UTF_8));
     }
     return exitCode(failure);
   }
 
-  /** Whether this command treats what follows {@code --} as a command to run. */
-  private static boolean runsSubprocess(String... args) {
-    List<String> words = Arrays.asList(args);
-    return words.contains("watch") || words.contains("lock");
-  }
-
-  private static int exitCode(Exception failure) {
+  private int exitCode(Exception failure) {
     if (failure instanceof UserError error) {
       return error.exitCode();
     }
-    return isFailedLogin(failure) ? UserError.BAD_CONNECTION : UserError.FAILED;
+    boolean noServerForLogin =
+        failure instanceof UnavailableException
+            && failure.getMessage().contains("no server could be reached")
+            && flags.hasUser();
+    return isFailedLogin(failure) || noServerForLogin ? UserError.BAD_CONNECTION : UserError.FAILED;
   }
 
   static boolean isFailedLogin(Exception failure) {
@@ -161,12 +158,14 @@ final class BalsaCtl implements AutoCloseable {
         && failure.getMessage().startsWith("etcdserver: authentication failed");
   }
 
-  private static String explain(Exception failure) {
+  /** One line about a failure, with the words of etcdctl that scripts search for. */
+  static String explain(Exception failure) {
     if (isFailedLogin(failure) && failure.getCause() != null) {
-      // The server's own message, as in etcdctl: scripts search for it.
       return Status.fromThrowable(failure.getCause()).getDescription();
     }
-    return FailureText.of(failure);
+    String text = FailureText.of(failure);
+    boolean late = text.contains("request timed out;") && !text.contains(DEADLINE);
+    return late ? text + " (" + DEADLINE + ")" : text;
   }
 
   GlobalFlags flags() {
@@ -175,6 +174,11 @@ final class BalsaCtl implements AutoCloseable {
 
   Terminal terminal() {
     return terminal;
+  }
+
+  /** Sets what follows {@code --} in the command {@code watch}; null if there is no {@code --}. */
+  void runForEachChange(List<String> command) {
+    toRun = command;
   }
 
   List<String> toRun() {
@@ -210,7 +214,7 @@ final class BalsaCtl implements AutoCloseable {
   }
 
   void print(CommandOutput answer) {
-    answer.print(terminal, flags.format());
+    answer.print(terminal, flags.format(), flags.style());
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
+import dev.balsa.tools.grammar.DurationConverter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -60,7 +61,7 @@ final class CheckCommand extends CtlCommand {
               names = "--duration",
               paramLabel = "TIME",
               defaultValue = "60s",
-              converter = GlobalFlags.GoDuration.class,
+              converter = DurationConverter.class,
               description = "Duration (default: ${DEFAULT-VALUE}).")
           Duration duration,
       @Option(names = "--auto-compact", description = "Compact the history afterwards.")

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 record CommandOutput(
     Message message,
     Supplier<List<String>> simple,
-    Supplier<List<String>> fields,
+    Supplier<FieldsOutput> fields,
     Supplier<JsonElement> json,
     Supplier<Table> table) {
 
@@ -39,10 +39,12 @@ record CommandOutput(
     return simple(() -> List.of(octets));
   }
 
-  /** The fields format, with only the fields of the response header. */
+  /** The fields format, with only the fields of the response header, if there is one. */
   CommandOutput headerFields() {
     FieldDescriptor header = message.getDescriptorForType().findFieldByName("header");
-    return fields(FieldsOutput.of((ResponseHeader) message.getField(header)));
+    return header == null
+        ? this
+        : fields(FieldsOutput.of((ResponseHeader) message.getField(header)));
   }
 
   CommandOutput fields(FieldsOutput lines) {
@@ -51,7 +53,7 @@ record CommandOutput(
 
   /** For output with values, which take long to quote. */
   CommandOutput fields(Supplier<FieldsOutput> lines) {
-    return new CommandOutput(message, simple, () -> lines.get().lines(), json, table);
+    return new CommandOutput(message, simple, lines, json, table);
   }
 
   CommandOutput json(Supplier<JsonElement> other) {
@@ -62,15 +64,15 @@ record CommandOutput(
     return new CommandOutput(message, simple, fields, json, rows);
   }
 
-  void print(Terminal terminal, Format format) {
+  void print(Terminal terminal, Format format, OutputStyle style) {
     switch (format) {
       case simple -> supported(simple, format).get().forEach(terminal::println);
-      case fields -> supported(fields, format).get().forEach(terminal::println);
+      case fields -> supported(fields, format).get().lines(style).forEach(terminal::println);
       case json -> terminal.println(RawBytes.of(GoJson.text(supported(json, format).get())));
       case table ->
           supported(table, format)
               .get()
-              .lines()
+              .lines(style.etcd())
               .forEach(each -> terminal.println(RawBytes.of(each)));
       case protobuf -> {
         if (message == null) {

@@ -1,5 +1,7 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.tools.grammar.CommandGrammar;
+import dev.balsa.tools.grammar.ParsedLine;
 import dev.balsa.tools.output.FailureText;
 import dev.balsa.tools.output.Program;
 import java.io.OutputStreamWriter;
@@ -8,10 +10,8 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine;
-import picocli.CommandLine.IDefaultValueProvider;
-import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -61,9 +61,23 @@ final class Commands {
           Map.entry("help", HelpCommand.class),
           Map.entry("version", VersionCommand.class));
 
-  /** Words that may need any of the commands; the last is an alias. */
-  private static final List<String> NEED_ALL_COMMANDS =
-      List.of("-h", "--help", "help", "completion", "compact");
+  /** The commands that etcdctl lacks. */
+  private static final Set<String> OWN =
+      Set.of(
+          "tree",
+          "history",
+          "diff",
+          "undo",
+          "top",
+          "job",
+          "group",
+          "cluster",
+          "verify",
+          "finish-move",
+          "rebuild");
+
+  /** The commands that describe the others. */
+  private static final List<String> NEED_ALL_COMMANDS = List.of("help", "completion");
 
   private Commands() {}
 
@@ -72,15 +86,28 @@ final class Commands {
   }
 
   /** Runs a command line and returns etcdctl's exit code. */
-  static int execute(BalsaCtl ctl, String... line) {
+  static int execute(BalsaCtl ctl, String... typed) {
     Terminal terminal = ctl.terminal();
-    CommandLine commandLine = describe(ctl, List.of(line));
+    CommandLine commandLine = describe(ctl, List.of(typed));
+    ParsedLine line;
+    try {
+      line =
+          new CommandGrammar(OWN, flag -> GlobalFlags.fromVariables(terminal.environment(), flag))
+              .parse(commandLine, List.of(typed));
+    } catch (ParameterException error) {
+      return reportUsageError(terminal, error);
+    }
+    ArgumentEncoding.check(line);
+    if (line.path().equals(List.of("watch"))) {
+      ctl.runForEachChange(line.trailing());
+      line = line.withoutTrailing();
+    }
     StringWriter help = new StringWriter();
     PrintWriter err =
         new PrintWriter(
             new OutputStreamWriter(terminal.errorStream(), StandardCharsets.UTF_8), true);
     commandLine.setOut(new PrintWriter(help)).setErr(err);
-    int exitCode = commandLine.execute(line);
+    int exitCode = commandLine.execute(line.words());
     if (help.getBuffer().length() > 0) {
       terminal.print(help.toString().getBytes(StandardCharsets.UTF_8));
     }
@@ -89,18 +116,19 @@ final class Commands {
 
   static CommandLine describe(BalsaCtl ctl, List<String> words) {
     CommandLine commandLine = new CommandLine(ctl);
-    // Describing a command to picocli takes milliseconds, so only the commands in the line are
-    // added.
+    // Describing a command to picocli takes milliseconds, so only those are added that the line
+    // can mean. A misspelled name needs all for its suggestions.
+    int at = CommandGrammar.indexOfCommand(commandLine.getCommandSpec(), words);
+    String name = at < 0 ? "" : words.get(at);
     boolean all =
-        words.stream().anyMatch(NEED_ALL_COMMANDS::contains)
-            || COMMANDS.stream().noneMatch(command -> words.contains(command.getKey()));
+        NEED_ALL_COMMANDS.stream().anyMatch(each -> each.startsWith(name))
+            || COMMANDS.stream().noneMatch(command -> command.getKey().startsWith(name));
     for (Map.Entry<String, Class<?>> command : COMMANDS) {
-      if (all || words.contains(command.getKey())) {
+      if (all || command.getKey().startsWith(name)) {
         commandLine.addSubcommand(command.getKey(), command.getValue());
       }
     }
-    Program.withHelp(commandLine);
-    commandLine.setDefaultValueProvider(new Variables(ctl.terminal(), commandLine));
+    ParsedLine.prepare(Program.withHelp(commandLine));
     commandLine.setUsageHelpLongOptionsMaxWidth(30);
     commandLine.setParameterExceptionHandler(
         (error, args) -> reportUsageError(ctl.terminal(), error));
@@ -121,26 +149,5 @@ final class Commands {
     terminal.printError(
         "Run '" + error.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
     return UserError.BAD_ARGS;
-  }
-
-  /** Defaults of flags: first the environment variable, then the flag's own default. */
-  private static final class Variables implements IDefaultValueProvider {
-
-    private final Terminal terminal;
-    private final List<String> global;
-
-    private Variables(Terminal terminal, CommandLine commandLine) {
-      this.terminal = terminal;
-      global =
-          commandLine.getCommandSpec().options().stream().map(OptionSpec::longestName).toList();
-    }
-
-    @Override
-    public String defaultValue(ArgSpec argument) {
-      String name = argument instanceof OptionSpec option ? option.longestName() : "";
-      String value =
-          global.contains(name) ? GlobalFlags.fromVariables(terminal.environment(), name) : null;
-      return value != null ? value : argument.defaultValue();
-    }
   }
 }

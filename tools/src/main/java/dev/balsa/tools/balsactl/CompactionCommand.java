@@ -28,9 +28,13 @@ final class CompactionCommand extends CtlCommand {
             ? number(text, "bad revision")
             : new MomentResolver(this).revision("compaction", text, Ranges.from(bytes("")));
     var unused =
-        write(
-            KVGrpc.getCompactMethod(),
-            CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical).build());
+        client()
+            .raw()
+            .write(
+                KVGrpc.getCompactMethod(),
+                CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical).build())
+            .await();
+    terminal().workIsDone();
     terminal().println("compacted revision " + revision);
     return 0;
   }

@@ -7,6 +7,7 @@ import dev.balsa.client.tls.ContextRecipe;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OwnKeys;
 import dev.balsa.client.tls.TlsLibrary;
+import dev.balsa.tools.grammar.DurationConverter;
 import dev.balsa.tools.output.FailureText;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -17,7 +18,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -72,7 +75,7 @@ final class ConnectionFlags {
       names = "--keepalive-time",
       paramLabel = "TIME",
       scope = ScopeType.INHERIT,
-      converter = GlobalFlags.GoDuration.class,
+      converter = DurationConverter.class,
       description =
           "Idle time before a keepalive ping is sent while a response is pending (default: 2.5s).")
   private Duration keepAliveTime;
@@ -81,7 +84,7 @@ final class ConnectionFlags {
       names = "--keepalive-timeout",
       paramLabel = "TIME",
       scope = ScopeType.INHERIT,
-      converter = GlobalFlags.GoDuration.class,
+      converter = DurationConverter.class,
       description =
           "Timeout of a keepalive ping; the larger of the two keepalive values applies to both.")
   private Duration keepAliveTimeout;
@@ -125,19 +128,20 @@ final class ConnectionFlags {
 
   /** The URL of an endpoint; as in etcdctl, the TLS flags choose the scheme if it has none. */
   String url(String endpoint) {
-    return endpoint.contains(SCHEME_END) || endpoint.startsWith("unix")
-        ? endpoint
-        : (isSecure() ? "https" : "http") + SCHEME_END + endpoint;
+    String url =
+        endpoint.contains(SCHEME_END) || endpoint.startsWith("unix")
+            ? endpoint
+            : (isSecure() ? "https" : "http") + SCHEME_END + endpoint;
+    // For Go, an address without a host is on this machine.
+    return url.matches("https?://:[0-9]+/?") ? url.replace("//:", "//127.0.0.1:") : url;
   }
 
   void into(BalsaClient.Builder builder) {
     builder.tls(tls());
-    if (keepAliveTime != null || keepAliveTimeout != null) {
-      boolean first =
-          keepAliveTimeout == null
-              || (keepAliveTime != null && keepAliveTime.compareTo(keepAliveTimeout) > 0);
-      builder.silenceLimit(first ? keepAliveTime : keepAliveTimeout);
-    }
+    Stream.of(keepAliveTime, keepAliveTimeout)
+        .filter(time -> time != null && !time.isZero())
+        .max(Comparator.naturalOrder())
+        .ifPresent(builder::silenceLimit);
   }
 
   /** Limits the sizes of requests and responses. */
@@ -158,9 +162,20 @@ final class ConnectionFlags {
     };
   }
 
+  private static void requireName(Path file, String flag) {
+    if (file != null && file.toString().isEmpty()) {
+      throw new UserError(UserError.BAD_ARGS, "empty string is passed to " + flag + " option");
+    }
+  }
+
   private Tls tls() {
+    requireName(certificate, "--cert");
+    requireName(key, "--key");
+    requireName(authorities, "--cacert");
     if ((certificate == null) != (key == null)) {
-      throw new UserError(UserError.BAD_ARGS, "--cert and --key must be used together");
+      throw new UserError(
+          UserError.BAD_ARGS,
+          "KeyFile and CertFile must both be present: use --cert and --key together");
     }
     Tls verifying = authorities == null ? Tls.system() : Tls.trusting(authorities);
     Tls tls = unverified ? Tls.insecureSkipVerify() : verifying;

@@ -9,10 +9,11 @@ import dev.balsa.client.Get;
 import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.Reply;
 import dev.balsa.server.config.RawArguments;
-import dev.balsa.tools.output.FailureText;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,6 +21,9 @@ import picocli.CommandLine.Spec;
 
 /** Base class of all commands: the global flags, the terminal and the servers. */
 abstract class CtlCommand implements Callable<Integer> {
+
+  /** The time to live of the lease of a lock or campaign for which etcdctl is given none. */
+  static final Duration SESSION_TTL = Duration.ofSeconds(60);
 
   @Spec private CommandSpec spec;
 
@@ -62,17 +66,18 @@ abstract class CtlCommand implements Callable<Integer> {
   }
 
   <Q, A> A write(MethodDescriptor<Q, A> method, Q request) {
-    return client().raw().write(method, request).await();
+    CommandOutput.Format unused = ctl().flags().format(); // an unknown one must change nothing
+    A response = client().raw().write(method, request).await();
+    terminal().workIsDone();
+    return response;
   }
 
-  /** Makes a change and prints a line about it. */
+  OutputStyle style() {
+    return ctl().flags().style();
+  }
+
+  /** Makes a change and prints a line about it, or the response header in the fields format. */
   <Q, A extends Message> int change(MethodDescriptor<Q, A> method, Q request, String done) {
-    return print(CommandOutput.of(write(method, request)).simple(RawBytes.of(done)));
-  }
-
-  /** Like {@link #change}, but the fields format prints the response header. */
-  <Q, A extends Message> int changeWithHeader(
-      MethodDescriptor<Q, A> method, Q request, String done) {
     return print(CommandOutput.of(write(method, request)).simple(RawBytes.of(done)).headerFields());
   }
 
@@ -101,6 +106,21 @@ abstract class CtlCommand implements Callable<Integer> {
                         .flatMap(kv -> Stream.of(shown(kv.getKey()), shown(kv.getValue())))
                         .toList())
             .fields(() -> GetCommand.fields(new FieldsOutput(), stored)));
+  }
+
+  /**
+   * Waits for a lock or leadership. From now on, a signal lets the command finish.
+   *
+   * @throws UserError if the user interrupts first
+   */
+  <T> T awaitUnlessInterrupted(Reply<T> acquiring) {
+    CompletableFuture<Boolean> unused =
+        terminal().interrupted().thenApply(signal -> acquiring.cancel(true));
+    try {
+      return acquiring.await();
+    } catch (CancellationException e) {
+      throw new UserError(UserError.FAILED, "context canceled: stopped while waiting in the queue");
+    }
   }
 
   /**
@@ -143,7 +163,7 @@ abstract class CtlCommand implements Callable<Integer> {
   /** Parses an ID in hexadecimal, as etcdctl prints and accepts them. */
   static long hexId(String text, String what) {
     try {
-      return Long.parseUnsignedLong(text, 16);
+      return text.startsWith("-") ? Long.parseLong(text, 16) : Long.parseUnsignedLong(text, 16);
     } catch (NumberFormatException e) {
       throw new UserError(
           UserError.BAD_ARGS,
@@ -163,6 +183,6 @@ abstract class CtlCommand implements Callable<Integer> {
   static RuntimeException failed(String what, BalsaException cause) {
     return BalsaCtl.isFailedLogin(cause)
         ? cause
-        : new UserError(UserError.FAILED, what + " (" + FailureText.of(cause) + ")");
+        : new UserError(UserError.FAILED, what + " (" + BalsaCtl.explain(cause) + ")");
   }
 }

@@ -5,7 +5,6 @@ import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.client.BalsaException;
 import dev.balsa.tools.balsactl.EachMember.Asking;
-import dev.balsa.tools.output.FailureText;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,17 +36,19 @@ final class DefragCommand extends CtlCommand {
       // Shows with the usual timeout whether the server can be reached.
       var unused =
           target.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-      target
-          .withTimeoutOfAtLeast(SHORTEST)
-          .write(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
+      var unusedToo =
+          target
+              .withTimeoutOfAtLeast(SHORTEST)
+              .write(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
     } catch (BalsaException e) {
       String took = EndpointCommand.took(System.nanoTime() - begin);
       terminal()
-          .printError("Failed to defragment" + member + took + ". (" + FailureText.of(e) + ")");
+          .printError("Failed to defragment" + member + took + ". (" + BalsaCtl.explain(e) + ")");
       return false;
     }
     String took = EndpointCommand.took(System.nanoTime() - begin);
-    terminal().println("Finished defragmenting" + member + took);
+    terminal().workIsDone();
+    terminal().println(RawBytes.of("Finished defragmenting" + member + took));
     return true;
   }
 }

@@ -36,7 +36,7 @@ final class DiscoveryFlags {
   private boolean insecure = true;
 
   boolean isUsed() {
-    return domain != null;
+    return domain != null && !domain.isEmpty();
   }
 
   /** Finds the endpoints; blocks. */

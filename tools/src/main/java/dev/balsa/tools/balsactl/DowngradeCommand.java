@@ -14,19 +14,27 @@ final class DowngradeCommand extends CtlCommand {
 
   @Command(name = "validate", description = "Checks whether the cluster can be downgraded.")
   int validate(@Parameters(paramLabel = "VERSION", arity = "0..*") List<String> arguments) {
-    exactly(1, arguments, "TARGET_VERSION not provided");
-    return send(DowngradeAction.VALIDATE, arguments.get(0), "Downgrade validate success, cluster");
+    return send(
+        DowngradeAction.VALIDATE, version(arguments), "Downgrade validate success, cluster");
   }
 
   @Command(name = "enable", description = "Starts the downgrade.")
   int enable(@Parameters(paramLabel = "VERSION", arity = "0..*") List<String> arguments) {
-    exactly(1, arguments, "TARGET_VERSION not provided");
-    return send(DowngradeAction.ENABLE, arguments.get(0), "Downgrade enable success, cluster");
+    return send(DowngradeAction.ENABLE, version(arguments), "Downgrade enable success, cluster");
   }
 
   @Command(name = "cancel", description = "Cancels the downgrade.")
   int cancel() {
     return send(DowngradeAction.CANCEL, "", "Downgrade cancel success, cluster");
+  }
+
+  private static String version(List<String> arguments) {
+    if (orEmpty(arguments).size() > 1) {
+      throw new UserError(UserError.BAD_ARGS, "too many arguments");
+    } else if (only(arguments, "TARGET_VERSION not provided").isEmpty()) {
+      throw new UserError(UserError.BAD_ARGS, "target version not provided");
+    }
+    return arguments.get(0);
   }
 
   private int send(DowngradeAction action, String target, String done) {

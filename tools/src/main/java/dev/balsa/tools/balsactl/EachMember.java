@@ -6,7 +6,6 @@ import dev.balsa.api.MemberListRequest;
 import dev.balsa.api.MemberListResponse;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
-import dev.balsa.tools.output.FailureText;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,12 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * Calls servers one after another, each over its own connection, and records which do not answer.
- */
+/** Calls servers, each over its own connection, and records which do not answer. */
 final class EachMember {
 
   private final BalsaCtl ctl;
@@ -61,7 +59,7 @@ final class EachMember {
       try {
         known = memberList(false);
       } catch (BalsaException fallbackFailure) {
-        throw e;
+        throw CtlCommand.failed("failed to fetch endpoints from etcd cluster member list", e);
       }
       ctl.terminal().printError("cannot reach a leader; using this server's own member list");
       return known;
@@ -95,7 +93,7 @@ final class EachMember {
                     + " of endpoint "
                     + endpoint
                     + " ("
-                    + FailureText.of(e)
+                    + BalsaCtl.explain(e)
                     + ")");
       }
     }
@@ -108,6 +106,25 @@ final class EachMember {
       try (BalsaClient client = ctl.flags().connect(List.of(endpoint), ctl.terminal())) {
         visitor.accept(target(client, endpoint));
       }
+    }
+  }
+
+  /** Asks all servers at once, so that several that are down take only one timeout. */
+  <A> List<A> askAtOnce(Function<Asking, A> question) {
+    List<BalsaClient> clients = new ArrayList<>();
+    try {
+      List<CompletableFuture<A>> answers = new ArrayList<>();
+      for (String endpoint : endpoints) {
+        BalsaClient client = ctl.flags().connect(List.of(endpoint), ctl.terminal());
+        clients.add(client);
+        answers.add(
+            CompletableFuture.supplyAsync(
+                () -> question.apply(target(client, endpoint)),
+                task -> new Thread(task, "balsactl-" + endpoint).start()));
+      }
+      return answers.stream().map(CompletableFuture::join).toList();
+    } finally {
+      clients.forEach(BalsaClient::close);
     }
   }
 
@@ -143,8 +160,8 @@ final class EachMember {
       return client.raw().readAt(url(), method, request, timeout).await();
     }
 
-    <Q, A> void write(MethodDescriptor<Q, A> method, Q request) {
-      var unused = client.raw().writeAt(url(), method, request, timeout).await();
+    <Q, A> A write(MethodDescriptor<Q, A> method, Q request) {
+      return client.raw().writeAt(url(), method, request, timeout).await();
     }
   }
 }

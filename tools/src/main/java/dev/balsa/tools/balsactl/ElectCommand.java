@@ -7,8 +7,6 @@ import dev.balsa.client.KeyValue;
 import dev.balsa.client.Leadership;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Observation;
-import dev.balsa.client.Reply;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
@@ -21,8 +19,6 @@ import picocli.CommandLine.Parameters;
         "Campaigns in an election with a proposal, prints the key once elected, and stays"
             + " leader until stopped. With --listen, prints each leader instead.")
 final class ElectCommand extends CtlCommand {
-
-  private static final Duration TTL = Duration.ofSeconds(60);
 
   @Parameters(
       paramLabel = "ELECTION [PROPOSAL]",
@@ -61,26 +57,17 @@ final class ElectCommand extends CtlCommand {
                 leader ->
                     terminal()
                         .runListener(() -> leader.ifPresent(kv -> printHolder(asResponse(kv)))))) {
-      CompletableFuture.anyOf(observation.ended(), stopped(() -> {}), terminal().outputClosed())
+      CompletableFuture.anyOf(
+              observation.ended(), terminal().interrupted(), terminal().outputClosed())
           .join();
       return 0;
     }
   }
 
-  private CompletableFuture<Void> stopped(Runnable first) {
-    return terminal().interrupted().thenRun(first);
-  }
-
   private int campaign(String election, String proposal) {
-    try (Lease lease = client().leases().grant(TTL).await()) {
-      Reply<Leadership> campaign = client().elections().campaign(election, lease, proposal);
-      CompletableFuture<Void> unused =
-          stopped(
-              () -> {
-                boolean ignored = campaign.cancel(true);
-                release(lease);
-              });
-      Leadership leadership = campaign.await();
+    try (Lease lease = client().leases().grant(SESSION_TTL).await()) {
+      Leadership leadership =
+          awaitUnlessInterrupted(client().elections().campaign(election, lease, proposal));
       printHolder(
           read(
               KVGrpc.getRangeMethod(),
@@ -94,9 +81,5 @@ final class ElectCommand extends CtlCommand {
 
   private static RangeResponse asResponse(KeyValue seen) {
     return RangeResponse.newBuilder().addKvs(WatchPrinter.message(seen)).setCount(1).build();
-  }
-
-  private static void release(Lease lease) {
-    lease.close();
   }
 }

@@ -1,6 +1,8 @@
 package dev.balsa.tools.balsactl;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import dev.balsa.api.AlarmRequest;
@@ -16,12 +18,13 @@ import dev.balsa.api.StatusResponse;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.tools.balsactl.EachMember.Asking;
-import dev.balsa.tools.output.FailureText;
 import dev.balsa.tools.output.Sizes;
 import dev.balsa.tools.output.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -30,7 +33,7 @@ import picocli.CommandLine.ScopeType;
 @Command(name = "endpoint", description = "Checks each endpoint.")
 final class EndpointCommand extends CtlCommand {
 
-  /** The columns of the table; the simple format has fewer, as in etcdctl 3.4. */
+  /** The columns of the table; by default, the simple format has fewer, as in etcdctl 3.4. */
   private static final List<String> STATUS =
       List.of(
           "ENDPOINT",
@@ -54,11 +57,17 @@ final class EndpointCommand extends CtlCommand {
       names = "--cluster",
       scope = ScopeType.INHERIT,
       description = "Use the endpoints of all members of the cluster.")
-  private boolean cluster;
+  private Boolean cluster; // null unless it is given
+
+  /** In etcdctl, this flag has a variable, too, whose invalid values count as false. */
+  private EachMember members() {
+    String variable = terminal().environment().getOrDefault("ETCDCTL_CLUSTER", "");
+    return new EachMember(ctl(), cluster != null ? cluster : variable.matches("(?i)1|t|true"));
+  }
 
   @Command(name = "status", description = "Prints the status of each endpoint.")
   int status() {
-    EachMember members = new EachMember(ctl(), cluster);
+    EachMember members = members();
     Map<String, StatusResponse> responses =
         members.queryAll(
             "get the status",
@@ -72,8 +81,8 @@ final class EndpointCommand extends CtlCommand {
           addFields(fields, endpoint, status);
         });
     print(
-        CommandOutput.of(() -> json("Status", responses))
-            .simple(() -> lines(rows))
+        CommandOutput.of(() -> json("Status", responses, style().etcd()))
+            .simple(() -> lines(style().etcd() ? tableRows(responses) : rows))
             .table(() -> new Table(STATUS, tableRows(responses)))
             .fields(fields));
     if (responses.values().stream().anyMatch(MoveMethods::isUnfinished)) {
@@ -89,7 +98,8 @@ final class EndpointCommand extends CtlCommand {
     return rows.stream().map(row -> RawBytes.of(String.join(", ", row))).toList();
   }
 
-  private static JsonArray json(String name, Map<String, ? extends Message> responses) {
+  private static JsonElement json(
+      String name, Map<String, ? extends Message> responses, boolean etcd) {
     JsonArray all = new JsonArray();
     responses.forEach(
         (endpoint, response) -> {
@@ -98,7 +108,7 @@ final class EndpointCommand extends CtlCommand {
           one.add(name, GoJson.of(response));
           all.add(one);
         });
-    return all;
+    return all.isEmpty() && etcd ? JsonNull.INSTANCE : all;
   }
 
   private static List<List<String>> tableRows(Map<String, StatusResponse> responses) {
@@ -140,7 +150,10 @@ final class EndpointCommand extends CtlCommand {
     fields
         .header(status.getHeader())
         .quoted("Version", status.getVersion())
+        .quoted("StorageVersion", status.getStorageVersion())
         .add("DBSize", status.getDbSize())
+        .add("DBSizeInUse", status.getDbSizeInUse())
+        .add("DBSizeQuota", status.getDbSizeQuota())
         .unsigned("Leader", status.getLeader())
         .add("IsLearner", status.getIsLearner())
         .unsigned("RaftIndex", status.getRaftIndex())
@@ -148,6 +161,8 @@ final class EndpointCommand extends CtlCommand {
         .unsigned("RaftAppliedIndex", status.getRaftAppliedIndex())
         .add("Errors", "[" + String.join(" ", status.getErrorsList()) + "]")
         .quoted("Endpoint", endpoint)
+        .quoted("DowngradeTargetVersion", status.getDowngradeInfo().getTargetVersion())
+        .add("DowngradeEnabled", status.getDowngradeInfo().getEnabled())
         .blank();
   }
 
@@ -158,7 +173,7 @@ final class EndpointCommand extends CtlCommand {
               paramLabel = "REVISION",
               description = "Hash the history up to this revision.")
           long revision) {
-    EachMember members = new EachMember(ctl(), cluster);
+    EachMember members = members();
     Map<String, HashKVResponse> responses =
         members.queryAll(
             "get the hash",
@@ -166,18 +181,26 @@ final class EndpointCommand extends CtlCommand {
                 target.read(
                     MaintenanceGrpc.getHashKVMethod(),
                     HashKVRequest.newBuilder().setRevision(revision).build()));
+    List<String> columns =
+        List.of("ENDPOINT", "HASH", "HASH REVISION").subList(0, style().etcd() ? 3 : 2);
     List<List<String>> rows = new ArrayList<>();
     FieldsOutput fields = new FieldsOutput();
     responses.forEach(
         (endpoint, hash) -> {
           String number = Integer.toUnsignedString(hash.getHash());
-          rows.add(List.of(endpoint, number));
-          fields.header(hash.getHeader()).quoted("Endpoint", endpoint).add("Hash", number).blank();
+          String upTo = Long.toString(hash.getHashRevision());
+          rows.add(List.of(endpoint, number, upTo).subList(0, columns.size()));
+          fields
+              .header(hash.getHeader())
+              .quoted("Endpoint", endpoint)
+              .add("Hash", number)
+              .add("HashRevision", upTo)
+              .blank();
         });
     print(
-        CommandOutput.of(() -> json("HashKV", responses))
+        CommandOutput.of(() -> json("HashKV", responses, style().etcd()))
             .simple(() -> lines(rows))
-            .table(() -> new Table(List.of("ENDPOINT", "HASH"), rows))
+            .table(() -> new Table(columns, rows))
             .fields(fields));
     return members.exitCode();
   }
@@ -207,9 +230,7 @@ final class EndpointCommand extends CtlCommand {
       name = "health",
       description = "Checks that each endpoint answers a linearizable read and has no alarm.")
   int health() {
-    EachMember members = new EachMember(ctl(), cluster);
-    List<Health> all = new ArrayList<>();
-    members.visit(target -> all.add(health(target)));
+    List<Health> all = members().askAtOnce(EndpointCommand::health);
     FieldsOutput fields = new FieldsOutput();
     List<List<String>> rows = new ArrayList<>();
     JsonArray json = new JsonArray();
@@ -229,8 +250,13 @@ final class EndpointCommand extends CtlCommand {
             .table(() -> new Table(List.of("ENDPOINT", "HEALTH", "TOOK", "ERROR"), rows))
             .fields(fields));
     if (ctl().flags().format() == CommandOutput.Format.simple) {
-      // As in etcdctl, good results go to standard error, too.
-      all.stream().map(this::line).forEach(terminal()::printError);
+      for (Health each : all) {
+        if (each.healthy) {
+          terminal().println(healthy(each));
+        } else {
+          terminal().printError(unhealthy(each));
+        }
+      }
     }
     if (!all.stream().allMatch(each -> each.healthy || each.learner)) {
       throw new UserError(UserError.FAILED, "unhealthy cluster");
@@ -238,37 +264,47 @@ final class EndpointCommand extends CtlCommand {
     return 0;
   }
 
-  private String line(Health health) {
-    return health.endpoint
+  /** A line of octets. */
+  private String healthy(Health health) {
+    return RawBytes.of(health.endpoint)
         + " is "
-        + (health.healthy
-            ? terminal().coloured(Terminal.Colour.GOOD, "healthy")
-                + ": successfully committed proposal: took = "
-                + health.took
-            : terminal().coloured(Terminal.Colour.BAD, "unhealthy")
-                + ": failed to commit proposal: "
-                + health.error
-                + (health.learner
-                    ? " (this member has no vote; the cluster is not affected)"
-                    : ""));
+        + terminal().coloured(Terminal.Colour.GOOD, "healthy")
+        + RawBytes.of(": successfully committed proposal: took = " + health.took);
   }
 
-  private Health health(Asking target) {
+  private String unhealthy(Health health) {
+    return health.endpoint
+        + " is "
+        + terminal().coloured(Terminal.Colour.BAD, "unhealthy")
+        + ": failed to commit proposal: "
+        + health.error
+        + (health.learner ? " (this member has no vote; the cluster is not affected)" : "");
+  }
+
+  private static Health health(Asking target) {
     long begin = System.nanoTime();
-    String error = "";
+    String error;
     try {
-      var unused =
-          target.read(
-              KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(bytes("health")).build());
-      error = alarms(target);
-    } catch (NotAllowedException denied) {
-      // A refused permission is a healthy answer, too: the check went through consensus.
-      error = "";
+      RangeRequest read = RangeRequest.newBuilder().setKey(bytes("health")).build();
+      var unused = ifAllowed(() -> target.read(KVGrpc.getRangeMethod(), read));
+      error = ifAllowed(() -> alarms(target)).orElse("");
     } catch (BalsaException e) {
-      error = FailureText.of(e);
+      error = BalsaCtl.explain(e);
     }
     String took = took(System.nanoTime() - begin);
     return new Health(target.endpoint(), target.learner(), error.isEmpty(), took, error);
+  }
+
+  /** A refused permission is a healthy answer, too, unlike a failed login. */
+  private static <A> Optional<A> ifAllowed(Supplier<A> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (NotAllowedException denied) {
+      if (BalsaCtl.isFailedLogin(denied)) {
+        throw denied;
+      }
+      return Optional.empty();
+    }
   }
 
   private static String alarms(Asking target) {

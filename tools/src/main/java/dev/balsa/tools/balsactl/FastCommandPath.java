@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.tools.output.EtcdOutput;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +45,8 @@ final class FastCommandPath {
   static Optional<FastCommandPath> of(Map<String, String> environment, String... line) {
     FastCommandPath read = new FastCommandPath();
     for (String variable : environment.keySet()) {
-      if (variable.startsWith(VARIABLES) && !KNOWN_VARIABLES.contains(variable)) {
+      if ((variable.startsWith(VARIABLES) && !KNOWN_VARIABLES.contains(variable))
+          || variable.equals(EtcdOutput.VARIABLE)) {
         return Optional.empty();
       }
     }

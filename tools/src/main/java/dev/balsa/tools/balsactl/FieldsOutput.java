@@ -4,25 +4,45 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.ResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Function;
 
 /** Collects lines of the form {@code "Name" : value}. */
 final class FieldsOutput {
 
-  private final List<String> lines = new ArrayList<>();
+  /** Each gives its line in a style, or null if that style lacks it. */
+  private final List<Function<OutputStyle, String>> lines = new ArrayList<>();
 
   static FieldsOutput of(ResponseHeader header) {
     return new FieldsOutput().header(header);
   }
 
   FieldsOutput header(ResponseHeader header) {
-    return unsigned("ClusterID", header.getClusterId())
-        .unsigned("MemberID", header.getMemberId())
-        .add("Revision", header.getRevision())
-        .unsigned("RaftTerm", header.getRaftTerm());
+    id("ClusterID", header.getClusterId()).id("MemberID", header.getMemberId());
+    long revision = header.getRevision();
+    lines.add(style -> style.etcd() && revision <= 0 ? null : line("Revision", revision));
+    return unsigned("RaftTerm", header.getRaftTerm());
+  }
+
+  private static String line(String name, Object value) {
+    return "\"" + name + "\" : " + value;
   }
 
   FieldsOutput add(String name, Object value) {
-    lines.add("\"" + name + "\" : " + value);
+    lines.add(style -> line(name, value));
+    return this;
+  }
+
+  /** Adds the ID of a member or cluster. */
+  FieldsOutput id(String name, long id) {
+    lines.add(style -> line(name, style.hex() ? Long.toHexString(id) : Long.toUnsignedString(id)));
+    return this;
+  }
+
+  /** Adds the ID of a lease. */
+  FieldsOutput lease(String name, long id) {
+    lines.add(style -> line(name, style.hex() ? String.format(Locale.ROOT, "%016x", id) : id));
     return this;
   }
 
@@ -40,7 +60,7 @@ final class FieldsOutput {
 
   /** Adds an empty line, as etcdctl does after some groups. */
   FieldsOutput blank() {
-    lines.add("");
+    lines.add(style -> "");
     return this;
   }
 
@@ -53,10 +73,10 @@ final class FieldsOutput {
         .add(prefix + "ModRevision", kv.getModRevision())
         .add(prefix + "Version", kv.getVersion())
         .quoted(prefix + "Value", kv.getValue())
-        .add(prefix + "Lease", kv.getLease());
+        .lease(prefix + "Lease", kv.getLease());
   }
 
-  List<String> lines() {
-    return List.copyOf(lines);
+  List<String> lines(OutputStyle style) {
+    return lines.stream().map(line -> line.apply(style)).filter(Objects::nonNull).toList();
   }
 }

@@ -130,10 +130,10 @@ final class GetCommand extends TxnOperation {
             .setLimit(limit)
             .setKeysOnly(keysOnly)
             .setCountOnly(countOnly)
-            .setMinModRevision(minModRevision)
-            .setMaxModRevision(maxModRevision)
-            .setMinCreateRevision(minCreateRevision)
-            .setMaxCreateRevision(maxCreateRevision)
+            .setMinModRevision(Math.max(0, minModRevision))
+            .setMaxModRevision(Math.max(0, maxModRevision))
+            .setMinCreateRevision(Math.max(0, minCreateRevision))
+            .setMaxCreateRevision(Math.max(0, maxCreateRevision))
             .setSortTarget(target())
             .setSortOrder(sortOrder());
     switch (consistency) {

@@ -3,9 +3,13 @@ package dev.balsa.tools.balsactl;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.server.config.RawArguments;
+import dev.balsa.tools.grammar.DurationConverter;
+import dev.balsa.tools.output.EtcdOutput;
+import dev.balsa.tools.output.FailureText;
 import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,16 +19,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * The global flags, named as in etcdctl. Each can also be set by an environment variable: {@code
@@ -52,7 +53,6 @@ final class GlobalFlags {
       names = "--endpoints",
       paramLabel = "URL,...",
       hideParamSyntax = true,
-      split = ",",
       scope = ScopeType.INHERIT,
       defaultValue = ENDPOINT,
       description = "Endpoints of the servers (default: ${DEFAULT-VALUE}).")
@@ -70,6 +70,9 @@ final class GlobalFlags {
       scope = ScopeType.INHERIT,
       description = "Print keys and values as hexadecimal numbers.")
   private boolean hex;
+
+  @Option(names = EtcdOutput.FLAG, scope = ScopeType.INHERIT, description = EtcdOutput.HELP)
+  private boolean etcdOutput;
 
   @Option(
       names = "--user",
@@ -100,7 +103,7 @@ final class GlobalFlags {
       names = "--command-timeout",
       paramLabel = "TIME",
       scope = ScopeType.INHERIT,
-      converter = GoDuration.class,
+      converter = DurationConverter.class,
       description =
           "Timeout of short commands (default: "
               + COMMAND_SECONDS
@@ -112,7 +115,7 @@ final class GlobalFlags {
       paramLabel = "TIME",
       scope = ScopeType.INHERIT,
       defaultValue = DIAL_SECONDS + "s",
-      converter = GoDuration.class,
+      converter = DurationConverter.class,
       description = "Timeout of connection attempts (default: ${DEFAULT-VALUE}).")
   private Duration dialTimeout;
 
@@ -139,7 +142,7 @@ final class GlobalFlags {
   static GlobalFlags of(
       String endpoints, String format, String commandTimeout, String dialTimeout) {
     GlobalFlags flags = new GlobalFlags();
-    flags.endpoints = List.of((endpoints == null ? ENDPOINT : endpoints).split(",", -1));
+    flags.endpoints = List.of(endpoints == null ? ENDPOINT : endpoints);
     flags.format = format == null ? FORMAT : format;
     flags.commandTimeout = duration(commandTimeout, COMMAND_SECONDS);
     flags.dialTimeout = duration(dialTimeout, DIAL_SECONDS);
@@ -147,7 +150,9 @@ final class GlobalFlags {
   }
 
   private static Duration duration(String text, int defaultSeconds) {
-    return text == null ? Duration.ofSeconds(defaultSeconds) : new GoDuration().convert(text);
+    return text == null
+        ? Duration.ofSeconds(defaultSeconds)
+        : new DurationConverter().convert(text);
   }
 
   /**
@@ -164,7 +169,9 @@ final class GlobalFlags {
 
   /** The environment variable of a flag. */
   static String variable(String flag) {
-    return VARIABLE_PREFIX + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+    return flag.equals(EtcdOutput.FLAG)
+        ? EtcdOutput.VARIABLE
+        : VARIABLE_PREFIX + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
   }
 
   /** The servers, as the user has typed them or DNS knows them. */
@@ -172,7 +179,24 @@ final class GlobalFlags {
     if (discovered == null && discovery.isUsed()) {
       discovered = discovery.endpoints();
     }
-    return discovered != null ? discovered : endpoints.stream().map(String::strip).toList();
+    return discovered != null ? discovered : split(endpoints);
+  }
+
+  /** Splits lists at commas, without quotes and empty entries. */
+  private static List<String> split(List<String> lists) {
+    List<String> all = new ArrayList<>();
+    for (String list : lists) {
+      for (String each : list.replace("\"", "").split(",", -1)) {
+        if (!each.isBlank()) {
+          all.add(each.strip());
+        }
+      }
+    }
+    if (all.isEmpty()) {
+      throw new UserError(
+          UserError.BAD_CONNECTION, "at least one Endpoint is required in client config");
+    }
+    return all;
   }
 
   /**
@@ -180,7 +204,7 @@ final class GlobalFlags {
    * an empty list.
    */
   List<String> plainServers() {
-    boolean named = user != null || password != null || token != null;
+    boolean named = hasUser() || token().isPresent();
     if (named
         || debug
         || discovery.isUsed()
@@ -205,11 +229,19 @@ final class GlobalFlags {
 
   /** The timeout that the operator has given, or else the command's own. */
   Duration commandTimeoutOr(Duration usual) {
+    if (commandTimeout != null && commandTimeout.isZero()) {
+      throw new UserError(
+          UserError.FAILED, "context deadline exceeded: --command-timeout must be more than 0");
+    }
     return commandTimeout == null ? usual : commandTimeout;
   }
 
   boolean hex() {
     return hex;
+  }
+
+  OutputStyle style() {
+    return new OutputStyle(hex, etcdOutput);
   }
 
   CommandOutput.Format format() {
@@ -246,24 +278,28 @@ final class GlobalFlags {
     BalsaClient.Builder builder =
         BalsaClient.builder()
             .endpoints(servers.stream().map(connection::url).toArray(String[]::new))
-            .connectTimeout(dialTimeout)
+            .connectTimeout(dialTimeout())
             .requestTimeout(requestTimeout);
-    connection.into(builder);
     discovery.into(builder);
     List<ClientInterceptor> interceptors = new ArrayList<>(List.of(connection.sizeLimits()));
-    if (token != null) {
+    if (token().isPresent()) {
       Metadata shown = new Metadata();
       shown.put(TOKEN, token);
       interceptors.add(MetadataUtils.newAttachHeadersInterceptor(shown));
     }
     builder.interceptors(interceptors.toArray(ClientInterceptor[]::new));
     login(terminal).ifPresent(login -> builder.user(login.name(), login.password()));
-    return builder.build();
+    try {
+      connection.into(builder);
+      return builder.build();
+    } catch (IllegalArgumentException | UncheckedIOException unusableFlag) {
+      throw new UserError(UserError.BAD_ARGS, FailureText.of(unusableFlag));
+    }
   }
 
   /** The token from the flags; empty if there is none. */
   Optional<String> token() {
-    return Optional.ofNullable(token);
+    return token == null || token.isEmpty() ? Optional.empty() : Optional.of(token);
   }
 
   boolean debug() {
@@ -278,17 +314,21 @@ final class GlobalFlags {
     }
   }
 
+  boolean hasUser() {
+    return user != null && !user.isEmpty();
+  }
+
   /** The login from the flags; empty if there is none. Prompts once for a missing password. */
   Optional<Login> login(Terminal terminal) {
-    if (user == null || token != null) {
+    if (!hasUser() || token().isPresent()) {
       return Optional.empty();
     }
-    int colon = password == null ? user.indexOf(':') : -1;
+    int colon = password == null || password.isEmpty() ? user.indexOf(':') : -1;
     String name = colon < 0 ? user : user.substring(0, colon);
     String secret =
-        password != null
-            ? password
-            : colon < 0 ? terminal.password("Password: ") : user.substring(colon + 1);
+        colon >= 0
+            ? user.substring(colon + 1)
+            : password != null ? password : terminal.password("Password: ");
     if (colon < 0) {
       password = secret;
     }
@@ -298,8 +338,9 @@ final class GlobalFlags {
     return Optional.of(new Login(name, secret));
   }
 
+  /** As in etcdctl, 0 leaves only the limit of the command itself. */
   Duration dialTimeout() {
-    return dialTimeout;
+    return dialTimeout.isZero() ? Duration.ofDays(1) : dialTimeout;
   }
 
   /** The TLS settings of the flags, for connections that do not use gRPC. */
@@ -310,29 +351,5 @@ final class GlobalFlags {
   /** The URL of an endpoint. */
   String url(String endpoint) {
     return connection.url(endpoint);
-  }
-
-  /** Parses durations in Go's format: {@code 1m30s}, {@code 250ms}. */
-  static final class GoDuration implements ITypeConverter<Duration> {
-
-    private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d+)?)(ns|us|µs|ms|s|m|h)");
-    private static final Map<String, Double> NANOS =
-        Map.of("ns", 1.0, "us", 1e3, "µs", 1e3, "ms", 1e6, "s", 1e9, "m", 6e10, "h", 3.6e12);
-
-    @Override
-    public Duration convert(String typed) {
-      String text = typed.strip();
-      Matcher part = PART.matcher(text);
-      double nanos = 0;
-      int at = 0;
-      while (part.find() && part.start() == at) {
-        nanos += Double.parseDouble(part.group(1)) * NANOS.get(part.group(2));
-        at = part.end();
-      }
-      if (at == 0 || at < text.length()) {
-        throw new TypeConversionException("expected a duration such as 5s or 250ms: " + text);
-      }
-      return Duration.ofNanos((long) nanos);
-    }
   }
 }

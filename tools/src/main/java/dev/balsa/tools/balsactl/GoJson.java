@@ -33,38 +33,41 @@ final class GoJson {
   }
 
   static JsonObject of(Message message) {
+    return of(message, false);
+  }
+
+  /**
+   * @param plainChoices whether the value of a oneof keeps its field's name, as in etcdctl 3.7
+   */
+  static JsonObject of(Message message, boolean plainChoices) {
     JsonObject json = new JsonObject();
-    message
-        .getDescriptorForType()
-        .getFields()
-        .forEach(
-            field -> {
-              if (field.isRepeated()
-                  ? message.getRepeatedFieldCount(field) > 0
-                  : message.hasField(field)) {
-                add(json, field, message.getField(field));
-              }
-            });
+    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+      if (field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field)) {
+        add(json, field, message.getField(field), plainChoices);
+      }
+    }
     return json;
   }
 
-  private static void add(JsonObject json, FieldDescriptor field, Object value) {
+  private static void add(
+      JsonObject json, FieldDescriptor field, Object value, boolean plainChoices) {
     if (field.getRealContainingOneof() != null) {
       JsonObject choice = new JsonObject();
-      choice.add(camel(field.getName()), one(field, value));
+      choice.add(
+          plainChoices ? field.getName() : camel(field.getName()), one(field, value, plainChoices));
       json.add(camel(field.getRealContainingOneof().getName()), choice);
     } else if (field.isRepeated()) {
       JsonArray array = new JsonArray();
-      ((List<?>) value).forEach(each -> array.add(one(field, each)));
+      ((List<?>) value).forEach(each -> array.add(one(field, each, plainChoices)));
       json.add(field.getName(), array);
     } else {
-      json.add(field.getName(), one(field, value));
+      json.add(field.getName(), one(field, value, plainChoices));
     }
   }
 
-  private static JsonElement one(FieldDescriptor field, Object value) {
+  private static JsonElement one(FieldDescriptor field, Object value, boolean plainChoices) {
     return switch (field.getType()) {
-      case MESSAGE -> of((Message) value);
+      case MESSAGE -> of((Message) value, plainChoices);
       case BYTES -> base64((ByteString) value);
       case ENUM -> new JsonPrimitive(((EnumValueDescriptor) value).getNumber());
       case BOOL -> new JsonPrimitive((Boolean) value);

@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.tools.grammar.CommandGrammar;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -20,7 +21,7 @@ final class HelpCommand extends CtlCommand {
   public Integer call() {
     CommandLine command = own.root().commandLine();
     for (String word : orEmpty(path)) {
-      command = command.getSubcommands().get(word);
+      command = CommandGrammar.PLAIN.subcommand(command, word);
       if (command == null) {
         throw new UserError(UserError.BAD_ARGS, "unknown command \"" + word + "\"");
       }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -68,14 +69,14 @@ final class LeaseCommand extends CtlCommand {
   }
 
   private static FieldsOutput fields(ResponseHeader header, long id, long ttl) {
-    return FieldsOutput.of(header).add("ID", id).add("TTL", ttl);
+    return FieldsOutput.of(header).lease("ID", id).add("TTL", ttl);
   }
 
   @Command(name = "revoke", description = "Revokes a lease and deletes its keys.")
   int revoke(@Parameters(paramLabel = "ID", arity = "0..*") List<String> arguments) {
     long id = id(arguments, "lease revoke command needs 1 argument");
     try {
-      return changeWithHeader(
+      return change(
           LeaseGrpc.getLeaseRevokeMethod(),
           LeaseRevokeRequest.newBuilder().setID(id).build(),
           lease(id, "revoked"));
@@ -94,14 +95,25 @@ final class LeaseCommand extends CtlCommand {
       @Option(names = "--keys", description = "Print its keys too.") boolean keys) {
     long id = id(arguments, "lease timetolive command needs lease ID as argument");
     LeaseTimeToLiveResponse response =
-        read(
-            LeaseGrpc.getLeaseTimeToLiveMethod(),
-            LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build());
+        connected(
+            () ->
+                read(
+                    LeaseGrpc.getLeaseTimeToLiveMethod(),
+                    LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build()));
     return print(
         CommandOutput.of(response)
             .simple(timeToLive(response, keys))
             .fields(timeToLiveFields(response))
             .json(() -> timeToLiveJson(response)));
+  }
+
+  /** For these requests, etcdctl counts every failure as one of the connection. */
+  private static <A> A connected(Supplier<A> request) {
+    try {
+      return request.get();
+    } catch (BalsaException e) {
+      throw new UserError(UserError.BAD_CONNECTION, BalsaCtl.explain(e));
+    }
   }
 
   private static String timeToLive(LeaseTimeToLiveResponse response, boolean keys) {
@@ -144,13 +156,14 @@ final class LeaseCommand extends CtlCommand {
   @Command(name = "list", description = "Lists all leases.")
   int list() {
     LeaseLeasesResponse response =
-        read(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
+        connected(
+            () -> read(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()));
     FieldsOutput fields = FieldsOutput.of(response.getHeader());
     JsonArray leases = new JsonArray();
     List<String> lines = new ArrayList<>();
     lines.add("found " + response.getLeasesCount() + " leases");
     for (LeaseStatus each : response.getLeasesList()) {
-      fields.add("ID", each.getID());
+      fields.lease("ID", each.getID());
       lines.add(String.format(Locale.ROOT, "%016x", each.getID()));
       JsonObject lease = new JsonObject();
       lease.addProperty("id", each.getID());
@@ -177,7 +190,7 @@ final class LeaseCommand extends CtlCommand {
       on = terminal().pause(Duration.ofMillis(Math.max(1, ttl * 1_000 / RENEWALS_PER_TTL)));
       ttl = on ? renew(id) : ttl;
     }
-    if (ttl <= 0) {
+    if (ttl <= 0 && ctl().flags().format() == CommandOutput.Format.simple) {
       terminal().println(lease(id, "expired or revoked."));
     }
     return 0;
@@ -186,9 +199,11 @@ final class LeaseCommand extends CtlCommand {
   /** Renews a lease; returns its TTL in seconds, which is not positive if the lease is gone. */
   private long renew(long id) {
     LeaseKeepAliveResponse response =
-        write(
-            LeaseGrpc.getLeaseKeepAliveMethod(),
-            LeaseKeepAliveRequest.newBuilder().setID(id).build());
+        connected(
+            () ->
+                write(
+                    LeaseGrpc.getLeaseKeepAliveMethod(),
+                    LeaseKeepAliveRequest.newBuilder().setID(id).build()));
     if (response.getTTL() > 0) {
       print(
           CommandOutput.of(response)

@@ -4,13 +4,10 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.client.HeldLock;
-import dev.balsa.client.Reply;
 import dev.balsa.server.platform.env.UserEnvironment;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -39,35 +36,18 @@ final class LockCommand extends CtlCommand {
 
   @Override
   public Integer call() {
-    List<String> words = new ArrayList<>(orEmpty(arguments));
+    List<String> words = orEmpty(arguments);
     if (words.isEmpty()) {
       throw new UserError(
           UserError.BAD_ARGS, "lock takes a lock name argument and an optional command to execute");
     }
-    List<String> command = new ArrayList<>(words.subList(1, words.size()));
-    command.addAll(ctl().toRun());
-    Reply<HeldLock> acquiring =
-        client().locks().acquire(words.get(0), Duration.ofSeconds(ttlSeconds));
-    CompletableFuture<Void> workEnded = new CompletableFuture<>();
-    CompletableFuture<Void> unused =
-        terminal()
-            .interrupted()
-            .thenRun(
-                () -> {
-                  if (!acquiring.cancel(true)) {
-                    HeldLock held = acquiring.await();
-                    workEnded.join(); // the next owner must not start while the command runs
-                    release(held);
-                  }
-                });
-    if (command.isEmpty()) {
-      workEnded.complete(null);
-    }
-    HeldLock lock = acquiring.await();
+    List<String> command = words.subList(1, words.size());
+    Duration ttl = ttlSeconds > 0 ? Duration.ofSeconds(ttlSeconds) : SESSION_TTL;
+    HeldLock lock = awaitUnlessInterrupted(client().locks().acquire(words.get(0), ttl));
+    // A signal does not cut the command short: the next owner must not start while it runs.
     try {
       return command.isEmpty() ? hold(lock) : run(lock, command);
     } finally {
-      workEnded.complete(null);
       release(lock);
     }
   }
@@ -91,7 +71,11 @@ final class LockCommand extends CtlCommand {
     builder.environment().put("ETCD_LOCK_KEY", lock.key().toString());
     builder.environment().put("ETCD_LOCK_REV", Long.toString(lock.fence()));
     try {
-      return builder.start().waitFor();
+      int exitCode = builder.start().waitFor();
+      if (exitCode != 0) {
+        throw new UserError(exitCode, "exit status " + exitCode);
+      }
+      return 0;
     } catch (IOException e) {
       throw new UserError(UserError.FAILED, e.getMessage());
     } catch (InterruptedException e) {

@@ -3,6 +3,7 @@ package dev.balsa.tools.balsactl;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.Get;
+import dev.balsa.tools.grammar.DurationConverter;
 import dev.balsa.tools.mirror.Mirror;
 import dev.balsa.tools.mirror.MirrorConfig;
 import dev.balsa.tools.mirror.MirrorException;
@@ -86,7 +87,7 @@ final class MakeMirrorCommand extends CtlCommand {
       names = "--report-interval",
       paramLabel = "TIME",
       defaultValue = "10s",
-      converter = GlobalFlags.GoDuration.class,
+      converter = DurationConverter.class,
       description = "Interval between progress reports (default: ${DEFAULT-VALUE}).")
   private Duration reportInterval;
 

@@ -1,5 +1,8 @@
 package dev.balsa.tools.balsactl;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.protobuf.Message;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.Member;
 import dev.balsa.api.MemberAddRequest;
@@ -46,7 +49,8 @@ final class MemberCommand extends CtlCommand {
                       + " own list, which is also available without a leader.")
           String consistency) {
     if (!List.of("l", "s").contains(consistency)) {
-      throw new UserError(UserError.BAD_ARGS, "unknown consistency flag \"" + consistency + "\"");
+      throw new UserError(
+          UserError.BAD_FEATURE, "unknown consistency flag \"" + consistency + "\"");
     }
     MemberListResponse response =
         read(
@@ -54,10 +58,31 @@ final class MemberCommand extends CtlCommand {
             MemberListRequest.newBuilder().setLinearizable(consistency.equals("l")).build());
     List<List<String>> rows = response.getMembersList().stream().map(MemberCommand::row).toList();
     return print(
-        CommandOutput.of(response)
+        output(response)
             .simple(() -> rows.stream().map(row -> RawBytes.of(String.join(", ", row))).toList())
             .table(() -> new Table(COLUMNS, rows))
             .fields(fields(response)));
+  }
+
+  /** With {@code --hex}, the IDs in JSON are hexadecimal strings. */
+  private CommandOutput output(Message response) {
+    CommandOutput output = CommandOutput.of(response);
+    return style().hex() ? output.json(() -> withHexIds(GoJson.of(response))) : output;
+  }
+
+  private static JsonElement withHexIds(JsonElement json) {
+    if (json.isJsonArray()) {
+      json.getAsJsonArray().forEach(MemberCommand::withHexIds);
+    } else if (json instanceof JsonObject object) {
+      for (String name : List.copyOf(object.keySet())) {
+        if (List.of("ID", "cluster_id", "member_id").contains(name)) {
+          object.addProperty(name, object.get(name).getAsBigInteger().toString(16));
+        } else {
+          object.add(name, withHexIds(object.get(name)));
+        }
+      }
+    }
+    return json;
   }
 
   private static List<String> row(Member member) {
@@ -73,7 +98,7 @@ final class MemberCommand extends CtlCommand {
   private static FieldsOutput fields(MemberListResponse response) {
     FieldsOutput fields = FieldsOutput.of(response.getHeader());
     for (Member each : response.getMembersList()) {
-      fields.unsigned("ID", each.getID()).quoted("Name", each.getName());
+      fields.id("ID", each.getID()).quoted("Name", each.getName());
       each.getPeerURLsList().forEach(url -> fields.quoted("PeerURL", url));
       each.getClientURLsList().forEach(url -> fields.quoted("ClientURL", url));
       fields.add("IsLearner", each.getIsLearner()).blank();
@@ -102,13 +127,12 @@ final class MemberCommand extends CtlCommand {
     needUrls(urls);
     MemberAddRequest request =
         MemberAddRequest.newBuilder()
-            .addAllPeerURLs(urls)
+            .addAllPeerURLs(urls.stream().distinct().toList())
             .setIsLearner(learner || observer)
             .build();
     MemberAddResponse response =
         observer ? addObserver(request) : write(ClusterGrpc.getMemberAddMethod(), request);
-    return print(
-        CommandOutput.of(response).simple(() -> added(arguments.get(0), urls, observer, response)));
+    return print(output(response).simple(() -> added(arguments.get(0), urls, observer, response)));
   }
 
   /** etcd and older members only know observers as learners. */
@@ -129,7 +153,7 @@ final class MemberCommand extends CtlCommand {
     }
   }
 
-  private static List<String> added(
+  private List<String> added(
       String name, List<String> urls, boolean observer, MemberAddResponse response) {
     long id = response.getMember().getID();
     List<String> all = new ArrayList<>();
@@ -137,10 +161,11 @@ final class MemberCommand extends CtlCommand {
       String its = each.getID() == id ? name : each.getName();
       each.getPeerURLsList().forEach(url -> all.add(its + "=" + url));
     }
+    boolean asLearner = style().etcd() && response.getMember().getIsLearner();
     List<String> lines =
         new ArrayList<>(
             List.of(
-                changed(id, "added to", response.getHeader()),
+                changed(id, asLearner ? "added as learner to" : "added to", response.getHeader()),
                 "",
                 "ETCD_NAME=" + RawBytes.quoted(name),
                 "ETCD_INITIAL_CLUSTER=" + RawBytes.quoted(String.join(",", all)),
@@ -171,8 +196,7 @@ final class MemberCommand extends CtlCommand {
         write(
             ClusterGrpc.getMemberRemoveMethod(),
             MemberRemoveRequest.newBuilder().setID(id).build());
-    return print(
-        CommandOutput.of(response).simple(changed(id, "removed from", response.getHeader())));
+    return print(output(response).simple(changed(id, "removed from", response.getHeader())));
   }
 
   @Command(name = "update", description = "Changes the peer URLs of a member.")
@@ -184,9 +208,11 @@ final class MemberCommand extends CtlCommand {
     MemberUpdateResponse response =
         write(
             ClusterGrpc.getMemberUpdateMethod(),
-            MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build());
-    return print(
-        CommandOutput.of(response).simple(changed(id, "updated in", response.getHeader())));
+            MemberUpdateRequest.newBuilder()
+                .setID(id)
+                .addAllPeerURLs(urls.stream().distinct().toList())
+                .build());
+    return print(output(response).simple(changed(id, "updated in", response.getHeader())));
   }
 
   @Command(
@@ -198,7 +224,6 @@ final class MemberCommand extends CtlCommand {
         write(
             ClusterGrpc.getMemberPromoteMethod(),
             MemberPromoteRequest.newBuilder().setID(id).build());
-    return print(
-        CommandOutput.of(response).simple(changed(id, "promoted in", response.getHeader())));
+    return print(output(response).simple(changed(id, "promoted in", response.getHeader())));
   }
 }

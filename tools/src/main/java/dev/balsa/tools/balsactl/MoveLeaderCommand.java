@@ -7,6 +7,7 @@ import dev.balsa.api.StatusResponse;
 import dev.balsa.tools.balsactl.EachMember.Asking;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -22,30 +23,42 @@ final class MoveLeaderCommand extends CtlCommand {
   @Override
   public Integer call() {
     long target = hexId(only(arguments, "move-leader command needs 1 argument"), "member ID arg");
-    List<Long> from = new ArrayList<>();
-    new EachMember(ctl(), false).visit(leader -> transferLeadership(leader, target, from));
-    if (from.isEmpty()) {
+    List<CommandOutput> done = new ArrayList<>();
+    new EachMember(ctl(), false)
+        .visit(
+            member -> {
+              // A member that is down must not fail the command once the leadership has moved.
+              if (done.isEmpty()) {
+                transferLeadership(member, target).ifPresent(done::add);
+              }
+            });
+    if (done.isEmpty()) {
       throw new UserError(
-          UserError.FAILED, "no leader endpoint given at " + ctl().flags().endpoints());
+          UserError.BAD_ARGS, "no leader endpoint given at " + ctl().flags().endpoints());
     }
-    terminal()
-        .println(
-            "Leadership transferred from "
-                + Long.toHexString(from.get(0))
-                + " to "
-                + Long.toHexString(target));
+    terminal().workIsDone();
+    if (style().etcd()) {
+      return print(done.get(0));
+    }
+    done.get(0).print(terminal(), CommandOutput.Format.simple, style());
     return 0;
   }
 
-  private void transferLeadership(Asking leader, long target, List<Long> from) {
+  /** Empty if this member is not the leader. */
+  private static Optional<CommandOutput> transferLeadership(Asking member, long target) {
     StatusResponse status =
-        leader.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        member.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     long id = status.getHeader().getMemberId();
-    if (from.isEmpty() && status.getLeader() == id) {
-      leader.write(
-          MaintenanceGrpc.getMoveLeaderMethod(),
-          MoveLeaderRequest.newBuilder().setTargetID(target).build());
-      from.add(id);
+    if (status.getLeader() != id) {
+      return Optional.empty();
     }
+    MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(target).build();
+    return Optional.of(
+        CommandOutput.of(member.write(MaintenanceGrpc.getMoveLeaderMethod(), request))
+            .simple(
+                "Leadership transferred from "
+                    + Long.toHexString(id)
+                    + " to "
+                    + Long.toHexString(target)));
   }
 }

@@ -26,7 +26,7 @@ final class RoleCommand extends CtlCommand {
   @Command(name = "add", description = "Adds a role.")
   int add(@Parameters(paramLabel = "NAME", arity = "0..*") List<String> arguments) {
     String name = only(arguments, "role add command requires role name as its argument");
-    return changeWithHeader(
+    return change(
         AuthGrpc.getRoleAddMethod(),
         AuthRoleAddRequest.newBuilder().setName(name).build(),
         "Role " + name + " created");
@@ -35,7 +35,7 @@ final class RoleCommand extends CtlCommand {
   @Command(name = "delete", description = "Removes a role.")
   int delete(@Parameters(paramLabel = "NAME", arity = "0..*") List<String> arguments) {
     String name = only(arguments, "role delete command requires role name as its argument");
-    return changeWithHeader(
+    return change(
         AuthGrpc.getRoleDeleteMethod(),
         AuthRoleDeleteRequest.newBuilder().setRole(name).build(),
         "Role " + name + " deleted");
@@ -59,6 +59,10 @@ final class RoleCommand extends CtlCommand {
     String name = only(arguments, "role get command requires role name as its argument");
     AuthRoleGetResponse response =
         read(AuthGrpc.getRoleGetMethod(), AuthRoleGetRequest.newBuilder().setRole(name).build());
+    return print(output(name, response));
+  }
+
+  static CommandOutput output(String name, AuthRoleGetResponse response) {
     FieldsOutput fields = FieldsOutput.of(response.getHeader());
     for (Permission each : response.getPermList()) {
       fields
@@ -66,11 +70,15 @@ final class RoleCommand extends CtlCommand {
           .quoted("Key", each.getKey())
           .quoted("RangeEnd", each.getRangeEnd());
     }
-    return print(CommandOutput.of(response).simple(() -> lines(name, response)).fields(fields));
+    return CommandOutput.of(response).simple(() -> lines(name, response)).fields(fields);
   }
 
   /** A role for people: its read permissions, then its write permissions. */
-  static List<String> lines(String role, AuthRoleGetResponse response) {
+  private static List<String> lines(String role, AuthRoleGetResponse response) {
+    if (role.equals("root") && response.getPermCount() == 0) {
+      String all = "\t[, <open ended>";
+      return List.of("Role root", "KV Read:", all, "KV Write:", all);
+    }
     List<String> lines = new ArrayList<>(List.of(RawBytes.of("Role " + role), "KV Read:"));
     for (Permission each : response.getPermList()) {
       if (each.getPermType() != Permission.Type.WRITE) {
@@ -111,7 +119,9 @@ final class RoleCommand extends CtlCommand {
           UserError.BAD_ARGS,
           "unexpected endkey argument with " + (prefix ? "--prefix" : "--from-key") + " flag");
     }
-    return Ranges.of("role", words, prefix, fromKey);
+    Ranges range = Ranges.of("role", words, prefix, fromKey);
+    // As in etcdctl, the empty key stands for the lowest one.
+    return words.equals(List.of("")) ? new Ranges(bytes("\0"), range.end()) : range;
   }
 
   @Command(
@@ -130,7 +140,7 @@ final class RoleCommand extends CtlCommand {
     }
     Permission.Type type = type(arguments.get(1));
     Ranges range = range(arguments.subList(2, arguments.size()), prefix, fromKey);
-    return changeWithHeader(
+    return change(
         AuthGrpc.getRoleGrantPermissionMethod(),
         AuthRoleGrantPermissionRequest.newBuilder()
             .setName(arguments.get(0))
@@ -166,8 +176,9 @@ final class RoleCommand extends CtlCommand {
           "role revoke-permission command requires role name and key [endkey] as its argument");
     }
     Ranges range = range(arguments.subList(1, arguments.size()), prefix, fromKey);
+    Ranges typed = new Ranges(bytes(arguments.get(1)), range.end());
     String what =
-        range.end().isEmpty() ? "key " + RawBytes.of(range.key()) : "range " + range(range);
+        range.end().isEmpty() ? "key " + RawBytes.of(typed.key()) : "range " + range(typed);
     AuthRoleRevokePermissionResponse response =
         write(
             AuthGrpc.getRoleRevokePermissionMethod(),

@@ -1,6 +1,9 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.StatusRequest;
 import dev.balsa.client.BalsaException;
+import dev.balsa.tools.output.FailureText;
 import dev.balsa.tools.output.Sizes;
 import dev.balsa.wal.disk.BackupDisk;
 import dev.balsa.wal.disk.Disk;
@@ -11,6 +14,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -26,17 +30,46 @@ final class SnapshotCommand extends CtlCommand {
       name = "save",
       description =
           "Saves a server's data to a file, which is renamed into place once it is complete.")
-  int save(@Parameters(paramLabel = "FILE", arity = "0..*") List<String> arguments)
-      throws IOException {
+  int save(@Parameters(paramLabel = "FILE", arity = "0..*") List<String> arguments) {
     exactly(1, arguments, "snapshot save expects one argument <filename>");
     if (ctl().flags().endpoints().size() != 1) {
       throw new UserError(
-          UserError.BAD_ARGS,
+          UserError.INTERRUPTED,
           "snapshot must be requested to one selected node, not multiple "
               + ctl().flags().endpoints());
     }
-    Path file = Path.of(arguments.get(0));
-    Path part = Path.of(arguments.get(0) + ".part");
+    String name = arguments.get(0);
+    try {
+      download(Path.of(name), Path.of(name + ".part"));
+    } catch (BalsaException | UncheckedIOException | IOException e) {
+      throw new UserError(UserError.INTERRUPTED, "failed to save snapshot: " + BalsaCtl.explain(e));
+    }
+    terminal().workIsDone();
+    terminal().println(RawBytes.of("Snapshot saved at " + name));
+    if (style().etcd()) {
+      printVersion();
+    }
+    return 0;
+  }
+
+  /** Servers before etcd 3.6 have no storage version. */
+  private void printVersion() {
+    try {
+      String version =
+          read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+              .getStorageVersion();
+      if (!version.isEmpty()) {
+        terminal().println(RawBytes.of("Server version " + version));
+      }
+    } catch (BalsaException e) {
+      terminal().printError("Warning: the server's version is unknown: " + FailureText.of(e));
+    }
+  }
+
+  private void download(Path file, Path part) throws IOException {
+    if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+      throw new IOException(file.toAbsolutePath() + " is a directory; name a file");
+    }
     Files.deleteIfExists(part);
     // Readable by the owner only: it holds secrets.
     try (DiskFile out = new FileDisk().open(part, Disk.Access.CREATE)) {
@@ -44,10 +77,7 @@ final class SnapshotCommand extends CtlCommand {
       Counted counted = new Counted(new DiskOutputStream(out));
       client().maintenance().snapshot(counted, counted::measured).await();
       out.sync();
-    } catch (BalsaException | UncheckedIOException e) {
-      Files.deleteIfExists(part);
-      throw new UserError(UserError.FAILED, "failed to save snapshot: " + e.getMessage());
-    } catch (IOException e) {
+    } catch (BalsaException | UncheckedIOException | IOException e) {
       Files.deleteIfExists(part); // release the disk space that the incomplete file takes
       throw e;
     }
@@ -62,8 +92,6 @@ final class SnapshotCommand extends CtlCommand {
                             .formatted(directory, why.getMessage())));
     disk.rename(part, file);
     disk.syncDirectory(file.toAbsolutePath().getParent());
-    terminal().println(RawBytes.of("Snapshot saved at " + file));
-    return 0;
   }
 
   /** Reports how many bytes have arrived. */

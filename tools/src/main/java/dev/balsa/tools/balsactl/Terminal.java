@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import dev.balsa.tools.output.ControlCharacters;
+import dev.balsa.tools.output.FailureText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,6 +40,8 @@ final class Terminal {
 
   private BufferedReader in;
   private boolean begun;
+  private volatile boolean workIsDone;
+  private volatile boolean outputIsLost;
   private final OutputStream out;
   private final OutputStream err;
   private final Map<String, String> environment;
@@ -115,6 +118,17 @@ final class Terminal {
     }
   }
 
+  /** Like {@link #readLine}, for a command that waits for other things, too. */
+  CompletableFuture<String> nextLine() {
+    return CompletableFuture.supplyAsync(
+        this::readLine,
+        task -> {
+          Thread reader = new Thread(task, "balsactl-input");
+          reader.setDaemon(true);
+          reader.start();
+        });
+  }
+
   /** Handles a byte-order mark at the start: PowerShell writes files in UTF-16. */
   private void readMark() throws IOException {
     in.mark(3);
@@ -149,7 +163,15 @@ final class Terminal {
 
   /** Prompts for a password: without echo if there is a console, else it reads the next line. */
   String password(String prompt) {
-    String password = passwords == null ? passwordLine() : hiddenPassword(prompt);
+    return checked(passwords == null ? passwordLine() : hiddenPassword(prompt));
+  }
+
+  /** Reads a password from the next line, without a prompt, even on a console. */
+  String passwordFromInput() {
+    return checked(passwordLine());
+  }
+
+  private static String checked(String password) {
     if (password == null) {
       throw new UserError(UserError.BAD_ARGS, "no password was given");
     }
@@ -219,23 +241,28 @@ final class Terminal {
 
   /** Whether the reader of the output has closed the pipe. */
   boolean isOutputClosed() {
-    return outputClosed.isDone();
+    return outputClosed.isDone() && !outputIsLost;
   }
 
-  /** Fails when the reader of the output has closed the pipe. */
+  /** Fails when the output cannot be written, as when its reader has closed the pipe. */
   CompletableFuture<Void> outputClosed() {
     return outputClosed;
   }
 
-  /** Runs a listener that prints; a closed pipe ends the command through {@link #outputClosed}. */
+  /** Runs a listener that prints; a failure ends the command through {@link #outputClosed}. */
   void runListener(Runnable printing) {
     try {
       printing.run();
     } catch (UncheckedIOException e) {
-      if (!isOutputClosed()) {
+      if (!outputClosed.isDone()) {
         throw e;
       }
     }
+  }
+
+  /** From now on, output that is lost, as on a full disk, is reported but fails no command. */
+  void workIsDone() {
+    workIsDone = true;
   }
 
   private void write(OutputStream stream, byte[] bytes) {
@@ -244,12 +271,24 @@ final class Terminal {
         stream.write(bytes);
         stream.flush();
       } catch (IOException e) {
-        UncheckedIOException failure = new UncheckedIOException(e);
-        if (stream == out) {
-          outputClosed.completeExceptionally(failure);
+        // A failure of the standard error can be reported nowhere, and changes no result.
+        if (stream == out && stream != err) {
+          onLostOutput(e);
         }
-        throw failure;
       }
+    }
+  }
+
+  private void onLostOutput(IOException cause) {
+    boolean first = !outputIsLost;
+    outputIsLost = !FailureText.isClosedPipe(cause);
+    String text = FailureText.lostOutput(cause);
+    if (!outputIsLost || !workIsDone) {
+      UncheckedIOException failure = new UncheckedIOException(new IOException(text, cause));
+      outputClosed.completeExceptionally(failure);
+      throw failure;
+    } else if (first) {
+      printError("Warning: done, but " + text);
     }
   }
 

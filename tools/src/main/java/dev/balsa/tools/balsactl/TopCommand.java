@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.Member;
 import dev.balsa.api.MemberListRequest;
+import dev.balsa.tools.grammar.DurationConverter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ final class TopCommand extends CtlCommand {
       names = "--interval",
       paramLabel = "TIME",
       defaultValue = "2s",
-      converter = GlobalFlags.GoDuration.class,
+      converter = DurationConverter.class,
       description = "Refresh interval in a terminal (default: ${DEFAULT-VALUE}).")
   private Duration interval;
 

@@ -35,6 +35,9 @@ final class TxnCommand extends CtlCommand {
 
   @Override
   public Integer call() {
+    if (interactive) {
+      var unused = client(); // reports wrong flags before the user has typed everything
+    }
     TxnText text = new TxnText(ctl());
     TxnRequest.Builder request = TxnRequest.newBuilder();
     section("compares:", line -> request.addCompare(text.compare(line)));
@@ -42,7 +45,10 @@ final class TxnCommand extends CtlCommand {
     section("failure requests (get, put, del):", line -> request.addFailure(text.request(line)));
     TxnResponse response = write(KVGrpc.getTxnMethod(), request.build());
     return print(
-        CommandOutput.of(response).simple(() -> simple(response)).fields(() -> fields(response)));
+        CommandOutput.of(response)
+            .simple(() -> simple(response))
+            .fields(() -> fields(response))
+            .json(() -> GoJson.of(response, style().etcd())));
   }
 
   /** Reads lines up to an empty one. */

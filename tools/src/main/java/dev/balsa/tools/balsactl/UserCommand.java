@@ -12,9 +12,9 @@ import dev.balsa.api.AuthUserListRequest;
 import dev.balsa.api.AuthUserListResponse;
 import dev.balsa.api.AuthUserRevokeRoleRequest;
 import dev.balsa.api.UserAddOptions;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,10 +31,9 @@ final class UserCommand extends CtlCommand {
               description =
                   "Create the user without a password; it authenticates with a certificate.")
           boolean without,
-      @Option(names = "--interactive", negatable = true, defaultValue = "true", hidden = true)
-          boolean interactive) {
+      @Mixin PasswordFlags input) {
     String argument = only(arguments, "user add command requires user name as its argument");
-    int colon = without || given != null ? -1 : argument.indexOf(':');
+    int colon = without || (given != null && !given.isEmpty()) ? -1 : argument.indexOf(':');
     String name = colon < 0 ? argument : argument.substring(0, colon);
     if (name.isEmpty()) {
       throw new UserError(UserError.BAD_ARGS, "empty user name is not allowed");
@@ -42,7 +41,9 @@ final class UserCommand extends CtlCommand {
     String password = "";
     if (!without) {
       password =
-          given != null ? given : colon < 0 ? newPassword(name) : argument.substring(colon + 1);
+          colon >= 0
+              ? argument.substring(colon + 1)
+              : given != null ? given : input.newPassword(terminal(), name);
     }
     return change(
         AuthGrpc.getUserAddMethod(),
@@ -52,16 +53,6 @@ final class UserCommand extends CtlCommand {
             .setOptions(UserAddOptions.newBuilder().setNoPassword(without))
             .build(),
         "User " + name + " created");
-  }
-
-  /** Prompts twice if the input is not echoed. */
-  private String newPassword(String user) {
-    String password = terminal().password("Password of " + user + ": ");
-    if (terminal().canHidePasswords()
-        && !password.equals(terminal().password("Type password of " + user + " again: "))) {
-      throw new UserError(UserError.BAD_ARGS, "given passwords are different");
-    }
-    return password;
   }
 
   @Command(name = "delete", description = "Removes a user.")
@@ -81,21 +72,19 @@ final class UserCommand extends CtlCommand {
     String name = only(arguments, "user get command requires user name as its argument");
     AuthUserGetResponse response =
         read(AuthGrpc.getUserGetMethod(), AuthUserGetRequest.newBuilder().setName(name).build());
-    List<String> lines = new ArrayList<>(List.of(RawBytes.of("User: " + name)));
-    if (detail) {
-      for (String role : response.getRolesList()) {
-        lines.add("");
-        lines.addAll(
-            RoleCommand.lines(
-                role,
-                read(
-                    AuthGrpc.getRoleGetMethod(),
-                    AuthRoleGetRequest.newBuilder().setRole(role).build())));
-      }
-    } else {
-      lines.add(RawBytes.of("Roles: " + String.join(" ", response.getRolesList())).stripTrailing());
+    String title = RawBytes.of("User: " + name);
+    boolean simple = ctl().flags().format() == CommandOutput.Format.simple;
+    if (!detail || !(simple || style().etcd())) {
+      String roles = RawBytes.of("Roles: " + String.join(" ", response.getRolesList()));
+      return print(CommandOutput.of(response).simple(() -> List.of(title, roles.stripTrailing())));
     }
-    return print(CommandOutput.of(response).simple(() -> lines));
+    terminal().println(title);
+    for (String role : response.getRolesList()) {
+      terminal().println("");
+      AuthRoleGetRequest request = AuthRoleGetRequest.newBuilder().setRole(role).build();
+      print(RoleCommand.output(role, read(AuthGrpc.getRoleGetMethod(), request)));
+    }
+    return 0;
   }
 
   @Command(name = "list", description = "Lists all users.")
@@ -110,14 +99,13 @@ final class UserCommand extends CtlCommand {
   @Command(name = "passwd", description = "Changes a user's password, and asks for the new one.")
   int password(
       @Parameters(paramLabel = "NAME", arity = "0..*") List<String> arguments,
-      @Option(names = "--interactive", negatable = true, defaultValue = "true", hidden = true)
-          boolean interactive) {
+      @Mixin PasswordFlags input) {
     String name = only(arguments, "user passwd command requires user name as its argument");
     return change(
         AuthGrpc.getUserChangePasswordMethod(),
         AuthUserChangePasswordRequest.newBuilder()
             .setName(name)
-            .setPassword(newPassword(name))
+            .setPassword(input.newPassword(terminal(), name))
             .build(),
         "Password updated");
   }

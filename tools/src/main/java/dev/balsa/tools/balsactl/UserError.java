@@ -17,6 +17,9 @@ final class UserError extends RuntimeException {
   /** The output format or a requested feature does not exist. */
   static final int BAD_FEATURE = 4;
 
+  /** A watch or a snapshot was cut off. */
+  static final int INTERRUPTED = 5;
+
   /**
    * The reader of the output closed the pipe, as {@code head} does; the shell's code for SIGPIPE.
    */

@@ -1,17 +1,21 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.client.BalsaException;
 import dev.balsa.client.Bytes;
-import dev.balsa.client.CompactedException;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.Watch;
 import dev.balsa.client.Watcher;
+import dev.balsa.tools.grammar.CommandGrammar;
+import dev.balsa.tools.grammar.ParsedLine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -50,51 +54,65 @@ final class WatchCommand extends CtlCommand {
 
   @Override
   public Integer call() {
-    WatchPrinter printer = new WatchPrinter(ctl(), ctl().toRun());
-    try {
-      return interactive ? follow(printer) : watch(printer);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return UserError.FAILED;
+    CompletableFuture<Integer> failed = new CompletableFuture<>();
+    WatchPrinter printer = new WatchPrinter(ctl(), command(ctl().toRun()), failed);
+    return interactive ? follow(printer, failed) : watch(printer, failed);
+  }
+
+  /**
+   * @param trailing the words after {@code --}; null if there is none
+   */
+  private static List<String> command(List<String> trailing) {
+    ArgumentEncoding.checkCommand(orEmpty(trailing));
+    return orEmpty(trailing);
+  }
+
+  private int watch(WatchPrinter printer, CompletableFuture<Integer> failed) {
+    try (Watcher watcher = client().watches().listen(watch(), printer)) {
+      return await(watcher.ended(), failed) instanceof Integer exitCode ? exitCode : 0;
+    } catch (BalsaException e) {
+      if (BalsaCtl.isFailedLogin(e)) {
+        throw e;
+      }
+      printer.canceled(e);
+      throw new UserError(UserError.INTERRUPTED, "watch is canceled by the server");
     }
   }
 
-  private int watch(WatchPrinter printer) throws InterruptedException {
-    try (Watcher watcher = client().watches().listen(watch(), printer)) {
-      CompletableFuture<Object> over =
-          CompletableFuture.anyOf(
-              watcher.ended(),
-              terminal().interrupted().thenApply(done -> null),
-              terminal().outputClosed(),
-              printer.failed());
-      return over.get() instanceof Integer exitCode ? exitCode : 0;
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof CompactedException compacted) {
-        printer.compacted(compacted);
-      }
-      throw new UserError(UserError.FAILED, "watch is canceled by the server");
+  /** The result of the first of these, unless the user interrupts or the output fails before. */
+  private Object await(CompletableFuture<?> one, CompletableFuture<?> other) {
+    try {
+      return CompletableFuture.anyOf(
+              one, other, terminal().interrupted(), terminal().outputClosed())
+          .join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 
   private Watch watch() {
-    List<String> words = new ArrayList<>(orEmpty(arguments));
-    if (words.isEmpty()) {
-      String key = terminal().environment().get("ETCDCTL_WATCH_KEY");
-      String end = terminal().environment().get("ETCDCTL_WATCH_RANGE_END");
-      if (key != null) {
-        words.add(key);
-      }
-      if (key != null && end != null) {
-        words.add(end);
-      }
-    }
+    List<String> words = orEmpty(arguments).isEmpty() ? fromVariables() : arguments;
     if (words.isEmpty() || words.size() > 2) {
       throw new UserError(UserError.BAD_ARGS, "bad number of arguments");
+    } else if (words.size() == 2 && prefix) {
+      throw new UserError(UserError.BAD_ARGS, "`range_end` and `--prefix` are mutually exclusive");
     }
     Ranges range = Ranges.of("watch", words, prefix, false);
     Watch watch = Watch.range(range(range)).fromRevision(revision);
     watch = previous ? watch.withPrevious() : watch;
     return progress ? watch.withProgress() : watch;
+  }
+
+  private List<String> fromVariables() {
+    Map<String, String> variables = terminal().environment();
+    String key = variables.get("ETCDCTL_WATCH_KEY");
+    String end = variables.getOrDefault("ETCDCTL_WATCH_RANGE_END", "");
+    if (key == null && !end.isEmpty()) {
+      throw new UserError(
+          UserError.BAD_ARGS,
+          "ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=\"" + end + "\"");
+    }
+    return key == null ? List.of() : end.isEmpty() ? List.of(key) : List.of(key, end);
   }
 
   private static KeyRange range(Ranges range) {
@@ -106,43 +124,62 @@ final class WatchCommand extends CtlCommand {
   }
 
   /** Creates a watch for each line of input, until the input ends. */
-  private int follow(WatchPrinter printer) {
+  private int follow(WatchPrinter printer, CompletableFuture<Integer> failed) {
+    var unused = client(); // reports wrong flags before the user has typed anything
     List<Watcher> watchers = new ArrayList<>();
     try {
-      for (String line = terminal().readLine(); line != null; line = terminal().readLine()) {
-        List<String> words = InputWords.of(line.strip());
+      Object next = await(terminal().nextLine(), failed);
+      for (; next instanceof String line; next = await(terminal().nextLine(), failed)) {
+        List<String> words = InputWords.of(line);
         if (words.isEmpty()) {
           continue;
         }
+        String invalid = "Invalid command " + InputWords.shown(line);
         switch (words.get(0)) {
-          case "watch" -> watchers.add(begin(words.subList(1, words.size()), printer));
+          case "watch" -> begin(words.subList(1, words.size()), invalid, failed, watchers);
           case "progress" -> watchers.forEach(each -> printer.onProgress(each.nextRevision() - 1));
-          default ->
-              terminal()
-                  .printError("Invalid command " + line + " (only support 'watch' and 'progress')");
+          default -> terminal().printError(invalid + " (only support 'watch' and 'progress')");
         }
       }
-      return 0;
+      return next instanceof Integer exitCode ? exitCode : 0;
     } finally {
       watchers.forEach(Watcher::close);
     }
   }
 
-  private Watcher begin(List<String> words, WatchPrinter printer) {
-    WatchCommand line = new WatchCommand();
-    new CommandLine(line).parseArgs(words.toArray(String[]::new));
-    Watcher watcher = client().watches().listen(line.asTyped(this), printer);
-    long unused = watcher.started().await();
-    return watcher;
-  }
-
-  /** The watch that a line describes; uses this command's terminal. */
-  private Watch asTyped(WatchCommand command) {
-    command.arguments = arguments;
-    command.prefix = prefix;
-    command.revision = revision;
-    command.previous = previous;
-    command.progress = progress;
-    return command.watch();
+  /** As in etcdctl, only a wrong flag ends the session with the watches that it already has. */
+  private void begin(
+      List<String> words, String invalid, CompletableFuture<Integer> failed, List<Watcher> begun) {
+    WatchCommand typed = new WatchCommand();
+    typed.use(ctl());
+    ParsedLine line;
+    try {
+      CommandLine parser = ParsedLine.prepare(new CommandLine(typed));
+      line = CommandGrammar.PLAIN.parse(parser, words);
+      parser.parseArgs(line.withoutTrailing().words());
+    } catch (ParameterException e) {
+      throw new UserError(UserError.BAD_ARGS, e.getMessage());
+    }
+    Watch watch;
+    try {
+      watch = typed.watch();
+    } catch (UserError e) {
+      terminal().printError(invalid + " (" + e.getMessage() + ")");
+      return;
+    }
+    List<String> command = command(line.trailing() == null ? ctl().toRun() : line.trailing());
+    WatchPrinter printer = new WatchPrinter(ctl(), command, failed);
+    Watcher watcher = client().watches().listen(watch, printer);
+    begun.add(watcher);
+    CompletableFuture<?> unused =
+        watcher
+            .ended()
+            .whenComplete(
+                (ended, failure) -> {
+                  if (failure instanceof BalsaException refusal) {
+                    printer.canceled(refusal);
+                  }
+                });
+    Object unusedToo = await(watcher.started().handle((revision, failure) -> revision), failed);
   }
 }

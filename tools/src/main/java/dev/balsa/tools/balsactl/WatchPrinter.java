@@ -5,46 +5,57 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.Event;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.client.BalsaException;
 import dev.balsa.client.CompactedException;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.WatchBatch;
 import dev.balsa.client.WatchEvent;
 import dev.balsa.client.WatchListener;
+import dev.balsa.server.config.RawArguments;
 import dev.balsa.server.platform.env.UserEnvironment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Prints the events of a watch, or runs a command for each. */
+/** Prints the events of a watch, or runs a command for each; etcdctl does both. */
 final class WatchPrinter implements WatchListener {
 
   private final BalsaCtl ctl;
   private final List<String> command;
-  private final CompletableFuture<Integer> failed = new CompletableFuture<>();
+  private final CompletableFuture<Integer> failed;
 
-  WatchPrinter(BalsaCtl ctl, List<String> command) {
+  /**
+   * @param failed is completed with an exit code if the command fails
+   */
+  WatchPrinter(BalsaCtl ctl, List<String> command, CompletableFuture<Integer> failed) {
     this.ctl = ctl;
     this.command = command;
-  }
-
-  /** Completes with an exit code if the command cannot be run. */
-  CompletableFuture<Integer> failed() {
-    return failed;
+    this.failed = failed;
   }
 
   @Override
   public void onBatch(WatchBatch batch) {
-    if (command.isEmpty()) {
-      WatchResponse response = response(batch);
-      CommandOutput output =
-          CommandOutput.of(response)
-              .simple(() -> simple(response))
-              .fields(fields(response))
-              .json(() -> json(response));
+    if (!failed.isDone() && (command.isEmpty() || ctl.flags().style().etcd())) {
+      print(response(batch));
+    }
+    for (WatchEvent event : batch.events()) {
+      if (!command.isEmpty() && !failed.isDone()) {
+        run(batch.revision(), event);
+      }
+    }
+  }
+
+  private void print(WatchResponse response) {
+    CommandOutput output =
+        CommandOutput.of(response)
+            .simple(() -> simple(response))
+            .fields(() -> fields(response))
+            .json(() -> json(response));
+    try {
       ctl.terminal().runListener(() -> ctl.print(output));
-    } else {
-      batch.events().forEach(event -> run(batch.revision(), event));
+    } catch (UserError unsupportedFormat) {
+      failed.completeExceptionally(unsupportedFormat);
     }
   }
 
@@ -53,8 +64,16 @@ final class WatchPrinter implements WatchListener {
     ctl.terminal().runListener(() -> ctl.terminal().println("progress notify: " + revision));
   }
 
-  void compacted(CompactedException cause) {
-    ctl.terminal().printError("watch was canceled (" + cause.getMessage() + ")");
+  /** Reports why the server has ended a watch. */
+  void canceled(BalsaException cause) {
+    ctl.terminal().printError("watch was canceled (" + BalsaCtl.explain(cause) + ")");
+    if (cause instanceof CompactedException compacted) {
+      print(
+          WatchResponse.newBuilder()
+              .setCanceled(true)
+              .setCompactRevision(compacted.compactRevision())
+              .build());
+    }
   }
 
   private static WatchResponse response(WatchBatch batch) {
@@ -121,8 +140,9 @@ final class WatchPrinter implements WatchListener {
     response.getEventsList().forEach(each -> events.add(GoJson.of(each)));
     json.add("Events", events);
     json.addProperty("CompactRevision", response.getCompactRevision());
-    json.addProperty("Canceled", false);
+    json.addProperty("Canceled", response.getCanceled());
     json.addProperty("Created", false);
+    json.addProperty("CancelReason", response.getCancelReason());
     return json;
   }
 
@@ -135,14 +155,20 @@ final class WatchPrinter implements WatchListener {
     try {
       int exitCode = builder.start().waitFor();
       if (exitCode != 0) {
-        ctl.terminal().printError(command + ": exit status " + exitCode);
+        fail("exit status " + exitCode);
       }
     } catch (IOException e) {
-      ctl.terminal().printError(e.getMessage());
-      failed.complete(UserError.FAILED);
+      fail(e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Ends the watch: going on would skip the change that the command has failed to handle. */
+  private void fail(String reason) {
+    List<String> quoted = command.stream().map(word -> quoted(RawArguments.bytes(word))).toList();
+    ctl.terminal().printError("command [" + String.join(" ", quoted) + "] error (" + reason + ")");
+    failed.complete(UserError.FAILED);
   }
 
   /** Converts quoted octets to text for an environment variable. */

@@ -1,9 +1,17 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.tools.grammar.CommandGrammar;
+import dev.balsa.tools.grammar.DurationConverter;
+import dev.balsa.tools.output.EtcdOutput;
 import dev.balsa.tools.output.FailureText;
 import dev.balsa.tools.output.Program;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
 
 @Command(
     name = "balsautl",
@@ -13,7 +21,10 @@ import picocli.CommandLine.Command;
       ConvertToEtcdCommand.class,
       HashKvCommand.class,
       CheckFilesCommand.class,
-      DefragFilesCommand.class
+      DefragFilesCommand.class,
+      UtlVersionCommand.class,
+      UtlCompletionCommand.class,
+      UtlHelpCommand.class
     },
     description =
         "Offline tool for backups and for the data directories of stopped Balsa and etcd"
@@ -36,18 +47,42 @@ public final class BalsaUtl {
 
   static final int FAILED = 1;
 
+  /** The commands that etcdutl lacks. */
+  private static final Set<String> OWN = Set.of("convert-to-etcd", "check", "list", "verify");
+
+  @Option(names = EtcdOutput.FLAG, scope = ScopeType.INHERIT, description = EtcdOutput.HELP)
+  @SuppressWarnings("UnusedVariable") // OutputFlags reads it through picocli
+  private boolean etcdOutput;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      scope = ScopeType.INHERIT,
+      converter = DurationConverter.class,
+      description = "No effect: unlike etcdutl, a command does not wait for a directory in use.")
+  @SuppressWarnings("UnusedVariable")
+  private Duration lockTimeout;
+
   /** Runs the command and ends the process with its exit code. */
   public static void main(String[] args) {
-    System.exit(Program.run(commandLine(), args));
+    System.exit(Program.run(commandLine(System.getenv()), FAILED, args));
   }
 
+  /** The commands, without environment variables. */
   public static CommandLine commandLine() {
+    return commandLine(Map.of());
+  }
+
+  /** The commands, with the defaults that these environment variables give. */
+  public static CommandLine commandLine(Map<String, String> environment) {
     CommandLine commandLine = Program.withHelp(new CommandLine(new BalsaUtl()));
     commandLine.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
           FailureText.print("balsautl: ", failure, command.getErr());
           return FAILED;
         });
-    return commandLine;
+    String etcdOutput = environment.get(EtcdOutput.VARIABLE);
+    return new CommandGrammar(OWN, flag -> flag.equals(EtcdOutput.FLAG) ? etcdOutput : null)
+        .install(commandLine);
   }
 }

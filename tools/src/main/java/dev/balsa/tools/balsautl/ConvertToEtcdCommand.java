@@ -5,6 +5,7 @@ import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.etcdcompat.takeover.EtcdConverter;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.store.EtcdStub;
+import dev.balsa.tools.output.Program;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.Closeable;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Option;
       "  balsautl convert-to-etcd --data-dir /var/lib/etcd/default",
       "  systemctl start etcd",
     })
-final class ConvertToEtcdCommand implements Callable<Integer> {
+final class ConvertToEtcdCommand implements Callable<Integer>, Program.Action {
 
   @Option(
       names = "--data-dir",

@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.Store;
+import dev.balsa.tools.output.Program;
 import dev.balsa.tools.output.Sizes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Option;
         "Frees the disk space of compacted revisions in the data directory of a stopped"
             + " member. A running member does most of this automatically; use etcdctl defrag for"
             + " the rest.")
-final class DefragFilesCommand implements Callable<Integer> {
+final class DefragFilesCommand implements Callable<Integer>, Program.Action {
 
   private static final long POLL_SECONDS = 1;
 

@@ -70,6 +70,9 @@ final class HashKvCommand implements Callable<Integer> {
         new OutputFlags.Row()
             .put("HASH", "hash", Integer.toUnsignedLong(hash.hash()))
             .put("HASH REVISION", "hashRevision", hash.hashRevision())
-            .put("COMPACT REVISION", "compactRevision", hash.compactRevision()));
+            .put("COMPACT REVISION", "compactRevision", hash.compactRevision())
+            .field("hash", "Hash")
+            .field("hashRevision", "Hash revision")
+            .field("compactRevision", "Compact revision"));
   }
 }

@@ -9,6 +9,7 @@ import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.server.storage.store.EtcdStub;
+import dev.balsa.tools.output.Program;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Option;
       "To roll back: run etcdctl snapshot save against Balsa, then etcdctl snapshot"
           + " restore, and start etcd.",
     })
-final class MigrateCommand implements Callable<Integer> {
+final class MigrateCommand implements Callable<Integer>, Program.Action {
 
   @Option(
       names = "--from-data-dir",

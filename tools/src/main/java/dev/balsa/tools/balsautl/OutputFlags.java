@@ -3,9 +3,11 @@ package dev.balsa.tools.balsautl;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import dev.balsa.tools.output.ControlCharacters;
+import dev.balsa.tools.output.EtcdOutput;
 import dev.balsa.tools.output.Table;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +22,14 @@ final class OutputFlags {
   enum Format {
     simple,
     table,
-    json
+    json,
+    fields
   }
 
   /** One result: its values in insertion order. */
   static final class Row {
     private final Map<String, Object> json = new LinkedHashMap<>();
+    private final Map<String, String> fieldNames = new HashMap<>();
     private final List<String> columns = new ArrayList<>();
     private final List<String> cells = new ArrayList<>();
 
@@ -33,6 +37,22 @@ final class OutputFlags {
     Row put(String name, Object value) {
       json.put(name, value);
       return this;
+    }
+
+    /** Gives a value the name that it has in etcdutl's fields format. */
+    Row field(String name, String field) {
+      fieldNames.put(name, field);
+      return this;
+    }
+
+    private void printFields(PrintWriter out) {
+      json.forEach(
+          (name, value) ->
+              out.println(
+                  "\""
+                      + fieldNames.getOrDefault(name, name)
+                      + "\" : "
+                      + ControlCharacters.escape(String.valueOf(value))));
     }
 
     /** Adds a value that people see, too, below a heading. */
@@ -57,6 +77,10 @@ final class OutputFlags {
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
+
+  PrintWriter out() {
+    return command.commandLine().getOut();
+  }
 
   /** Standard error, for everything that is not part of the result. */
   PrintWriter err() {
@@ -95,9 +119,10 @@ final class OutputFlags {
     PrintWriter out = command.commandLine().getOut();
     switch (format) {
       case json -> out.println(json);
+      case fields -> rows.forEach(row -> row.printFields(out));
       case table ->
           new Table(columns, rows.stream().map(row -> row.cells).toList())
-              .lines()
+              .lines(command.root().findOption(EtcdOutput.FLAG).<Boolean>getValue())
               .forEach(out::println);
       case simple ->
           rows.forEach(

@@ -5,6 +5,7 @@ import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.restore.BackupFile;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
+import dev.balsa.tools.output.Program;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Parameters;
           + " not resume at revisions that now hold other data: add --bump-revision 1000000000"
           + " --mark-compacted.",
     })
-final class RestoreCommand implements Callable<Integer> {
+final class RestoreCommand implements Callable<Integer>, Program.Action {
 
   @Parameters(paramLabel = "FILE", arity = "0..1", description = "The snapshot.")
   private Path file;
@@ -67,6 +68,13 @@ final class RestoreCommand implements Callable<Integer> {
             + " requires --bump-revision."
       })
   private boolean markCompacted;
+
+  @Option(
+      names = "--initial-memory-map-size",
+      paramLabel = "BYTES",
+      description = "No effect; accepted because etcdutl has it.")
+  @SuppressWarnings("UnusedVariable")
+  private long mapBytes;
 
   @Mixin private OutputFlags output;
 

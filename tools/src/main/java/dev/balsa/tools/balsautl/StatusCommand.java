@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.api.KeyValue;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.mvcc.bolt.BoltCursor;
 import dev.balsa.mvcc.bolt.BoltFile;
@@ -11,8 +12,10 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.zip.CRC32C;
+import org.agrona.collections.LongHashSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -23,12 +26,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "status",
     description =
-        "Prints a snapshot's hash (as etcdutl computes it), last revision, record count,"
+        "Prints a snapshot's hash (as etcdutl computes it), last revision, number of keys,"
             + " size and storage version (empty before 3.6). Checks every page.")
 final class StatusCommand implements Callable<Integer> {
 
   private static final byte[] STORAGE_VERSION =
       "storageVersion".getBytes(StandardCharsets.US_ASCII);
+
+  /** The length of a revision with the mark of a deletion. */
+  private static final int TOMBSTONE_BYTES = 18;
 
   @Parameters(paramLabel = "FILE", description = "The snapshot.")
   private Path file;
@@ -37,6 +43,10 @@ final class StatusCommand implements Callable<Integer> {
   @Mixin private OutputFlags output;
 
   private final CRC32C hash = new CRC32C();
+
+  /** The keys that are not deleted, as digests, because long keys could fill the heap. */
+  private final LongHashSet keys = new LongHashSet();
+
   private long revision;
   private long records;
 
@@ -51,9 +61,14 @@ final class StatusCommand implements Callable<Integer> {
           new OutputFlags.Row()
               .put("HASH", "hash", hash.getValue(), Long.toHexString(hash.getValue()))
               .put("REVISION", "revision", revision)
-              .put("TOTAL KEYS", "totalKey", records)
+              .put("TOTAL KEYS", "totalKey", keys.size())
               .put("TOTAL SIZE", "totalSize", bolt.sizeBytes(), Sizes.text(bolt.sizeBytes()))
-              .put("VERSION", "version", versionText));
+              .put("VERSION", "version", versionText)
+              .field("hash", "Hash")
+              .field("revision", "Revision")
+              .field("totalKey", "Keys")
+              .field("totalSize", "Size")
+              .field("version", "Version"));
     }
     return 0;
   }
@@ -80,6 +95,13 @@ final class StatusCommand implements Callable<Integer> {
       progress.accept(++records);
       if (bucket.equals("key") && cursor.key().length >= Long.BYTES) {
         revision = ByteBuffer.wrap(cursor.key()).getLong();
+        byte[] name = KeyValue.parseFrom(cursor.value()).getKey().toByteArray();
+        long key = UUID.nameUUIDFromBytes(name).getLeastSignificantBits();
+        if (cursor.key().length == TOMBSTONE_BYTES) {
+          keys.remove(key);
+        } else {
+          keys.add(key);
+        }
       }
     }
   }

@@ -22,6 +22,8 @@ public record CommandGrammar(Set<String> spelledOut, UnaryOperator<String> varia
   /** For lines that are read from the input, to which no variables apply. */
   public static final CommandGrammar PLAIN = new CommandGrammar(Set.of(), flag -> null);
 
+  private static final Set<String> HELP = Set.of("-h", "--help");
+
   /** Makes a program read its arguments by this grammar. */
   public CommandLine install(CommandLine root) {
     root.getCommandSpec()
@@ -55,7 +57,7 @@ public record CommandGrammar(Set<String> spelledOut, UnaryOperator<String> varia
       }
       String word = words.remove(at);
       CommandLine next = subcommand(command, word);
-      if (next == null && words.stream().noneMatch(Set.of("-h", "--help")::contains)) {
+      if (next == null && words.stream().noneMatch(HELP::contains)) {
         String parent = command.getCommandSpec().qualifiedName();
         throw new UnknownWordException(
             command, word, "unknown command \"" + word + "\" for \"" + parent + "\"");
@@ -89,7 +91,8 @@ public record CommandGrammar(Set<String> spelledOut, UnaryOperator<String> varia
       if (!word.contains("=") && (word.startsWith("--") || word.length() == 2)) {
         OptionSpec flag = command.optionsMap().get(word);
         String next = i + 1 < words.size() ? words.get(i + 1) : null;
-        i += flag == null || FlagParser.takes(flag, next) ? 1 : 0;
+        boolean hasValue = flag == null ? !HELP.contains(word) : FlagParser.takes(flag, next);
+        i += hasValue ? 1 : 0;
       }
     }
     return -1;

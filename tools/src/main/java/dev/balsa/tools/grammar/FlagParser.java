@@ -116,8 +116,13 @@ final class FlagParser {
 
   /** Sets a flag unless the line has set it. */
   void setDefault(String name, String value) {
-    if (!values.containsKey(name)) {
-      set(command.getCommandSpec().optionsMap().get(name), value);
+    try {
+      if (!values.containsKey(name)) {
+        set(command.getCommandSpec().optionsMap().get(name), value);
+      }
+    } catch (ParameterException e) {
+      throw new ParameterException(
+          command, e.getMessage() + " (set by an environment variable)", e);
     }
   }
 

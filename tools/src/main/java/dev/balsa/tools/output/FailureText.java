@@ -1,10 +1,12 @@
 package dev.balsa.tools.output;
 
 import dev.balsa.client.pem.FileErrors;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.UnknownHostException;
 import java.nio.file.FileSystemException;
+import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
@@ -59,6 +61,16 @@ public final class FailureText {
     text = SYSTEM_CALL.matcher(text).replaceAll("");
     text = CONVERSION.matcher(text).replaceAll("'$1' cannot be used");
     return JAVA_TYPE.matcher(text).replaceAll("is not a number");
+  }
+
+  /** Whether writing failed because the reader has had enough, as with {@code | head}. */
+  public static boolean isClosedPipe(IOException failure) {
+    return String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT).contains("pipe");
+  }
+
+  /** Says that the standard output could not be written. */
+  public static String lostOutput(IOException failure) {
+    return "cannot write to the standard output: " + of(failure);
   }
 
   /** Prints the description, with the stack trace if that is enabled. */

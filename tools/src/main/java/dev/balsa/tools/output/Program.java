@@ -1,10 +1,15 @@
 package dev.balsa.tools.output;
 
 import dev.balsa.server.config.RawArguments;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -64,13 +69,62 @@ public final class Program {
     new HashSet<>(command.getSubcommands().values()).forEach(Program::configureHelp);
   }
 
-  /** Runs a command with UTF-8 output; returns its exit code. */
-  public static int run(CommandLine command, String... arguments) {
+  /** A command whose work is a change of files: it has not failed if only its report is lost. */
+  public interface Action {}
+
+  /**
+   * Runs a command with UTF-8 output; returns its exit code.
+   *
+   * @param failed the exit code if the output cannot be written
+   */
+  public static int run(CommandLine command, int failed, String... arguments) {
     LibraryMessages.configure();
-    PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
+    return run(command, new FileOutputStream(FileDescriptor.out), failed, arguments);
+  }
+
+  /** Like {@link #run(CommandLine, int, String...)}, with another output. */
+  public static int run(CommandLine command, OutputStream output, int failed, String... arguments) {
+    WatchedOutput watched = new WatchedOutput(output);
+    PrintWriter out = new PrintWriter(watched, false, StandardCharsets.UTF_8);
     int exitCode = execute(command.setOut(out), arguments);
     out.flush();
-    return exitCode;
+    if (watched.failure == null || FailureText.isClosedPipe(watched.failure)) {
+      return exitCode;
+    }
+    command
+        .getErr()
+        .println(command.getCommandName() + ": " + FailureText.lostOutput(watched.failure));
+    command.getErr().flush();
+    List<CommandLine> path = command.getParseResult().asCommandLineList();
+    return exitCode != 0 || path.get(path.size() - 1).getCommand() instanceof Action
+        ? exitCode
+        : failed;
+  }
+
+  /** Keeps the reason of a failure, which a PrintWriter drops. */
+  private static final class WatchedOutput extends OutputStream {
+
+    private final OutputStream out;
+    private IOException failure;
+
+    private WatchedOutput(OutputStream out) {
+      this.out = out;
+    }
+
+    @Override
+    public void write(int octet) throws IOException {
+      write(new byte[] {(byte) octet}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
+      try {
+        out.write(bytes, from, length);
+      } catch (IOException e) {
+        failure = e;
+        throw e;
+      }
+    }
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.balsa.tools.output;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 
 /**
  * A table for people.
@@ -10,6 +11,8 @@ import java.util.List;
  * @param rows each with as many cells as there are headings
  */
 public record Table(List<String> columns, List<List<String>> rows) {
+
+  private static final String ASCII_RULE = "+-++";
 
   /** Checks that every row has a cell for every column, and escapes control characters. */
   public Table {
@@ -21,19 +24,42 @@ public record Table(List<String> columns, List<List<String>> rows) {
     rows = rows.stream().map(row -> row.stream().map(ControlCharacters::escape).toList()).toList();
   }
 
+  /** The lines, with borders in ASCII. */
   public List<String> lines() {
+    return lines(false);
+  }
+
+  /**
+   * The lines.
+   *
+   * @param boxes whether the borders are box-drawing characters, as in etcd 3.7
+   */
+  public List<String> lines(boolean boxes) {
     int[] widths = widths();
-    StringBuilder rule = new StringBuilder("+");
-    for (int width : widths) {
-      rule.append("-".repeat(width + 2)).append('+');
+    String bar = boxes ? "│" : "|";
+    List<String> lines = new ArrayList<>();
+    lines.add(rule(widths, boxes ? "┌─┬┐" : ASCII_RULE));
+    lines.add(headings(widths, bar));
+    if (!boxes || !rows.isEmpty()) {
+      lines.add(rule(widths, boxes ? "├─┼┤" : ASCII_RULE));
     }
-    List<String> lines =
-        new ArrayList<>(List.of(rule.toString(), headings(widths), rule.toString()));
     for (List<String> row : rows) {
-      lines.add(cells(row, widths));
+      lines.add(cells(row, widths, bar));
     }
-    lines.add(rule.toString());
+    lines.add(rule(widths, boxes ? "└─┴┘" : ASCII_RULE));
     return lines;
+  }
+
+  /**
+   * @param parts the left end, the line, a crossing and the right end
+   */
+  private static String rule(int[] widths, String parts) {
+    StringJoiner rule =
+        new StringJoiner(parts.substring(2, 3), parts.substring(0, 1), parts.substring(3));
+    for (int width : widths) {
+      rule.add(parts.substring(1, 2).repeat(width + 2));
+    }
+    return rule.toString();
   }
 
   private int[] widths() {
@@ -51,26 +77,28 @@ public record Table(List<String> columns, List<List<String>> rows) {
     return text.codePointCount(0, text.length());
   }
 
-  private String headings(int[] widths) {
-    StringBuilder line = new StringBuilder("|");
+  private String headings(int[] widths, String bar) {
+    StringBuilder line = new StringBuilder(bar);
     for (int i = 0; i < widths.length; i++) {
       int spare = widths[i] - length(columns.get(i));
       line.append(' ')
           .append(" ".repeat(spare / 2))
           .append(columns.get(i))
           .append(" ".repeat(spare - spare / 2))
-          .append(" |");
+          .append(' ')
+          .append(bar);
     }
     return line.toString();
   }
 
-  private static String cells(List<String> row, int[] widths) {
-    StringBuilder line = new StringBuilder("|");
+  private static String cells(List<String> row, int[] widths, String bar) {
+    StringBuilder line = new StringBuilder(bar);
     for (int i = 0; i < widths.length; i++) {
       line.append(' ')
           .append(" ".repeat(widths[i] - length(row.get(i))))
           .append(row.get(i))
-          .append(" |");
+          .append(' ')
+          .append(bar);
     }
     return line.toString();
   }

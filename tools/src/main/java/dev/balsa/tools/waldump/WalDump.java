@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       "0:The whole log was read. A torn tail, which a crash may leave, is reported.",
       "1:The log is damaged; the file and offset are reported.",
-      "2:Invalid usage, or no log found."
+      "2:Invalid usage, no log found, or the output cannot be written."
     },
     footer = {
       "",
@@ -118,7 +118,7 @@ public final class WalDump implements Callable<Integer> {
 
   /** Runs the command and ends the process with its exit code. */
   public static void main(String[] args) {
-    System.exit(Program.run(commandLine(new FileDisk()), args));
+    System.exit(Program.run(commandLine(new FileDisk()), USAGE_ERROR, args));
   }
 
   public static CommandLine commandLine(Disk disk) {

@@ -31,7 +31,7 @@ public final class BalsaCtlRun {
             InputStream.nullInputStream(),
             OutputStream.nullOutputStream(),
             OutputStream.nullOutputStream());
-    return Commands.describe(new BalsaCtl(terminal, List.of()), List.of("--help"));
+    return Commands.describe(new BalsaCtl(terminal), List.of("--help"));
   }
 
   private static Terminal terminal(InputStream in, OutputStream out, OutputStream err) {

@@ -139,6 +139,17 @@ class BalsaCtlTest {
     assertTrue(output.err().contains("./no-such-command"), output.err());
   }
 
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
+  void aWatchEndsIfItsCommandFails() {
+    ok("put", "run/fails", "v");
+    Output output =
+        ctl.balsactl(
+            "", "watch", "run/fails", "--rev=1", "--etcd-output", "--", "sh", "-c", "exit 7");
+    String error = "command [\"sh\" \"-c\" \"exit 7\"] error (exit status 7)\n";
+    assertEquals(new Output(1, "PUT\nrun/fails\nv\n", error), output);
+  }
+
   /** Closes the pipe after some lines, as {@code head} does. */
   private static final class Left extends OutputStream {
     @Override
@@ -197,18 +208,15 @@ class BalsaCtlTest {
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
   void aSignalReleasesTheLockOnlyWhenTheCommandHasEnded(@TempDir Path directory) throws Exception {
     Path running = directory.resolve("running");
-    String job = "touch \"$0\"; while [ -e \"$0\" ]; do sleep 0.05; done";
+    String job = "touch \"$0\"; while [ -e \"$0\" ]; do sleep 0.05; done; exit 7";
     Running holder =
         ctl.start(Map.of(), "", "lock", "job", "--", "sh", "-c", job, running.toString());
     await("the command runs", () -> Files.exists(running));
-    Thread signal = new Thread(() -> holder.terminal().interrupted().complete(null));
-    signal.start();
-    signal.join(500);
+    holder.terminal().interrupted().complete(null);
     assertTrue(ok("get", "job/", "--prefix").startsWith("job/"));
     Files.delete(running);
-    signal.join();
+    assertEquals(7, holder.end().exit());
     assertEquals("", ok("get", "job/", "--prefix"));
-    assertEquals(0, holder.end().exit());
   }
 
   @Test
@@ -219,7 +227,9 @@ class BalsaCtlTest {
     await(
         "the second in the queue",
         () -> ok("get", "gate/", "--prefix").split("gate/", -1).length > 2);
-    next.terminal().interrupted().complete(null);
+    Output stopped = next.interrupt();
+    assertEquals(1, stopped.exit());
+    assertTrue(stopped.err().startsWith("Error: context canceled"), stopped.err());
     await("one in the queue", () -> ok("get", "gate/", "--prefix").split("gate/", -1).length == 2);
     assertEquals(0, holder.interrupt().exit());
   }

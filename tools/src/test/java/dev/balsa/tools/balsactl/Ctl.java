@@ -33,6 +33,11 @@ record Ctl(String endpoint, Clock clock) {
   Running start(Map<String, String> environment, String input, String... arguments) {
     List<String> words = new ArrayList<>(List.of("--endpoints=" + endpoint));
     words.addAll(List.of(arguments));
+    return startExactly(environment, input, words);
+  }
+
+  /** Starts a command whose words or variables name the server themselves. */
+  Running startExactly(Map<String, String> environment, String input, List<String> words) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Terminal terminal =

@@ -70,7 +70,7 @@ class FastCommandPathTest {
       for (int i = 0; i < 3; i++) {
         assertEquals(0, ctl.balsactl("", "put", "k" + i, "v".repeat(50_000 * i)).exit());
       }
-      assertTrue(ctl.balsactl("", "endpoint", "health").err().contains(" is healthy: "));
+      assertTrue(ctl.balsactl("", "endpoint", "health").out().contains(" is healthy: "));
       // etcdctl stores the name itself, not the file's content.
       String file = "@" + Files.writeString(directory.resolve("secret"), "content");
       assertEquals(0, ctl.balsactl("", "put", "named", file).exit());

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>In a script, {@code ''} is an empty argument, {@code ·} a space, and the text after {@code <}
  * the standard input. {@code $lease} is the last lease that was granted, {@code $started} and
  * {@code $unstarted} are members. After {@code ~}, balsactl's output may differ, because it says
- * more.
+ * more or follows etcdctl 3.7.
  */
 @Needs({Program.ETCD, Program.ETCDCTL})
 class SameAsEtcdctlTest {
@@ -46,6 +46,11 @@ class SameAsEtcdctlTest {
 
   /** The same indexes in the plain status: a new Balsa cluster has an entry for its format. */
   private static final Pattern INDEXES = Pattern.compile("(?<=(true|false), \\d), \\d+, \\d+, ");
+
+  /** Fields that balsactl has from etcdctl 3.7, and that Debian's etcdctl lacks. */
+  private static final Pattern SINCE_3_4 =
+      Pattern.compile(
+          "\"(StorageVersion|DBSizeInUse|DBSizeQuota|Downgrade\\w+|HashRevision)\" : .*\n");
 
   private static final Pattern IDS = Pattern.compile("\\b[0-9a-f]{13,16}\\b");
   private static final Pattern TIMES_SIZES_VERSIONS =
@@ -128,7 +133,9 @@ class SameAsEtcdctlTest {
   private static String plain(String command, Output output) {
     String error =
         output.err().lines().filter(each -> !each.startsWith("{")).reduce("", (all, last) -> last);
-    String text = output.out() + error + " " + output.exit();
+    String text =
+        "%s%nerror: %s%nexit: %d"
+            .formatted(SINCE_3_4.matcher(output.out()).replaceAll(""), error, output.exit());
     text = PORTS.matcher(text).replaceAll("<address>");
     text = NUMBERS.matcher(text).replaceAll("\"$1\":<n>");
     text = FIELDS.matcher(text).replaceAll("\"$1\" : <n>");

@@ -99,8 +99,10 @@ class RoundTripTest extends OwnDirectory {
   private static void statusIsEtcdctls(Path file) throws Exception {
     String theirs = Etcdctl.output(0, "snapshot", "status", file.toString(), "-w", "json");
     String ours = UtlRun.ok("snapshot status", file, "-w", "json");
-    String withoutBrace = theirs.substring(0, theirs.length() - 1);
-    assertTrue(ours.startsWith(withoutBrace), () -> ours + " is not " + theirs);
+    String keys = "\"totalKey\":\\d+"; // before 3.6, etcd counts all records instead
+    String withoutBrace = theirs.substring(0, theirs.length() - 1).replaceAll(keys, "");
+    assertTrue(
+        ours.replaceAll(keys, "").startsWith(withoutBrace), () -> ours + " is not " + theirs);
   }
 
   private void backToEtcd(Path file, HeldState balsa) throws Exception {

@@ -1,0 +1,57 @@
+package dev.balsa.tools.balsautl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.embedded.EmbeddedBalsa;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Command lines that are written for etcdutl. */
+class EtcdutlLinesTest {
+
+  @TempDir private static Path directory;
+  private static Path snapshot;
+
+  @BeforeAll
+  static void save() throws IOException {
+    snapshot = directory.resolve("snapshot.db");
+    try (EmbeddedBalsa server = EmbeddedBalsa.builder().start();
+        OutputStream file = Files.newOutputStream(snapshot)) {
+      for (String key : new String[] {"a", "a", "b", "c"}) {
+        server.client().kv().put(key, "v").await();
+      }
+      server.client().kv().delete("b").await();
+      server.client().maintenance().snapshot(file).await();
+    }
+  }
+
+  @Test
+  void flagsMayPrecedeTheCommandAsInTheManualOfKubernetes() {
+    assertTrue(UtlRun.ok("--write-out=table snapshot status", snapshot).contains("| TOTAL KEYS |"));
+    Path data = directory.resolve("restored");
+    String said = UtlRun.ok("--timeout=0 --data-dir", data, "snapshot", "restore", snapshot);
+    assertTrue(said.startsWith(data + " is ready: revision 6, keys: 2"), said);
+  }
+
+  @Test
+  void theStatusCountsKeysAndNotTheirVersions() {
+    String fields = UtlRun.ok("snap stat -w json -w fields", snapshot);
+    assertTrue(
+        fields.contains("\"Revision\" : 6\n\"Keys\" : 2\n".replace("\n", System.lineSeparator())),
+        fields);
+    assertTrue(UtlRun.ok("--etcd-output hashkv -wtable", snapshot).startsWith("┌─"));
+  }
+
+  @Test
+  void versionHelpAndCompletionAreCommands() {
+    assertTrue(UtlRun.ok("version").endsWith("API version: 3.7"));
+    assertEquals(UtlRun.ok("snapshot status --help"), UtlRun.ok("help snapshot status"));
+    assertTrue(UtlRun.ok("completion bash").contains("--bump-revision"));
+  }
+}
