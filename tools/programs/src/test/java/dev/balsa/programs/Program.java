@@ -23,6 +23,7 @@ public enum Program {
   CURL("curl"),
   ETCD("etcd-server"),
   ETCDCTL("etcd-client"),
+  ETCDUTL(""),
   GCC("gcc"),
   GIT("git"),
   GO("golang-go"),

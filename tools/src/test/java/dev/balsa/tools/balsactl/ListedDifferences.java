@@ -1,0 +1,131 @@
+package dev.balsa.tools.balsactl;
+
+import dev.balsa.programs.Etcdctl.Output;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Compares results as scripts see them, apart from what differences.md lists. */
+final class ListedDifferences {
+
+  /** What differs between two runs of the same program, too. */
+  private static final List<Pattern> VARYING =
+      List.of(
+          Pattern.compile("[0-9.]+(ns|µs|ms|s)\\b(?!\\))|remaining\\(\\d+s\\)|[0-9.]+ kB|\\d+%"),
+          Pattern.compile(
+              "\"(TTL|ttl|dbSize\\w*|DBSize\\w*|raft\\w*Index|Raft\\w*Index)\" ?: ?\\d+"),
+          Pattern.compile("(?<=false[ ,│]{1,20}\\d[ ,│]{1,20})\\d+[ ,│]+\\d+"),
+          Pattern.compile("\\b[0-9a-f]{13,20}\\b|(?<=[│─]) +|─+| +(?=│)|(?<=Member) +"));
+
+  /** The messages that scripts look for. */
+  private static final Pattern PHRASE =
+      Pattern.compile(
+          "etcdserver: [a-z][a-zA-Z:, ]*[a-z]|context (deadline exceeded|canceled)|is unhealthy"
+              + "|unhealthy cluster|watch was canceled|not supported as output format");
+
+  /** Errors that cobra reports before the command runs. */
+  private static final Pattern WRONG_USAGE =
+      Pattern.compile("Usage:|--help' for usage|strconv.ParseInt");
+
+  /** Lines that earlier releases accept, although etcdctl refuses them. */
+  private static final Pattern STILL_ACCEPTED =
+      Pattern.compile(
+          "conflicting environment variable|unknown shorthand flag: '\\d'|is only for `--write-out"
+              + "|`--keys-only` and `--count-only`|getMin\\w+Rev|marshal unsupported for type"
+              + "|invalid argument \"\" for .*ParseBool|not supported as output format"
+              + "|unsupported output format|needs 1 argument and input from stdin"
+              + "|empty password|error reading watch request line");
+
+  /** Lines that etcd's tools accept in part, or with a value that they ignore. */
+  private static final Pattern REFUSED =
+      Pattern.compile(
+          "surplus|Unmatched argument|needs 1 argument and input|needs one argument as key"
+              + "|bad number of arguments|as its argument|unknown command|no password was given"
+              + "|set by an environment variable|expected a duration");
+
+  private ListedDifferences() {}
+
+  static String withoutVarying(String text) {
+    for (Pattern varying : VARYING) {
+      text = varying.matcher(text).replaceAll("#");
+    }
+    return text;
+  }
+
+  /** Whether balsactl is known to end this line otherwise, so that nothing can be compared. */
+  static boolean endsOtherwise(GeneratedLine line, Output etcd, Output ours) {
+    boolean wrongUsage = ours.exit() == 128 || ours.exit() == 2;
+    boolean inTransaction =
+        etcd.err().contains("invalid txn request")
+            && Pattern.compile("\\s['\"]?-\\d|--[a-z-]+=['\"]?\\s").matcher(etcd.err()).find();
+    boolean repeatedUrls =
+        line.words().stream().filter(word -> word.startsWith("--peer-urls")).count() > 1;
+    boolean needsLess =
+        line.command().equals("endpoint health")
+            ? etcd.toString().contains("user name is empty")
+            : line.command().equals("auth enable") && etcd.err().contains("already exists");
+    return repeatedUrls
+        || needsLess
+        || (line.command().matches("snapshot (status|restore)|hashkv") && isStricter(etcd, ours))
+        || (line.command().startsWith("lease") && line.toString().contains("protobuf"))
+        || namesAnotherMistake(etcd, ours)
+        || (etcd.exit() != 0 && (STILL_ACCEPTED.matcher(etcd.err()).find() || inTransaction))
+        || (wrongUsage && etcd.exit() != ours.exit() && REFUSED.matcher(ours.err()).find())
+        || (wrongUsage && etcd.exit() == 1 && WRONG_USAGE.matcher(etcd.err()).find());
+  }
+
+  /** balsautl has one exit code for wrong usage, and takes no empty file for a store. */
+  private static boolean isStricter(Output etcd, Output ours) {
+    boolean bothRefuse = etcd.exit() == 128 || etcd.exit() == 4;
+    return (ours.exit() == 2 && (bothRefuse || ours.err().contains("'--write-out'")))
+        || (etcd.exit() == 0 && ours.err().contains("the file has only 0 bytes"));
+  }
+
+  /** Whether both programs refuse a line with several mistakes, each for another one. */
+  private static boolean namesAnotherMistake(Output etcd, Output ours) {
+    Matcher theirs = Pattern.compile("Error: (.{0,16})").matcher(etcd.err());
+    return List.of(3, 4, 128).contains(etcd.exit())
+        && List.of(3, 4, 128).contains(ours.exit())
+        && theirs.find()
+        && !ours.err().contains(theirs.group(1));
+  }
+
+  /** The name of what differs; null if nothing does. */
+  static String difference(GeneratedLine line, Output etcd, Output ours) {
+    boolean stoppedWatch = line.command().matches("watch|lease keep-alive") && etcd.exit() == 143;
+    if (ours.exit() != (stoppedWatch ? 0 : etcd.exit())) {
+      return "exit code";
+    } else if (!comparable(line, etcd.out()).equals(comparable(line, ours.out()))) {
+      return "standard output";
+    }
+    String said =
+        etcd.err()
+            .replaceAll(
+                "(?m)^(\\{\"level\"|\\S+\\t(info|warn)\\t|Warning: Keys between|stty: ).*\n", "");
+    for (Matcher phrase = PHRASE.matcher(said); phrase.find(); ) {
+      if (!ours.err().contains(phrase.group())) {
+        return "phrase " + phrase.group();
+      }
+    }
+    return said.isEmpty() == ours.err().isEmpty() ? null : "standard error";
+  }
+
+  /** The standard output, without what varies or is listed. */
+  static String comparable(GeneratedLine line, String out) {
+    String text = withoutVarying(out);
+    text = text.replaceAll("(Type p|P)assword( of .*)?: \n", "");
+    if (line.command().equals("snapshot restore")) {
+      return "";
+    } else if (line.command().equals("watch")) {
+      return text.replaceAll(
+          "\"Header\":\\{.*?}|\"(ClusterID|MemberID|RaftTerm|Revision)\" .*\n", "");
+    } else if (line.command().matches("elect|lock")) {
+      return text.replaceAll("\"key\":\"[^\"]*\"|(\\\\x..){16}", "#");
+    } else if (line.command().matches("member .*|endpoint health|lease list")) {
+      return String.join(
+          "\n",
+          text.lines().flatMap(Pattern.compile("[,{}\"\\[\\]]")::splitAsStream).sorted().toList());
+    }
+    return text;
+  }
+}
