@@ -56,6 +56,12 @@ final class MemberListener implements NodeListener {
     this.stop = stop;
   }
 
+  /**
+   * The server reports the cause when it stops, and some causes, such as a removal, are no errors.
+   */
+  @Override
+  public void onFailure(Throwable cause) {}
+
   /** These log lines tell the operator who led when, and how long an election took. */
   @Override
   public void onRoleChange(SoftState state, long term) {

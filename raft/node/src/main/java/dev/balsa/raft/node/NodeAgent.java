@@ -13,6 +13,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -41,6 +42,7 @@ final class NodeAgent<V> implements Agent {
   private final MessageGuard guard;
   private final NodeListener listener;
   private final RemovedMemberExit removedMemberExit;
+  private final BooleanSupplier hasFailed;
   private final Consumer<Throwable> onFailure;
 
   private final ProposalFlow proposals;
@@ -81,6 +83,7 @@ final class NodeAgent<V> implements Agent {
     this.inbox = node.inbox();
     this.pending = node.pending();
     this.status = node.status();
+    this.hasFailed = node.hasFailed();
     this.onFailure = node.onFailure();
     this.log = log;
     this.apply = apply;
@@ -140,6 +143,10 @@ final class NodeAgent<V> implements Agent {
 
   @Override
   public int doWork(long nowNanos) {
+    if (hasFailed.getAsBoolean()) {
+      withdraw();
+      return 0;
+    }
     int work = takeDurable();
     work += handleNotices();
     work += inbox.drainEvents(this::handleEvent, MAX_EVENTS_PER_TURN);
@@ -160,6 +167,19 @@ final class NodeAgent<V> implements Agent {
     }
     // What a tick leads to was done above, and needs no further turn.
     return log.endTurn(ticked || work > 0) ? work + 1 : work;
+  }
+
+  /**
+   * Ends what waits, instead of running Raft. A node that can no longer apply or write would
+   * otherwise keep its leadership, or win it back.
+   */
+  private void withdraw() {
+    NodeStatus last = status.get();
+    if (last.leaderId() != 0) {
+      status.set(
+          new NodeStatus(last.term(), 0, last.committedIndex(), false, last.learner(), false));
+    }
+    endQueries();
   }
 
   private int takeDurable() {
@@ -408,6 +428,9 @@ final class NodeAgent<V> implements Agent {
 
   @Override
   public long deadlineNanos() {
+    if (hasFailed.getAsBoolean()) {
+      return Long.MAX_VALUE;
+    }
     return Math.min(tickNanos(), Math.min(schedule.deadlineNanos(), reads.deadlineNanos()));
   }
 
@@ -428,12 +451,16 @@ final class NodeAgent<V> implements Agent {
 
   @Override
   public void onClose() {
+    CloseSteps.runAll(this::endQueries, () -> pending.failAll(Failure.STOPPED));
+  }
+
+  /** Ends all requests other than proposals. */
+  private void endQueries() {
     CloseSteps.runAll(
         reads::close,
         () -> CloseSteps.drain(inbox::pollNotice, this::refuse),
         transfers::close,
-        statusRequests::close,
-        () -> pending.failAll(Failure.STOPPED));
+        statusRequests::close);
   }
 
   private void refuse(NodeInbox.Event notice) {

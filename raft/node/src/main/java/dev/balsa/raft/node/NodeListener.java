@@ -64,6 +64,11 @@ public interface NodeListener {
    */
   default void onRemoved() {}
 
+  /** Called once if the node fails, on the thread that has failed. By default, logs the cause. */
+  default void onFailure(Throwable cause) {
+    log(Level.ERROR, "the Raft node has failed, and must be closed", cause);
+  }
+
   /**
    * Logs an event, by default with {@link System#getLogger}. Any thread.
    *
@@ -71,6 +76,7 @@ public interface NodeListener {
    * @param fields names and values, alternating
    */
   default void log(Level level, String message, Throwable cause, Object... fields) {
-    System.getLogger(RaftNode.class.getName()).log(level, message + " " + List.of(fields), cause);
+    String line = fields.length == 0 ? message : message + " " + List.of(fields);
+    System.getLogger(RaftNode.class.getName()).log(level, line, cause);
   }
 }

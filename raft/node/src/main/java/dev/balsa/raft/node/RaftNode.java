@@ -37,6 +37,10 @@ public final class RaftNode<R, V> implements AutoCloseable {
       new NodeThreads.Wakers(new Waker(), new Waker(), new Waker());
   private final Runnable wakeNode = wakers.node()::wake;
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+
+  /** Set before anything can learn that the node has failed; null until then. */
+  private final AtomicReference<Throwable> firstCause = new AtomicReference<>();
+
   private final AtomicBoolean closed = new AtomicBoolean();
   private final NodeContext<R, V> context;
   private final PendingRequests<R> pending;
@@ -51,6 +55,7 @@ public final class RaftNode<R, V> implements AutoCloseable {
   /** Null until the agents run. */
   private volatile AgentHandle threads;
 
+  private volatile NodeListener listener = new NodeListener() {};
   private volatile boolean stopped;
 
   private RaftNode(
@@ -75,6 +80,7 @@ public final class RaftNode<R, V> implements AutoCloseable {
             pending,
             status,
             new AtomicLong(),
+            () -> firstCause.get() != null,
             this::fail);
     wal = new WalAgent(log, environment, wakeNode, this::fail);
     apply = new ApplyAgent<>(context, restored, wakers.apply());
@@ -101,6 +107,7 @@ public final class RaftNode<R, V> implements AutoCloseable {
     if (threads != null || closed.get()) {
       throw new IllegalStateException("a node can be started only once");
     }
+    this.listener = listener;
     NodeEnvironment environment = context.environment();
     inbound.started(
         new SnapshotProvider(
@@ -147,7 +154,7 @@ public final class RaftNode<R, V> implements AutoCloseable {
 
           @Override
           public void onFailure(Failure reason) {
-            future.completeExceptionally(new RequestFailedException(reason));
+            future.completeExceptionally(exceptionFor(reason));
           }
         });
     return future;
@@ -185,9 +192,12 @@ public final class RaftNode<R, V> implements AutoCloseable {
     CompletableFuture<V> future = new CompletableFuture<>();
     read(
         ReadCallback.of(
-            future::complete,
-            reason -> future.completeExceptionally(new RequestFailedException(reason))));
+            future::complete, reason -> future.completeExceptionally(exceptionFor(reason))));
     return future;
+  }
+
+  private RequestFailedException exceptionFor(Failure reason) {
+    return new RequestFailedException(reason, reason == Failure.STOPPED ? firstCause.get() : null);
   }
 
   /** As {@link #read()}, with a callback. */
@@ -296,11 +306,19 @@ public final class RaftNode<R, V> implements AutoCloseable {
     return failure;
   }
 
-  /** Refuses all pending and further requests, and completes {@link #failure}. */
+  /**
+   * Refuses all pending and further requests, and completes {@link #failure}. The node takes no
+   * more part in consensus, so the others treat it as crashed.
+   */
   public void fail(Throwable cause) {
+    boolean isFirst = firstCause.compareAndSet(null, cause);
     stopped = true;
-    failure.complete(cause);
+    failure.complete(firstCause.get());
+    wakeNode.run();
     pending.failAll(Failure.STOPPED);
+    if (isFirst) {
+      listener.onFailure(cause);
+    }
   }
 
   /** Stops the threads and closes the log; pending requests fail with {@link Failure#STOPPED}. */

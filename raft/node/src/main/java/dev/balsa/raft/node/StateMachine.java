@@ -10,9 +10,9 @@ import java.util.function.Consumer;
  * the same state on every member. It also keeps the list of members, so that it can judge changes
  * of it.
  *
- * <p>Methods are called on the apply thread unless they say otherwise. An exception stops the node,
- * except an {@link IOException} from a snapshot. A state machine that needs more can also implement
- * {@link ApplyHooks} and {@link SnapshotHooks}.
+ * <p>Methods are called on the apply thread unless they say otherwise. An exception {@linkplain
+ * RaftNode#fail fails the node}, except an {@link IOException} from a snapshot. A state machine
+ * that needs more can also implement {@link ApplyHooks} and {@link SnapshotHooks}.
  *
  * @param <R> the result of a command
  * @param <V> an immutable view of the state, for reads

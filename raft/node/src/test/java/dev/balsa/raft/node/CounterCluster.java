@@ -88,7 +88,9 @@ final class CounterCluster implements Transport, AutoCloseable {
 
   @Override
   public boolean isConnected(long memberId) {
-    return nodes.containsKey(memberId) && !node(memberId).isStopped();
+    // As on a network, a node that has failed can still be reached.
+    RaftNode<Long, Long> node = node(memberId);
+    return node != null && (!node.isStopped() || node.failure().isDone());
   }
 
   @Override
