@@ -1,9 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.api.GrpcProviders;
 import dev.balsa.api.GrpcVersions;
 import io.grpc.ChannelCredentials;
-import io.grpc.LoadBalancerProvider;
-import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 
@@ -13,16 +12,11 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
  * <p>These only work together in the same version, but Maven may select several. If another library
  * depends on an older gRPC, the core may be in that version and the client's transport in a newer
  * one that does not fit. Such a library brings a matching transport, which the client then uses.
- * And in a fat jar that was built without merging the service files, the registration of the {@code
- * pick_first} load balancer is missing.
  */
 final class GrpcCompatibility {
 
   private static final String CORE = "io.grpc.internal.GrpcUtil";
   private static final String OTHER_TRANSPORT = "io.grpc.netty.NettyChannelBuilder";
-  private static final String FIRST_ADDRESS = "pick_first";
-  private static final String FIRST_ADDRESS_CLASS =
-      "io.grpc.internal.PickFirstLoadBalancerProvider";
 
   private GrpcCompatibility() {}
 
@@ -56,23 +50,8 @@ final class GrpcCompatibility {
     }
   }
 
-  /** Registers the load balancer that is missing if the service files are lost. */
+  /** Registers the providers that are missing if service files are lost. */
   static void complete() {
-    LoadBalancerRegistry registry = LoadBalancerRegistry.getDefaultRegistry();
-    if (registry.getProvider(FIRST_ADDRESS) != null) {
-      return;
-    }
-    try {
-      registry.register(
-          Class.forName(FIRST_ADDRESS_CLASS)
-              .asSubclass(LoadBalancerProvider.class)
-              .getDeclaredConstructor()
-              .newInstance());
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(
-          "gRPC's service files are missing: merge META-INF/services when you build a"
-              + " shaded jar",
-          e);
-    }
+    GrpcProviders.registerMissing();
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.api.GrpcProviders;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.bootstrap.ClientEndpoints;
@@ -125,6 +126,7 @@ public final class BalsaServer implements AutoCloseable {
       CompletableFuture<Void> cancelled,
       boolean standalone)
       throws IOException {
+    GrpcProviders.registerMissing();
     SupervisedEnvironment supervised = new SupervisedEnvironment(platform.environment());
     ServerComponents components =
         new ServerComponents(platform.withEnvironment(supervised), supervised, cancelled);

@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -27,6 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -175,23 +179,29 @@ class OtherVersionsTest {
     assertTrue(output.contains(SmallApplication.DONE), output);
   }
 
-  /** Simulates a merged jar in which only the last of several service files survived. */
+  /** Simulates a merged jar in which the service files of some of gRPC's jars were overwritten. */
   private static final class ServiceFilesLost extends LastingLoader {
 
-    private ServiceFilesLost(String path) {
+    private final Pattern lost;
+
+    /**
+     * @param lost matches the URLs of the files that are lost
+     */
+    private ServiceFilesLost(String path, String lost) {
       super(path);
+      this.lost = Pattern.compile(lost);
     }
 
     @Override
     public Enumeration<URL> getResources(String name) throws IOException {
       return Collections.enumeration(
           Collections.list(super.getResources(name)).stream()
-              .filter(each -> !name.startsWith("META-INF/services/io.grpc") || !isOfCore(each))
+              .filter(each -> !name.startsWith("META-INF/services/io.grpc") || !isLost(each))
               .toList());
     }
 
-    private static boolean isOfCore(URL resource) {
-      return resource.toString().contains("/grpc-core-");
+    private boolean isLost(URL resource) {
+      return lost.matcher(resource.toString()).find();
     }
   }
 
@@ -199,7 +209,7 @@ class OtherVersionsTest {
   void theClientRunsWhereServiceFilesWereLostAndLeavesNoEventLoop() throws Exception {
     String path = String.join(File.pathSeparator, ownClassPath());
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start();
-        URLClassLoader loader = new ServiceFilesLost(path)) {
+        URLClassLoader loader = new ServiceFilesLost(path, "/grpc-core-")) {
       Object output =
           loader
               .loadClass(SmallApplication.class.getName())
@@ -208,6 +218,20 @@ class OtherVersionsTest {
       assertEquals("hello", output);
       // Threads that need a class after the class loader is closed would fail.
       assertEquals(List.of(), eventLoopsOf(loader));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/grpc-core-", "/grpc-(util|netty-shaded)-.*(Resolver|Balancer)Provider"})
+  @Tag("extended")
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a Unix domain socket")
+  void aClusterFormsWhicheverServiceFilesWereLost(String lost, @TempDir Path directory)
+      throws Exception {
+    String path = String.join(File.pathSeparator, ownClassPath());
+    try (URLClassLoader loader = new ServiceFilesLost(path, lost)) {
+      Method main =
+          loader.loadClass(ClusterApplication.class.getName()).getMethod("main", String[].class);
+      assertDoesNotThrow(() -> main.invoke(null, (Object) new String[] {directory.toString()}));
     }
   }
 

@@ -41,6 +41,11 @@ class OutsideApplicationsTest {
   }
 
   @Test
+  void aPlainApplicationFoundsAClusterHoweverItIsPackaged() throws Exception {
+    assertSucceeds("../bin/packaging");
+  }
+
+  @Test
   void theTestKitLeavesAnApplicationsLibrariesAlone() throws Exception {
     assertSucceeds("../bin/test-dependency");
   }

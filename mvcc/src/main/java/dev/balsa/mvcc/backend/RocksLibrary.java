@@ -51,6 +51,13 @@ final class RocksLibrary {
     try {
       NativeLibraryLoader.getInstance()
           .loadLibrary(candidateDirectory.map(Path::toString).orElse("nowhere"));
+    } catch (IllegalCallerException e) {
+      Module module = RocksDB.class.getModule();
+      throw new MvccException(
+          Kind.STORAGE,
+          "the JVM denies the storage engine native access: start it with --enable-native-access="
+              + (module.isNamed() ? module.getName() : "ALL-UNNAMED"),
+          e);
     } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
       String file = Environment.getJniLibraryFileName("rocksdb");
       if (RocksDB.class.getResource("/" + file) == null) {

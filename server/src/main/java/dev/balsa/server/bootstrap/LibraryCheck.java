@@ -2,6 +2,7 @@ package dev.balsa.server.bootstrap;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import dev.balsa.api.GrpcProviders;
 import dev.balsa.api.GrpcVersions;
 import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.backend.RocksVersion;
@@ -38,6 +39,7 @@ public final class LibraryCheck {
     if (conflict.isPresent()) {
       throw new IllegalStateException(conflict.get());
     }
+    GrpcProviders.registerMissing(); // an application may build channels before its member starts
   }
 
   /** In balsa-testkit, the server needs the client's classes that use the relocated protobuf. */
