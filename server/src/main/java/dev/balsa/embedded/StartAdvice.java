@@ -16,17 +16,6 @@ final class StartAdvice {
 
   private static final long DELAY_SECONDS = 10;
 
-  private static final String ALONE =
-      "To run one instance alone, use join(\"127.0.0.1\").voters(1) (Spring Boot:"
-          + " balsa.embedded.join=127.0.0.1 and balsa.embedded.voters=1, or @WithBalsa in a test)."
-          + " Instances whose directories do not outlast them need temporaryDirectory(). ";
-
-  private static final String TOGETHER =
-      "Instances must start in parallel and find each other before they are ready: on Kubernetes,"
-          + " set publishNotReadyAddresses: true in the headless Service.";
-  private static final String ASYNC =
-      " Use startAsync() (balsa.embedded.async=true) to answer probes meanwhile.";
-
   private StartAdvice() {}
 
   /** Starts a member that joins, and adds advice to the log and to a start timeout. */
@@ -37,8 +26,7 @@ final class StartAdvice {
       settings.startAll(List.of(member));
     } catch (UncheckedIOException e) {
       if (String.valueOf(e.getMessage()).contains("within the start timeout")) {
-        throw new UncheckedIOException(
-            e.getMessage() + ". " + advice(member) + (async ? "" : ASYNC), e.getCause());
+        throw new UncheckedIOException(e.getMessage() + ". " + advice(member, async), e.getCause());
       }
       throw e;
     } finally {
@@ -53,21 +41,23 @@ final class StartAdvice {
         Log.write(
             log,
             System.Logger.Level.WARNING,
-            member.name() + " is not ready yet. " + advice(member) + (async ? "" : ASYNC));
+            member.name() + " is not ready yet. " + advice(member, async));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** A member that has data cannot run alone. */
-  private static String advice(EmbeddedMember member) {
+  private static String advice(EmbeddedMember member, boolean async) {
+    return AdviceText.of(StartAdvice.class.getClassLoader(), System.getenv())
+        .forStart(hasData(member), async);
+  }
+
+  private static boolean hasData(EmbeddedMember member) {
     try {
-      return Wal.exists(member.storage().disk(), member.config().walDir())
-          ? TOGETHER
-          : ALONE + TOGETHER;
+      return Wal.exists(member.storage().disk(), member.config().walDir());
     } catch (IOException unreadable) { // the start reports that
-      return TOGETHER;
+      return true;
     }
   }
 }

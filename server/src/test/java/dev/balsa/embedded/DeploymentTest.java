@@ -77,7 +77,7 @@ class DeploymentTest {
     String message =
         assertThrows(RuntimeException.class, instances.get(0).ready().toCompletableFuture()::join)
             .getMessage();
-    assertTrue(message.contains("publishNotReadyAddresses"), message);
+    assertTrue(message.contains("start in parallel"), message);
     assertFalse(message.contains("loses the data") || message.contains("async"), message);
   }
 
@@ -89,10 +89,10 @@ class DeploymentTest {
         assertThrows(UncheckedIOException.class, alone.startTimeout(Duration.ofMillis(100))::start)
             .getMessage();
     for (String remedy :
-        List.of(
-            "join(\"127.0.0.1\").voters(1)", "temporaryDirectory()", "publishNotReadyAddresses")) {
+        List.of("join(\"127.0.0.1\").voters(1)", "temporaryDirectory()", "start in parallel")) {
       assertTrue(message.contains(remedy), message);
     }
+    assertFalse(message.contains("Spring"), message);
     instances.add(alone.startTimeout(Duration.ofMinutes(1)).join("127.0.0.1").voters(1).start());
     assertEquals(2, instances.get(0).client().kv().put("a", "1").await().revision());
   }

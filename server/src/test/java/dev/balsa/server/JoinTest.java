@@ -106,6 +106,7 @@ class JoinTest extends ServerCluster {
     String refusal = failureOf("b").getMessage();
     assertTrue(refusal.contains("--balsa-voters is 3, but the cluster has 1"), refusal);
     assertTrue(refusal.contains("balsactl cluster set-voters 3"), refusal);
+    assertTrue(refusal.contains("ClusterAdmin.setVoters(3)"), refusal);
     assertEquals(1, cluster("a").members().size());
 
     start("b", 1);

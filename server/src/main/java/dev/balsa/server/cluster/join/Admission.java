@@ -114,8 +114,8 @@ final class Admission {
         && request.getVotersGiven()
         && voters != state.voters()
         && voters != context.config().voters()) {
-      return "--balsa-voters is %d, but the cluster has %d; correct the flag, or run balsactl cluster set-voters %d"
-          .formatted(voters, state.voters(), voters);
+      return "--balsa-voters is %d, but the cluster has %d; correct the flag, or run balsactl cluster set-voters %d (in Java: ClusterAdmin.setVoters(%d))"
+          .formatted(voters, state.voters(), voters, voters);
     }
     return "";
   }

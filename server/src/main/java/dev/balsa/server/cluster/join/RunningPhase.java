@@ -250,8 +250,8 @@ final class RunningPhase implements Phase {
       int voters = context.config().voters();
       if (context.config().votersGiven() && voters != state.voters()) {
         LOG.warn(
-            "ignoring --balsa-voters=%d: the cluster has stored %d; to change that, run balsactl cluster set-voters %d"
-                .formatted(voters, state.voters(), voters));
+            "ignoring --balsa-voters=%d: the cluster has stored %d; to change that, run balsactl cluster set-voters %d (in Java: ClusterAdmin.setVoters(%d))"
+                .formatted(voters, state.voters(), voters, voters));
       }
     }
   }
