@@ -95,7 +95,7 @@ public final class Examples {
 
   /** Adds the Java code blocks in a section of a page. */
   public Examples addBlocks(Path page, String section) {
-    all(Pattern.compile("(?s)```java\\n(.*?)\\n```"), section(page, section))
+    all(Pattern.compile("(?s)```java\\n(.*?)\\n *```"), section(page, section))
         .forEach(each -> add(page, each));
     return this;
   }

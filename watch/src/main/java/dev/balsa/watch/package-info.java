@@ -11,13 +11,12 @@
  * WatchStream stream = hub.open(sink);          // sink: sends the messages
  * stream.create(WatchRequest.of(key, rangeEnd)); // -> created message, then events
  *
+ * store.beginBatch();
+ * ApplyResult put = store.apply(Op.Put.of(key, value));
  * store.commitBatch(index, term);
- * for (AppliedEntry applied : batch) {           // every revision, in order
- *   hub.publish(applied.events(), applied.eventRevision());
- * }
- * while (hub.doWork() > 0) {                     // limited work per call
- *   ...
- * }
+ * hub.publish(put.events(), put.revision());     // every revision, in order
+ * while (hub.doWork() > 0) {}                    // limited work per call
+ *
  * stream.onReady();                              // when the sink is ready again
  * hub.tick(nowMillis);                           // periodically, for progress messages
  * hub.restored();                                // after a snapshot has replaced the store's state

@@ -56,14 +56,30 @@ class SchedulerSourcesTest {
                 + " Duration ttl; LeaderWork.Work work; KeyRange range; Txn txn;"
                 + " java.util.function.Function<Stm.Tx, String> function;");
     examples.addColumn(PAGE, "If you know Curator, Hazelcast, Redisson or Quartz", 3);
-    assertEquals(8, examples.size());
+    examples.addBlocks(PAGE, "Growing to five voters").addBlocks(PAGE, "Logs");
+    assertEquals(10, examples.size());
     assertEquals("", examples.mistakes());
 
     Examples withOwnImports = new Examples(List.of(), "");
     withOwnImports.addBlocks(PAGE, "Start");
     withOwnImports.addBlocks(PAGE, "When the member fails");
-    assertEquals(2, withOwnImports.size());
+    withOwnImports.addBlocks(PAGE, "Metrics");
+    assertEquals(3, withOwnImports.size());
     assertEquals("", withOwnImports.mistakes());
+  }
+
+  @Test
+  @Tag("extended")
+  void thePlainJavaOfTheDeploymentPageAndTheRunbookCompiles() {
+    Examples examples =
+        new Examples(
+            List.of("dev.balsa.embedded.*", "java.nio.file.Path", "java.util.concurrent.TimeUnit"),
+            "EmbeddedBalsa balsa;");
+    examples.addBlocks(PAGE.resolveSibling("deploying.md"), "On a laptop");
+    examples.addBlocks(PAGE.resolveSibling("deploying.md"), "On Kubernetes");
+    examples.addBlocks(PAGE.resolveSibling("embedded-runbook.md"), "Prepare");
+    assertEquals(5, examples.size());
+    assertEquals("", examples.mistakes());
   }
 
   @Test

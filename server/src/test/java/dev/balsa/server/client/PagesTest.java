@@ -68,6 +68,16 @@ class PagesTest {
   }
 
   @Test
+  void theExampleOfTheWatchLibraryCompilesWithoutTheServer() {
+    Examples examples =
+        new Examples(
+            List.of("dev.balsa.mvcc.*", "dev.balsa.watch.*"),
+            "Store store; WatchSink sink; byte[] key, rangeEnd, value; long index, term, nowMillis;");
+    examples.addJavadoc(ROOT.resolve("watch/src/main/java/dev/balsa/watch/package-info.java"));
+    assertCompile(examples, 1);
+  }
+
+  @Test
   void classJavadocExamplesCompile() {
     Examples examples = new Examples(IMPORTS, PROGRAM);
     examples.addJavadocBelow(CLIENT);
