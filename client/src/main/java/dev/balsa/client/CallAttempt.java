@@ -50,6 +50,10 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
 
   private final Q request;
   private final WriteId writeId;
+
+  /** Whether the request is one of the ordinary writes, whose latencies are comparable. */
+  private final boolean logged;
+
   private final long sentAt;
   private final RestoreDetector.Position before;
   private volatile boolean answering;
@@ -70,6 +74,7 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
     this.request = request;
     sentAt = calls.endpoints().clock().now();
     writeId = identity == null ? null : identity.id();
+    logged = identity != null;
     before = writeId == null ? calls.restores().position() : identity.before();
     this.calls = calls;
     this.connection = connection;
@@ -91,17 +96,17 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
   /**
    * Sends the request. An embedded member may answer before this returns.
    *
-   * @param trace whether {@link #mayHaveArrived} has to be exact
+   * @param write whether it is a write, for which {@link #mayHaveArrived} has to be exact
    */
-  final void send(MethodDescriptor<Q, A> method, Metadata headers, boolean trace) {
-    traced = trace;
+  final void send(MethodDescriptor<Q, A> method, Metadata headers, boolean write) {
+    traced = write;
     CallOptions options = connection.requestOptions();
     options = writeId == null ? options : options.withOption(WriteIdInterceptor.ID, writeId);
     ClientCall<Q, A> call = null;
     try {
       call =
           connection.newRequest(
-              method, trace ? options.withStreamTracerFactory(new Tracer()) : options);
+              method, write ? options.withStreamTracerFactory(new Tracer()) : options);
       call.start(this, headers);
       call.request(2);
       call.sendMessage(request);
@@ -137,6 +142,9 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
   private void monitor() {
     calls.deadlines().add(this);
     connection.requestSent();
+    if (connection.requestLimit().isReachedAfterRequest() && calls.tickets().areUnsupported()) {
+      connection.drain();
+    }
     if (!state.compareAndSet(SENDING, MONITORED)) {
       stopMonitoring();
     } else if (calls.isClosed()) {
@@ -219,6 +227,7 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
   @Override
   public final void onHeaders(Metadata headers) {
     answering = true;
+    connection.requestLimit().received(headers);
   }
 
   @Override
@@ -234,6 +243,7 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
     try {
       if (RetryDecision.hasArrived(status)) {
         connection.health().messageArrived();
+        connection.requestLimit().received(trailers); // an error may have no other headers
       }
       if (status.isOk() && response != null) {
         observe();
@@ -248,6 +258,9 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
 
   private void observe() {
     ConnectionHealth health = connection.health();
+    if (logged) {
+      calls.endpoints().clock().writeAnswered(sentAt);
+    }
     ResponseFacts facts = ResponseFacts.of(request, response);
     if (facts != null) {
       calls.restores().observe(before, facts);

@@ -44,10 +44,14 @@ final class CallFailures {
         : last;
   }
 
-  /** A lease whose id the client has not learnt does not count: it has no keys, and expires. */
+  /**
+   * Whether a failed attempt may have had an effect; only a member can deny that. A lease whose id
+   * the client has not learnt does not count: it has no keys, and expires.
+   */
   static boolean mayHaveBeenExecuted(
       Object request, RetryDecision decision, Status status, Metadata trailers) {
     return decision.advice() == RetryDecision.Advice.UNKNOWN
+        || (decision.advice() == RetryDecision.Advice.FINAL && !MemberErrors.isFromMember(status))
         || RetryDecision.isResponseError(status)
         || (NoEffectTrailer.isMissing(status, trailers) && !(request instanceof LeaseGrantRequest));
   }

@@ -37,6 +37,7 @@ final class ClientRuntime {
   private final EndpointPool endpoints;
   private final TokenCache tokens;
   private final WriteTickets tickets;
+  private final WriteOrder writeOrder = new WriteOrder(this);
   private final RestoreDetector restores;
   private final ImmediateReplies immediateReplies = new ImmediateReplies(this);
   private final RequestQueue requestQueue;
@@ -65,6 +66,7 @@ final class ClientRuntime {
         new EndpointPool(
             settings, timer, tokens::current, restores::contactLost, tokens::markSuspect);
     endpoints.supervise(deadlines);
+    endpoints.afterEachTick(writeOrder::tick);
   }
 
   /** Sends a request to any server. */
@@ -236,6 +238,10 @@ final class ClientRuntime {
     return tickets;
   }
 
+  WriteOrder writeOrder() {
+    return writeOrder;
+  }
+
   TokenCache tokens() {
     return tokens;
   }
@@ -336,6 +342,7 @@ final class ClientRuntime {
 
   void close() {
     endpoints.close();
+    writeOrder.wakeAll();
     deadlines.expireAll();
     timer.close();
     pauses.forEach(Pause::run);

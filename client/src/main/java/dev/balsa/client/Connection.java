@@ -37,6 +37,7 @@ final class Connection {
   private final CallOptions requestOptions;
   private final CallOptions streamOptions;
   private final ZonePreference.Location location = new ZonePreference.Location();
+  private final RequestLimit requestLimit = new RequestLimit();
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicInteger streams = new AtomicInteger();
   private final Consumer<Throwable> notFollowed = this::notFollowed;
@@ -85,6 +86,10 @@ final class Connection {
 
   ZonePreference.Location location() {
     return location;
+  }
+
+  RequestLimit requestLimit() {
+    return requestLimit;
   }
 
   Phase phase() {
@@ -185,6 +190,12 @@ final class Connection {
     } else {
       advance(Phase.REPLACED);
     }
+  }
+
+  /** Has the connection replaced as after a GOAWAY. */
+  void drain() {
+    advance(Phase.DRAINING);
+    endpoint.reviewSoon();
   }
 
   /** Does what the policy says. Called by the timer. */

@@ -32,7 +32,8 @@ final class ConnectionHealth {
   private volatile long aliveAt;
   private volatile long doubtedAt;
   private volatile long provenAt = NEVER;
-  private volatile long disturbedAt = NEVER;
+  private volatile long recoveredAt = NEVER;
+  private volatile long electionAt = NEVER;
   private volatile long probedAt = NEVER;
   private volatile long pingedAt = NEVER;
 
@@ -101,7 +102,7 @@ final class ConnectionHealth {
     if (header.getMemberId() != 0
         && (header.getMemberId() != memberId || header.getRaftTerm() > term)) {
       if (memberId == header.getMemberId()) {
-        disturbedAt = clock.now();
+        electionAt = clock.now();
       } else if (memberId != 0) {
         severalMembers = true;
       }
@@ -119,7 +120,7 @@ final class ConnectionHealth {
     if (health != Health.HEALTHY) {
       synchronized (this) {
         if (health == Health.SUSPECT) {
-          disturbedAt = clock.now();
+          recoveredAt = clock.now();
         }
         health = Health.HEALTHY;
         leaderless = false;
@@ -134,6 +135,17 @@ final class ConnectionHealth {
       doubtedAt = clock.now();
       probedAt = NEVER;
       health = Health.DOUBTED;
+    }
+  }
+
+  /** Whether a doubt is not confirmed yet, but has outlasted the usual time of a probe. */
+  boolean hasLateProbe() {
+    return health == Health.DOUBTED && probing && clock.since(doubtedAt) > clock.policy().latency();
+  }
+
+  void doubtUnlessProvenSince(long time) {
+    if (provenAt < time) {
+      doubt();
     }
   }
 
@@ -199,7 +211,17 @@ final class ConnectionHealth {
   /** Whether the policy repeats work that waits on this connection; see {@link Wait}. */
   boolean strands(Work work, long askedAt, int copies, boolean answering, long bytes) {
     long waited = clock.since(Math.max(askedAt, transferAt));
-    boolean disturbed = health == Health.SUSPECT || disturbedAt >= askedAt || severalMembers;
-    return clock.policy().repeats(new Wait(work, waited, copies, disturbed, answering, bytes));
+    boolean disturbed = health == Health.SUSPECT || electionAt >= askedAt || severalMembers;
+    boolean overtaken = false;
+    if (work == Work.REPEATABLE_WRITE) {
+      // A member that has recovered has the write, and a copy would only add to its backlog.
+      waited -= clock.writeAllowance(askedAt);
+      overtaken = clock.hasAnsweredWriteAfter(askedAt);
+    } else {
+      disturbed |= recoveredAt >= askedAt;
+    }
+    return clock
+        .policy()
+        .repeats(new Wait(work, waited, copies, disturbed, overtaken, answering, bytes));
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.client.env.ClientEnvironment;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -39,6 +40,11 @@ final class DeadlineMonitor implements WaitingWork {
      * closed.
      */
     void expire();
+
+    /** The order in which copies are sent. */
+    default long order() {
+      return 0;
+    }
   }
 
   /** A scheduled scan of the calls in flight. */
@@ -73,7 +79,9 @@ final class DeadlineMonitor implements WaitingWork {
 
   @Override
   public void failOver() {
-    pending.forEach(Pending::failOver);
+    if (!pending.isEmpty()) {
+      pending.stream().sorted(Comparator.comparingLong(Pending::order)).forEach(Pending::failOver);
+    }
   }
 
   /** Ends all calls; for those that closing their channel does not end. */

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,9 +23,6 @@ import java.util.stream.Stream;
  */
 final class EndpointPool {
 
-  /** The maximum number of requests that wait for a connection. */
-  private static final int MAX_WAITING = 10_000;
-
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(FailoverClock.TICK_MILLIS);
   private static final long CLOSING_MILLIS = 2_000;
 
@@ -39,8 +35,8 @@ final class EndpointPool {
   private final Runnable onConnect;
   private final Runnable onReconnect;
   private final AtomicInteger nextIndex;
-  private final ConcurrentLinkedQueue<Waiter> waiters = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final ConnectionWaiters waiters;
+  private final List<Runnable> tickListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<Throwable>> transportListeners = new CopyOnWriteArrayList<>();
   private volatile Endpoint[] all = {};
 
@@ -48,6 +44,7 @@ final class EndpointPool {
   private volatile List<Endpoint> standbys = List.of();
 
   private volatile Connection[] ready = {};
+  private volatile Connection lastForWriting;
   private volatile List<Retired> retired = List.of();
   private volatile boolean closed;
 
@@ -72,6 +69,7 @@ final class EndpointPool {
     this.onReconnect = onReconnect;
     this.settings = settings;
     this.timer = timer;
+    waiters = new ConnectionWaiters(timer);
     nextIndex = new AtomicInteger(settings.environment().random().nextInt());
     channels = new ChannelBuilder(settings);
     clock = new FailoverClock(settings.silenceLimit());
@@ -94,6 +92,11 @@ final class EndpointPool {
   /** Adds work for the ticks to look after. */
   void supervise(WaitingWork more) {
     work.add(more);
+  }
+
+  /** Adds a task for the end of each tick. */
+  void afterEachTick(Runnable task) {
+    tickListeners.add(task);
   }
 
   FailoverClock clock() {
@@ -120,6 +123,7 @@ final class EndpointPool {
     }
     every.forEach(Endpoint::beginTick);
     work.forEach(WaitingWork::reportWaits);
+    doubtUnproven();
     every.forEach(Endpoint::review);
     if (!standbys.isEmpty() && Arrays.stream(all).anyMatch(own -> own.connection().isHealthy())) {
       retireStandbys();
@@ -130,6 +134,22 @@ final class EndpointPool {
     } else {
       for (Endpoint each : all) {
         each.search(all.length, this::openStandbys);
+      }
+    }
+    tickListeners.forEach(Runnable::run);
+  }
+
+  /**
+   * Has the quiet connections probed as soon as one is silent. Its work would otherwise try the
+   * other silent members one after another.
+   */
+  private void doubtUnproven() {
+    Connection[] connections = ready;
+    for (Connection silent : connections) {
+      if (silent.health().hasLateProbe()) {
+        for (Connection other : connections) {
+          other.health().doubtUnlessProvenSince(silent.health().doubtedAt());
+        }
       }
     }
   }
@@ -177,29 +197,6 @@ final class EndpointPool {
     }
   }
 
-  /** A request that waits for a connection. */
-  private final class Waiter {
-    private final Runnable go;
-    private ClientTimer.Alarm alarm;
-    private boolean gone;
-
-    private Waiter(Runnable go) {
-      this.go = go;
-    }
-
-    private synchronized boolean leave() {
-      if (gone) {
-        return false;
-      }
-      gone = true;
-      if (alarm != null) {
-        alarm.cancel();
-      }
-      waiting.decrementAndGet();
-      return true;
-    }
-  }
-
   /**
    * Selects one of the best open connections, in round-robin order.
    *
@@ -213,6 +210,22 @@ final class EndpointPool {
   /** Like {@link #pick}, for a read or a watch, which prefer the client's zone. */
   Connection pickForReading(Connection avoid) {
     return best(avoid, !settings.zone().isEmpty());
+  }
+
+  /**
+   * Like {@link #pick}, for a write. With one endpoint, writes stay on one connection for their
+   * order, also while several members stand in for an embedded one.
+   */
+  Connection pickForWriting(Connection avoid) {
+    if (all.length > 1 || ready.length <= 1) {
+      return pick(avoid);
+    }
+    Connection last = lastForWriting;
+    if (last == null || last == avoid || !last.isHealthy() || !ready().contains(last)) {
+      last = pick(avoid);
+      lastForWriting = last;
+    }
+    return last;
   }
 
   private Connection best(Connection avoid, boolean nearby) {
@@ -327,21 +340,9 @@ final class EndpointPool {
   }
 
   private boolean enqueue(boolean needsHealth, long maxNanos, Runnable go, Runnable late) {
-    if (waiting.incrementAndGet() > MAX_WAITING) {
-      waiting.decrementAndGet();
+    if (!waiters.add(maxNanos, go, late)) {
       return false;
     }
-    Waiter waiter = new Waiter(go);
-    waiter.alarm =
-        timer.after(
-            maxNanos,
-            () -> {
-              waiters.remove(waiter);
-              if (waiter.leave()) {
-                late.run();
-              }
-            });
-    waiters.add(waiter);
     if (closed) {
       wakeAll();
     } else if (needsHealth ? hasHealthy() : ready.length > 0) {
@@ -385,20 +386,9 @@ final class EndpointPool {
     return added;
   }
 
-  /**
-   * Lets the requests that wait for a connection try again. Each gets one attempt: repeating one
-   * that has to wait again would keep this thread from making the connection.
-   */
+  /** Lets the requests that wait for a connection try again. */
   void wakeAll() {
-    List<Waiter> woken = new ArrayList<>();
-    for (Waiter each = waiters.poll(); each != null; each = waiters.poll()) {
-      woken.add(each);
-    }
-    for (Waiter each : woken) {
-      if (each.leave()) {
-        each.go.run();
-      }
-    }
+    waiters.wakeAll();
   }
 
   /** Replaces the endpoints. Connections to endpoints that stay in the list are kept. */

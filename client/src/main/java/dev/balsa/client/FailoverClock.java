@@ -17,6 +17,12 @@ final class FailoverClock {
   /** A race may lose a sample, which only makes the estimate a little coarser. */
   private volatile long quickest = FailoverPolicy.NEVER;
 
+  /** Written only if it changes, which it does about once a tick. */
+  private volatile AnsweredWrite lastWrite =
+      new AnsweredWrite(FailoverPolicy.NEVER, FailoverPolicy.NEVER);
+
+  private record AnsweredWrite(long sentAt, long answeredAt) {}
+
   FailoverClock(Duration silenceLimit) {
     policy = new FailoverPolicy(silenceLimit.toMillis(), 0);
   }
@@ -40,6 +46,26 @@ final class FailoverClock {
     if (quickest == FailoverPolicy.NEVER || latency < quickest) {
       quickest = latency;
     }
+  }
+
+  /** Notes the answer to an attempt of a write. */
+  void writeAnswered(long sentAt) {
+    AnsweredWrite last = lastWrite;
+    long tick = now;
+    if (sentAt > last.sentAt() || (sentAt == last.sentAt() && tick != last.answeredAt())) {
+      lastWrite = new AnsweredWrite(sentAt, tick);
+    }
+  }
+
+  /** Whether a write that was sent later than this has been answered. */
+  boolean hasAnsweredWriteAfter(long sentAt) {
+    return lastWrite.sentAt() > sentAt;
+  }
+
+  /** See {@link FailoverPolicy#writeAllowance}. */
+  long writeAllowance(long sentAt) {
+    AnsweredWrite last = lastWrite;
+    return policy.writeAllowance(last.answeredAt() - last.sentAt(), sentAt - last.answeredAt());
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // written only by the timer

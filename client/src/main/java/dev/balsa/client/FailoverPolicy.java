@@ -9,11 +9,12 @@ package dev.balsa.client;
  *   <li>Only an answer that needed a quorum restores <em>health</em>. Arriving bytes show
  *       <em>life</em>, and nothing is late while a large message arrives ahead of it.
  *   <li>A connection is <em>doubted</em> and probed when a call fails or is late. It is
- *       <em>suspect</em> when the probe fails or is late, too.
+ *       <em>suspect</em> when the probe fails or is late, too. Meanwhile the quiet connections are
+ *       probed as well.
  *   <li>New work takes the healthiest connection. A write waits a while for a healthy one.
  *   <li>Late work that may be repeated goes to a healthy connection if its own has been suspect or
  *       seen an election since, or leads to several members. A stream is late by its own answers
- *       alone.
+ *       alone. A write is not copied while it may merely be queued behind others.
  *   <li>While no connection is healthy, the client opens spare ones, ever more rarely.
  *   <li>None of this fails a call. Only a connection without life is closed under its calls.
  * </ol>
@@ -39,10 +40,10 @@ record FailoverPolicy(long silenceLimit, long latency) {
   /** A thread may have chosen a connection just before it was replaced. */
   private static final long LINGER = 1_000;
 
-  /** Nothing arrives during an upload, so it gets the time that the slowest link needs. */
+  /** Nothing arrives during an upload, so it gets this rate before its connection is given up. */
   private static final long SLOW_BYTES_PER_MILLI = 10;
 
-  /** One copy of an upload at worst doubles its time, so only that is sent sooner. */
+  /** Copies at worst double the time of an upload, so they are sent sooner. */
   private static final long USUAL_BYTES_PER_MILLI = 500;
 
   enum Health {
@@ -115,8 +116,9 @@ record FailoverPolicy(long silenceLimit, long latency) {
    *
    * @param waited since the question, or the last part of a large message on the connection
    * @param copies how often this work has been sent; at least 1
-   * @param disturbed whether the connection has been suspect or seen an election since, or leads to
-   *     several members
+   * @param disturbed whether the connection is suspect, has seen an election since, or leads to
+   *     several members; except for a write, also whether it has been suspect since
+   * @param overtaken whether a later write has been answered
    * @param answering whether the answer has begun to arrive
    */
   record Wait(
@@ -124,6 +126,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
       long waited,
       int copies,
       boolean disturbed,
+      boolean overtaken,
       boolean answering,
       long requestBytes) {}
 
@@ -171,6 +174,22 @@ record FailoverPolicy(long silenceLimit, long latency) {
     return Math.min(timeout / 2, MAX_WRITE_DELAY);
   }
 
+  /** How long a write waits for earlier ones without IDs, before it takes another connection. */
+  long switchDelay() {
+    return 2 * lateAfter();
+  }
+
+  /**
+   * How much longer a write may take because writes are slow. Probes do not show that: they wait
+   * for no disk.
+   *
+   * @param lastLatency that of the latest write that was answered
+   * @param pause from that answer until this write was sent
+   */
+  long writeAllowance(long lastLatency, long pause) {
+    return lastLatency >= lateAfter() && pause <= lastLatency ? 2 * lastLatency : 0;
+  }
+
   /** Returns KEEP, DOUBT, SUSPECT or PROBE. */
   Step judgeHealth(Phase phase, HealthFacts facts) {
     if (phase == Phase.CONNECTING) {
@@ -214,19 +233,27 @@ record FailoverPolicy(long silenceLimit, long latency) {
 
   /** For how long no answer is due to a request that has been sent this often. */
   static long uploadTime(long bytes, int copies) {
-    return bytes / (copies == 1 ? USUAL_BYTES_PER_MILLI : SLOW_BYTES_PER_MILLI);
+    return bytes / USUAL_BYTES_PER_MILLI * rounds(copies);
+  }
+
+  /** Grows slowly, because a proxy may send the first copies to the same silent member. */
+  private static int rounds(int copies) {
+    return (copies + 1) / 2;
   }
 
   /** Whether waiting work is sent again, provided that some connection is healthy. */
   boolean repeats(Wait wait) {
     long waited = wait.waited() - uploadTime(wait.requestBytes(), wait.copies());
-    // Grows slowly, because a proxy may send the first copies to the same silent member.
-    long limit = lateAfter() * ((wait.copies() + 1) / 2);
+    long limit = lateAfter() * rounds(wait.copies());
     boolean stranded = wait.disturbed() && waited >= (wait.answering() ? 8 * limit : limit);
     return switch (wait.work()) {
       case PINNED -> false;
       case READ -> stranded; // on a sound connection it is expensive, and would be so elsewhere
-      case REPEATABLE_WRITE, STREAM -> stranded || waited >= 8 * limit;
+      case REPEATABLE_WRITE ->
+          stranded
+              || (wait.overtaken()
+                  && waited - wait.requestBytes() / SLOW_BYTES_PER_MILLI >= 8 * limit);
+      case STREAM -> stranded || waited >= 8 * limit;
     };
   }
 

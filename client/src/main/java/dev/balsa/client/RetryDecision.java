@@ -59,14 +59,10 @@ record RetryDecision(Advice advice, BalsaException failure) {
   static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
   /**
-   * gRPC's messages for a request that was not sent, or that the peer has not processed (RFC 9113,
-   * 8.7). Like gRPC, the client trusts the last stream ID only in a GOAWAY without an error.
+   * gRPC's message for a request that was not sent because the connection was closing. That a peer
+   * has refused a stream proves nothing: HAProxy does so also after a member has got the request.
    */
-  private static final Set<String> UNPROCESSED =
-      Set.of(
-          "Abrupt GOAWAY closed unsent stream",
-          "Abrupt GOAWAY closed sent stream. HTTP/2 error code: NO_ERROR",
-          "RST_STREAM closed stream. HTTP/2 error code: REFUSED_STREAM");
+  private static final String UNSENT = "Abrupt GOAWAY closed unsent stream";
 
   /** The response of a TLS port to a plaintext connection. */
   private static final String WITHOUT_TLS = "Client sent an HTTP request to an HTTPS server";
@@ -88,10 +84,11 @@ record RetryDecision(Advice advice, BalsaException failure) {
    * @param sent whether any part of the request may have reached a server
    * @param where the server's address; may be empty
    */
-  static RetryDecision of(Status status, boolean sent, String where) {
+  static RetryDecision of(Status received, boolean sent, String where) {
+    Status status = MemberErrors.withMembersCode(received);
     String text = status.getDescription() == null ? "" : status.getDescription();
     Throwable cause = status.asRuntimeException();
-    if (!sent || UNPROCESSED.stream().anyMatch(text::startsWith) || text.contains(WITHOUT_TLS)) {
+    if (!sent || text.startsWith(UNSENT) || text.contains(WITHOUT_TLS)) {
       return new RetryDecision(
           Advice.FAILOVER_ERRORS, new UnavailableException(message(status, where), cause));
     }
@@ -116,6 +113,10 @@ record RetryDecision(Advice advice, BalsaException failure) {
     }
     if (text.startsWith(AUTH_FAILED) || text.startsWith("auth: ")) {
       return new RetryDecision(Advice.FINAL, new NotAllowedException(text, cause));
+    }
+    if (MemberErrors.isMissingRoute(status)) { // as for a dead member; see RouteCheck
+      return new RetryDecision(
+          Advice.UNKNOWN, new OutcomeUnknownException(message(status, where), cause));
     }
     return byCode(status, message(status, where), text, cause);
   }

@@ -10,7 +10,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -25,9 +24,6 @@ import java.util.function.Function;
  */
 final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
-  private static final Backoff BACKOFF =
-      new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000));
-
   private final ClientRuntime calls;
   private final MethodDescriptor<Q, A> method;
   private final Q request;
@@ -37,8 +33,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private final WriteIdentity identity;
 
   private final ReplyDelivery<A, R> delivery;
-  private final Endpoint target;
-  private final boolean withToken;
+  private final CallRouting routing;
   private final long timeoutNanos;
 
   /** Whether the server may be an embedded member; see {@link DirectCallOption}. */
@@ -61,6 +56,13 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private Thread caller;
 
   private long endNanos;
+
+  /** Null unless this is a write that any server may get. */
+  private WriteOrder.Place place;
+
+  /** Null until a proxy has had no route. */
+  private RouteCheck routes;
+
   private final CallAttempts attempts = new CallAttempts();
 
   /** When the timer last sent a copy, on the {@link FailoverClock}. */
@@ -88,12 +90,10 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     this.method = method;
     this.request = request;
     this.safety = safety;
-    boolean anyWrite = safety != RetrySafety.READ && target == null;
+    routing = new CallRouting(calls, request, safety, target, withToken);
+    boolean anyWrite = routing.isWriteForAny();
     identity =
         anyWrite && WriteMethods.aliasOf(method) != null ? new WriteIdentity(calls, safety) : null;
-
-    this.target = target;
-    this.withToken = withToken;
     timeoutNanos = timeout.toNanos();
     direct = calls.settings().channels().isPresent();
     if (direct) {
@@ -175,7 +175,14 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   @Override
   public void send(long sinceNanos) {
     endNanos = sinceNanos + timeoutNanos;
-    attempt();
+    Recovery.guard(RetryingCall::firstAttempt, this, onThrow);
+  }
+
+  private void firstAttempt() {
+    if (routing.isWriteForAny()) {
+      place = calls.writeOrder().new Place(this::attempt, endNanos);
+    }
+    attachAndAttempt();
   }
 
   private void prepare() {
@@ -190,6 +197,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       left = queue;
       queue = null;
     }
+    leavePlace();
     if (left != null) {
       left.leave(this, answered);
     }
@@ -237,36 +245,56 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   private void sendOrWait(long leftNanos) {
     EndpointPool endpoints = calls.endpoints();
-    Connection connection = target != null ? target.connection() : pick(failed);
-    String token = token();
+    Connection connection = routing.connection(failed);
+    String token = routing.token();
     if (connection == null) {
+      keepPlace();
       waitIf(endpoints.whenReady(leftNanos, this::attempt, this::attempt));
     } else if (token == null) {
+      keepPlace();
       calls.tokens().logIn(this::loggedIn, onThrow);
-    } else if (!connection.isHealthy() && delayNanos(leftNanos) > 0) {
-      waitIf(endpoints.whenHealthy(delayNanos(leftNanos), this::attempt));
-    } else if (identity == null || identity.prepare(mayHaveHadEffect(), this::attempt, leftNanos)) {
-      Attempt attempt = new Attempt(connection, token);
-      if (attempts.add(attempt)) {
-        attempt.start();
+    } else if (!connection.isHealthy() && routing.delayNanos(timeoutNanos, leftNanos) > 0) {
+      keepPlace();
+      waitIf(endpoints.whenHealthy(routing.delayNanos(timeoutNanos, leftNanos), this::attempt));
+    } else if (place == null) {
+      startAttempt(connection, token);
+    } else if (place.hasTurn(connection)) {
+      if (identity == null || identity.prepare(mayHaveHadEffect(), leftNanos)) {
+        place.sending(connection, identity != null && identity.id() != null);
+        startAttempt(connection, token);
+        place.sent();
       } else {
-        leaveQueue(false);
+        keepPlace();
+        calls.tickets().whenAnswered(this::attempt);
       }
     }
   }
 
-  /** How much longer the request may wait for a healthy connection. */
-  private long delayNanos(long leftNanos) {
-    long millis = FailoverPolicy.writeDelay(TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
-    return safety == RetrySafety.READ || target != null
-        ? 0
-        : TimeUnit.MILLISECONDS.toNanos(millis) - (timeoutNanos - leftNanos);
+  private void keepPlace() {
+    if (place != null) {
+      place.keep();
+    }
+  }
+
+  private void leavePlace() {
+    if (place != null) {
+      place.ended();
+    }
+  }
+
+  private void startAttempt(Connection connection, String token) {
+    Attempt attempt = new Attempt(connection, token);
+    if (attempts.add(attempt)) {
+      attempt.start();
+    } else {
+      leaveQueue(false);
+    }
   }
 
   /** Sends a second attempt beside a late one. If it cannot yet, the next tick tries again. */
   private void sendCopy(Attempt late) {
-    Connection other = pick(late.connection());
-    String token = token();
+    Connection other = routing.connection(late.connection());
+    String token = routing.token();
     if (token == null) {
       calls.tokens().logIn((fresh, refused) -> {}, onThrow);
     } else if (other != null && other.isHealthy()) {
@@ -278,25 +306,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
   }
 
-  private String token() {
-    if (!withToken) {
-      return "";
-    }
-    return isSerializable() ? calls.tokens().currentOrSuspect() : calls.tokens().current();
-  }
-
   private boolean isTicket() {
     return method.equals(WriteMethods.getTicketMethod());
-  }
-
-  private boolean isSerializable() {
-    return request instanceof RangeRequest range && range.getSerializable();
-  }
-
-  private Connection pick(Connection avoid) {
-    return safety == RetrySafety.READ
-        ? calls.endpoints().pickForReading(avoid)
-        : calls.endpoints().pick(avoid);
   }
 
   private void waitIf(boolean accepted) {
@@ -337,6 +348,10 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   }
 
   private void succeed(A response) {
+    if (identity != null) {
+      identity.succeeded();
+      identity.release(); // first, so that the caller's next write finds the slot
+    }
     boolean immediate = caller == Thread.currentThread();
     if (immediate && calls.immediateReplies().tryAdd()) {
       delivery.complete(response);
@@ -352,16 +367,15 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       return;
     }
     Connection connection = attempt.connection();
-    RetryDecision decision = RetryDecision.of(status, attempt.mayHaveArrived(), connection.name());
+    RetryDecision decision = classify(attempt, status);
     boolean executed = CallFailures.mayHaveBeenExecuted(request, decision, status, trailers);
     boolean isFinal = !attempt.hasWriteId() || WriteIdentity.isFinal(status);
     if (attempt.hasWriteId()) {
       decision = identity.revise(decision, status, attempts);
-    } else if (isTicket()) {
-      decision = WriteTickets.revise(decision, status);
     }
     Advice advice = decision.advice();
-    boolean logsIn = advice == Advice.LOGIN_ERRORS && withToken && calls.tokens().canLogIn();
+    boolean logsIn =
+        advice == Advice.LOGIN_ERRORS && routing.withToken() && calls.tokens().canLogIn();
     if (logsIn) {
       calls.tokens().refused(attempt.token);
     } else if (decision.blamesServer()) {
@@ -373,6 +387,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     } else if (last) {
       failure = decision.failure();
       failed = connection;
+      leavePlace();
       if (logsIn && ++logins <= 2) {
         attempt();
       } else if (advice == Advice.LOGIN_ERRORS) {
@@ -385,32 +400,27 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
   }
 
-  /**
-   * Whether a member without a leader should reject the request, so that another member gets it. It
-   * would otherwise keep the request for seconds and then report an unknown outcome. If no
-   * connection is healthy, as during an election, the member may keep the request until that ends.
-   */
-  private boolean requiresLeader(Connection connection) {
-    return target == null
-        && connection.isHealthy()
-        && (safety != RetrySafety.READ || (calls.endpoints().size() > 1 && !isSerializable()));
+  private RetryDecision classify(Attempt attempt, Status status) {
+    Connection connection = attempt.connection();
+    RetryDecision decision = RetryDecision.of(status, attempt.mayHaveArrived(), connection.name());
+    boolean unrouted =
+        MemberErrors.isMissingRoute(status) || (isTicket() && WriteTickets.mayBeUnrouted(status));
+    return unrouted && attempt.mayHaveArrived()
+        ? routes().judge(connection, decision.failure())
+        : decision;
   }
 
-  /** Retries immediately while there are servers that were not tried yet, then with backoff. */
+  private synchronized RouteCheck routes() {
+    routes = routes == null ? new RouteCheck() : routes;
+    return routes;
+  }
+
   private void again() {
-    failures++;
-    boolean others = target == null && failures < calls.endpoints().size();
-    if (others && failure instanceof UnavailableException) {
+    long pauseNanos = routing.pauseNanos(++failures, failure);
+    if (pauseNanos == 0) {
       attempt();
     } else {
-      long leftNanos = Math.max(0, endNanos - calls.nanoTime());
-      long pause =
-          Math.min(
-              leftNanos,
-              BACKOFF.nanos(
-                  Math.max(1, failures - calls.endpoints().size() + 1),
-                  calls.environment().random()));
-      calls.pause(pause, this::attempt);
+      calls.pause(Math.min(pauseNanos, Math.max(0, endNanos - calls.nanoTime())), this::attempt);
     }
   }
 
@@ -429,12 +439,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
 
     private void start() {
-      Metadata headers = new Metadata();
-      TokenCache.addToken(headers, token);
-      if (requiresLeader(connection())) {
-        headers.put(SharedWatchStream.REQUIRE_LEADER, "true");
-      }
-      send(method, headers, safety != RetrySafety.READ);
+      send(method, routing.headers(connection(), token), safety != RetrySafety.READ);
       if (isPending() && !attempts.isUnderWay(this)) { // ended when there was no call to cancel yet
         abort();
       }
@@ -446,8 +451,15 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
 
     @Override
+    public long order() {
+      return place == null ? 0 : place.number();
+    }
+
+    @Override
     public void failOver() {
-      if (target == null && attempts.isLatest(this) && isStranded(safety().work(), copiedAt)) {
+      if (routing.target() == null
+          && attempts.isLatest(this)
+          && isStranded(safety().work(), copiedAt)) {
         Recovery.guard(RetryingCall::sendCopy, RetryingCall.this, this, onThrow);
       }
     }

@@ -34,9 +34,10 @@ final class WriteIdentity {
   private final ClientRuntime calls;
   private final RetrySafety withoutId;
   private final AtomicBoolean released = new AtomicBoolean();
-  private volatile WriteId id;
+  private volatile WriteSlot slot;
   private volatile RestoreDetector.Position before;
   private volatile boolean refused;
+  private volatile boolean recorded;
   private boolean waited;
   private int refusals;
 
@@ -49,33 +50,32 @@ final class WriteIdentity {
    * Chooses the ID for the next attempt. A write that may have had an effect keeps the one it has,
    * or its lack of one, unless it may be executed twice.
    *
-   * @return false if it has to wait for a ticket; {@code later} is run then
+   * @return false if it has to wait for {@link WriteTickets#whenAnswered}
    */
-  boolean prepare(boolean mayHaveHadEffect, Runnable later, long leftNanos) {
+  boolean prepare(boolean mayHaveHadEffect, long leftNanos) {
     if (mayHaveHadEffect && withoutId == RetrySafety.ONCE) {
       return true;
     }
     if (refused) {
       refused = false;
       refusals++;
-      id = null;
+      slot = null;
     }
-    if (id == null && refusals < MAX_REFUSALS && !mayHaveHadEffect) {
-      boolean resumed = waited;
-      waited = true; // first, because the ticket may arrive at once
-      if (!calls.tickets().isReady(later, leftNanos, resumed)) {
+    if (slot == null && refusals < MAX_REFUSALS && !mayHaveHadEffect) {
+      waited = !calls.tickets().isReady(leftNanos, waited, withoutId != RetrySafety.ONCE);
+      if (waited) {
         return false;
       }
-      waited = false;
       before = calls.restores().position();
-      id = calls.tickets().take();
+      slot = calls.tickets().take();
     }
     return true;
   }
 
   /** Null if the write has none. */
   WriteId id() {
-    return id;
+    WriteSlot current = slot;
+    return current == null ? null : current.id();
   }
 
   /** What the client had seen before the first attempt, whose revision a retry may return. */
@@ -94,8 +94,9 @@ final class WriteIdentity {
       attempts.hadNoEffect();
     }
     boolean expired = WriteMethods.EXPIRED.equals(status.getDescription());
-    if (expired || status.getCode() == Status.Code.UNIMPLEMENTED) {
-      calls.tickets().refused(id);
+    if (expired
+        || (status.getCode() == Status.Code.UNIMPLEMENTED && decision.advice() == Advice.FINAL)) {
+      calls.tickets().refused(id());
       refused = true;
       boolean hopeless = expired && attempts.hasUnanswered() && withoutId == RetrySafety.ONCE;
       BalsaException refusal = decision.failure();
@@ -108,13 +109,18 @@ final class WriteIdentity {
         : decision;
   }
 
+  /** Notes that the cluster has a record of the write. */
+  void succeeded() {
+    recorded = true;
+  }
+
   /**
    * Frees the slot when the write has ended. Its next write makes late attempts of this one void.
    */
   void release() {
-    WriteId last = id;
+    WriteSlot last = slot;
     if (last != null && !refused && released.compareAndSet(false, true)) {
-      calls.tickets().release(last);
+      calls.tickets().release(recorded ? last.recorded() : last);
     }
   }
 }

@@ -21,7 +21,14 @@ import java.util.function.Consumer;
  * ticket was refused. The answer that a cluster lacks the feature ages in the same way.
  */
 final class WriteTickets {
-  private static final long TICKET_NANOS = TimeUnit.SECONDS.toNanos(15);
+  /**
+   * Short, because other clients can overrun the cache within seconds. The cluster then refuses the
+   * tickets from before, which leaves the outcome unknown if an attempt is unanswered.
+   */
+  private static final long TICKET_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Up to this age, a ticket serves while it is renewed, and for writes that may run twice. */
+  private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** A new cluster gets the feature as soon as its last founder has started. */
   private static final long NOT_YET_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -38,23 +45,19 @@ final class WriteTickets {
   private final Consumer<Throwable> onThrow = this::aborted;
 
   // Guarded by this.
-  /** The last IDs of the free slots. The newest is used first, so that few slots have records. */
-  private final ArrayDeque<WriteId> freeSlots = new ArrayDeque<>();
+  /** The newest is used first, so that few slots have records. */
+  private final ArrayDeque<WriteSlot> freeSlots = new ArrayDeque<>();
 
-  /**
-   * A write stays here until it is sent, so that later ones do not overtake it. Linked, because an
-   * ArrayDeque that fails to grow in a full heap looks empty.
-   */
+  /** Linked, because an ArrayDeque that fails to grow in a full heap looks empty. */
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   private WriteId ticket;
   private long answeredNanos;
   private long askEndNanos;
   private long freshNanos;
-  private long nextSlot;
   private boolean timedOut;
   private boolean asking;
-  private boolean resuming;
+  private boolean askedInTime;
 
   WriteTickets(ClientRuntime calls) {
     this.calls = calls;
@@ -62,29 +65,29 @@ final class WriteTickets {
   }
 
   /**
-   * Returns whether a write can {@link #take} its ID now.
+   * Returns whether a write can {@link #take} its ID now; otherwise it waits for the next answer.
    *
-   * @param later is run otherwise, when it can; must not throw
    * @param leftNanos the time that the write has left, of which a request for a ticket gets half
    * @param resumed whether it has waited just now
+   * @param mayRunTwice whether it could go on without its ID
    */
-  boolean isReady(Runnable later, long leftNanos, boolean resumed) {
+  boolean isReady(long leftNanos, boolean resumed, boolean mayRunTwice) {
     Duration timeout = Duration.ofNanos(leftNanos / 2);
     boolean ready;
     boolean asks;
     synchronized (this) {
       long now = calls.nanoTime();
       long ageNanos = now - answeredNanos;
+      boolean young = ageNanos < 2 * freshNanos;
+      boolean serves =
+          ticket != null && ageNanos < MAX_AGE_NANOS && (mayRunTwice || (asking && askedInTime));
       boolean cannotWait = asking && askEndNanos - now >= leftNanos;
-      boolean inTurn = resumed || waiting.isEmpty();
       boolean insists = ticket == null && timedOut && leftNanos > LAST_CHANCE_NANOS;
-      ready = cannotWait || (inTurn && !insists && (resumed || ageNanos < 2 * freshNanos));
-      if (!ready) {
-        waiting.add(later);
-      }
-      asks = (ageNanos >= freshNanos || (insists && inTurn)) && !asking;
+      ready = cannotWait || (!insists && (resumed || young || serves));
+      asks = (ageNanos >= freshNanos || insists) && !asking;
       if (asks) {
         asking = true;
+        askedInTime = young;
         askEndNanos = now + timeout.toNanos();
       }
     }
@@ -92,6 +95,22 @@ final class WriteTickets {
       Recovery.guard(WriteTickets::ask, this, timeout, onThrow);
     }
     return ready;
+  }
+
+  /** Whether writes go without IDs. */
+  synchronized boolean areUnsupported() {
+    return ticket == null && freshNanos > 0;
+  }
+
+  /** Runs a task, which must not throw, as soon as no request for a ticket is under way. */
+  void whenAnswered(Runnable task) {
+    synchronized (this) {
+      if (asking) {
+        waiting.add(task);
+        return;
+      }
+    }
+    task.run();
   }
 
   private void ask(Duration timeout) {
@@ -106,9 +125,6 @@ final class WriteTickets {
     synchronized (this) {
       if (failure == null) {
         WriteId next = WriteId.decode(answer.getValue().toByteArray());
-        if (next != null) { // unique, and hard to guess for another user
-          nextSlot = next.slot() ^ calls.environment().random().nextLong();
-        }
         ticket = next;
         freshNanos = next == null ? NOT_YET_NANOS : TICKET_NANOS;
       } else if (failure instanceof InvalidRequestException) {
@@ -121,7 +137,10 @@ final class WriteTickets {
       answeredNanos = calls.nanoTime();
       asking = false;
     }
-    calls.pause(0, this::resume); // not on a connection's thread, because an interceptor may block
+    if (!waiting.isEmpty()) {
+      calls.pause(
+          0, this::resume); // not on a connection's thread, because an interceptor may block
+    }
   }
 
   /** A proxy's page does not count, because it may be the answer to every request for a ticket. */
@@ -131,50 +150,34 @@ final class WriteTickets {
         && !failure.getMessage().contains(PROXY_PAGE);
   }
 
-  /** Sends the writes that wait now. Later ones get another turn, after the timer's other tasks. */
+  /** A write that has to wait again does so for the next answer. */
   private void resume() {
-    int count;
-    synchronized (this) {
-      count = resuming ? 0 : waiting.size();
-      resuming |= count > 0;
-    }
-    for (int left = count - 1; left >= 0; left--) {
-      firstWaiting().run();
-      synchronized (this) {
-        waiting.remove();
-        resuming = left > 0;
+    for (int left = waiting.size(); left > 0; left--) {
+      Runnable next = waiting.poll();
+      if (next != null) {
+        next.run();
       }
     }
-    if (count > 0 && needsAnotherTurn()) {
-      calls.pause(0, this::resume);
+  }
+
+  /** Returns the slot for a new write; null if the cluster is not known to record writes. */
+  WriteSlot take() {
+    WriteId current;
+    WriteSlot last;
+    synchronized (this) {
+      current = ticket;
+      last = current == null ? null : freeSlots.pollLast();
     }
-  }
-
-  /** If a ticket is on its way, its arrival begins the next turn. */
-  private synchronized boolean needsAnotherTurn() {
-    return !waiting.isEmpty() && !asking;
-  }
-
-  private synchronized Runnable firstWaiting() {
-    return waiting.peek();
-  }
-
-  /** Returns the ID for a new write; null if the cluster is not known to record writes. */
-  synchronized WriteId take() {
-    if (ticket == null) {
+    if (current == null) {
       return null;
     }
-    WriteId last = freeSlots.pollLast();
-    boolean continues =
-        last != null && last.epoch() == ticket.epoch() && last.position() <= ticket.position();
-    return continues
-        ? new WriteId(ticket.epoch(), ticket.position(), last.slot(), last.sequence() + 1)
-        : new WriteId(ticket.epoch(), ticket.position(), nextSlot++, 1);
+    long random = calls.environment().uniqueNumber();
+    return last == null ? WriteSlot.first(current, random) : last.next(current, random);
   }
 
-  /** Frees the slot of a write that has ended. At most once, or two writes would get one ID. */
-  synchronized void release(WriteId id) {
-    freeSlots.add(id);
+  /** Frees the slot of a write that has ended. At most once, or two writes would share it. */
+  synchronized void release(WriteSlot slot) {
+    freeSlots.add(slot);
   }
 
   /** Makes writes start over with a new ticket and new slots, unless they have already. */
@@ -182,14 +185,12 @@ final class WriteTickets {
     freeSlots.clear();
     if (ticket != null && ticket.epoch() == id.epoch() && ticket.position() == id.position()) {
       freshNanos = 0;
+      answeredNanos = calls.nanoTime() - MAX_AGE_NANOS;
     }
   }
 
-  /** A proxy that does not route the service may answer with any page. That is no outage. */
-  static RetryDecision revise(RetryDecision decision, Status status) {
-    String text = String.valueOf(status.getDescription());
-    return text.startsWith(PROXY_PAGE) && status.getCode() != Status.Code.UNAVAILABLE
-        ? new RetryDecision(RetryDecision.Advice.FINAL, new InvalidRequestException(text, null))
-        : decision;
+  /** A proxy that does not route the service may answer with any page, except those of outages. */
+  static boolean mayBeUnrouted(Status status) {
+    return MemberErrors.isProxyPage(status) && status.getCode() != Status.Code.UNAVAILABLE;
   }
 }

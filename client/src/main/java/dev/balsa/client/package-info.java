@@ -50,8 +50,9 @@
  *   a watch is quiet         every 1.8 s the client checks that the stream answers and keeps up with another member
  *   a read fails             it is retried on other servers until the request times out
  *   a write fails            it is retried with the same ID, and takes effect once. With etcd or an older cluster, it
- *                            is retried if it certainly had no effect or is idempotent(); otherwise the caller gets an
- *                            {@link OutcomeUnknownException}
+ *                            is retried if it was not sent, a member has refused it, or it is idempotent(); otherwise
+ *                            the caller gets an {@link OutcomeUnknownException}
+ *   a write has to wait      later writes wait behind it
  *   a watch stream ends      its watches resume on another server, after the last revision delivered
  *   a listener is too slow   the client cancels its watch at the server, and resumes it when half of the buffered
  *                            events have been delivered

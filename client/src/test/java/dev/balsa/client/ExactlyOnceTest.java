@@ -84,7 +84,8 @@ class ExactlyOnceTest {
     for (int round = 0; round < 2; round++) {
       List<Reply<PutResult>> all =
           Stream.of("a", "b", "c").map(value -> client.kv().put("k", value)).toList();
-      all.forEach(this::resultOf);
+      cluster.time.pass(100);
+      assertTrue(all.stream().allMatch(Reply::isDone));
     }
     assertEquals(
         "abcabc", puts().map(put -> put.getValue().toStringUtf8()).collect(Collectors.joining()));
@@ -132,6 +133,30 @@ class ExactlyOnceTest {
   }
 
   @Test
+  void aQuietClientFailsOverAfterOtherClientsHaveOverrunTheCache() {
+    resultOf(put());
+    cluster.time.pass(500);
+    cluster.horizon = cluster.revision = 22_000;
+    Reply<PutResult> put = put();
+    next("Put").member.suffer(Fault.FROZEN);
+    assertEquals(22_001, resultOf(put).revision());
+  }
+
+  @Test
+  void aSteadyWriterNeverWaitsForATicket() {
+    resultOf(put());
+    cluster.quorumMillis = 250;
+    put().cancel(false);
+    cluster.time.pass(300);
+    for (int i = 0; i < 50; i++) {
+      long before = puts().count();
+      var unused = put();
+      assertEquals(before + 1, puts().count());
+      cluster.time.pass(400);
+    }
+  }
+
+  @Test
   void aRefusedRetryLeavesTheOutcomeUnknown() {
     for (Status refusal : List.of(EXPIRED, Status.PERMISSION_DENIED)) {
       Reply<PutResult> put = put();
@@ -172,8 +197,8 @@ class ExactlyOnceTest {
 
   @Test
   void behindAProxyThatDoesNotRouteTicketsAWriteIsSentOnceWithoutAnId() {
+    cluster.ticketPage = Status.UNKNOWN.withDescription("HTTP status code 405");
     Reply<PutResult> put = put();
-    next("Ticket").end(Status.UNKNOWN.withDescription("HTTP status code 405"));
     next("Put").end(Status.UNAVAILABLE);
     assertThrows(OutcomeUnknownException.class, () -> resultOf(put));
     assertEquals(Collections.singletonList(null), ids());

@@ -150,19 +150,25 @@ class FailoverPolicyTest {
                   any.of(new Integer[] {1, 2, 9}),
                   any.flag(),
                   any.flag(),
+                  any.flag(),
                   any.of(SIZES));
           boolean repeats = POLICY.repeats(wait);
           boolean late =
               wait.work() != Work.PINNED && wait.waited() >= (wait.copies() == 9 ? 1_500 : 300);
-          implies(
-              repeats && wait.copies() > 1 && wait.requestBytes() > 0, wait.waited() > 5_000, wait);
+          implies(repeats && wait.requestBytes() > 0, wait.waited() > 1_000L * wait.copies(), wait);
+          boolean mayBeQueued =
+              wait.work() == Work.REPEATABLE_WRITE && !wait.disturbed() && !wait.overtaken();
+          implies(mayBeQueued, !repeats, wait);
           implies(repeats, late, wait);
           implies(repeats && wait.work() == Work.READ, wait.disturbed(), wait);
           implies(
               late && wait.disturbed() && !wait.answering() && wait.requestBytes() == 0,
               repeats,
               wait);
-          implies(late && wait.work() != Work.READ && wait.waited() == 200_000, repeats, wait);
+          implies(
+              late && wait.work() != Work.READ && !mayBeQueued && wait.waited() == 200_000,
+              repeats,
+              wait);
           implies(busy.repeats(wait), repeats && wait.waited() > 2_000, wait);
         });
   }

@@ -18,6 +18,7 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
 import dev.balsa.api.WriteId;
+import dev.balsa.api.WriteMethods;
 import dev.balsa.client.FakeCluster.Fault;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -95,6 +96,11 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
     }
     if (member.fault == Fault.BAD_GATEWAY) {
       end(Status.UNAVAILABLE.withDescription("HTTP status code 502"));
+    } else if (member.fault == Fault.NOT_FOUND
+        || method.getBareMethodName().equals(cluster.unrouted)) {
+      end(Status.UNIMPLEMENTED.withDescription("HTTP status code 404"));
+    } else if (is("Ticket") && cluster.ticketPage != null) {
+      end(cluster.ticketPage);
     } else if (member.fault == Fault.CUT_OFF
         && !member.knowsLeader()
         && headers.containsKey(SharedWatchStream.REQUIRE_LEADER)) {
@@ -105,12 +111,21 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
   @Override
   public void sendMessage(Q message) {
     if (is("Ticket") && cluster.epoch == 0) {
-      end(Status.UNIMPLEMENTED);
+      end(Status.UNIMPLEMENTED.withDescription("unknown service balsa.Writes"));
       return;
     }
     cluster.requests.add(message);
     unanswered.add(message);
-    later(1, this::serve);
+    if (!cluster.scriptedStreams || method.getType().clientSendsOneMessage()) {
+      later(1, this::serve);
+    }
+  }
+
+  /** Returns the requests that have arrived since the last call, for the test to answer. */
+  List<Q> takeRequests() {
+    List<Q> taken = List.copyOf(unanswered);
+    unanswered.clear();
+    return taken;
   }
 
   /** Sends what the member can send in its state. */
@@ -144,21 +159,37 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
               .build());
     } else if (request instanceof RangeRequest) {
       later(cluster.quorumMillis + cluster.rangeMillis, this::sendRange);
+    } else if (request instanceof PutRequest put) {
+      cluster.diskBusyUntil =
+          Math.max(cluster.diskBusyUntil, cluster.time.now()) + cluster.diskMillis;
+      later(cluster.quorumMillis + cluster.diskBusyUntil - cluster.time.now(), () -> apply(put));
     } else {
-      later(cluster.quorumMillis, () -> respond(execute(request)));
+      long backlog = Math.max(0, cluster.diskBusyUntil - cluster.time.now());
+      later(
+          cluster.quorumMillis + (cluster.readsWaitForDisk ? backlog : 0),
+          () -> respond(execute(request)));
     }
   }
 
-  private Object execute(Q request) {
-    if (request instanceof PutRequest) {
+  private void apply(PutRequest put) {
+    WriteId id = WriteId.in(put);
+    if (id != null && id.position() < cluster.horizon) {
+      end(Status.FAILED_PRECONDITION.withDescription(WriteMethods.EXPIRED));
+      return;
+    } else if (id == null || cluster.executed.add(id)) {
       cluster.revision++;
-      return PutResponse.newBuilder().setHeader(member.header()).build();
-    } else if (is("Ticket")) {
+      cluster.stored.add(put.getValue().toStringUtf8());
+    }
+    respond(PutResponse.newBuilder().setHeader(member.header()).build());
+  }
+
+  private Object execute(Q request) {
+    if (is("Ticket")) {
       return BytesValue.of(new WriteId(cluster.epoch, cluster.revision, 0, 0).encode());
     } else if (request instanceof LeaseGrantRequest) {
-      return LeaseGrantResponse.newBuilder().setID(1).setTTL(TTL_SECONDS).build();
-    } else if (request instanceof LeaseKeepAliveRequest) {
-      return LeaseKeepAliveResponse.newBuilder().setID(1).setTTL(TTL_SECONDS).build();
+      return LeaseGrantResponse.newBuilder().setID(++cluster.lastLease).setTTL(TTL_SECONDS).build();
+    } else if (request instanceof LeaseKeepAliveRequest renewal) {
+      return LeaseKeepAliveResponse.newBuilder().setID(renewal.getID()).setTTL(TTL_SECONDS).build();
     }
     return MemberListResponse.newBuilder().setHeader(member.header()).build();
   }
@@ -236,7 +267,12 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
 
   void end(Status status) {
     if (cluster.calls.remove(this)) {
-      cluster.time.in(1, () -> listener.onClose(status, new Metadata()));
+      Metadata trailers = new Metadata();
+      if (cluster.serverHeader != null) {
+        trailers.put(
+            Metadata.Key.of("server", Metadata.ASCII_STRING_MARSHALLER), cluster.serverHeader);
+      }
+      cluster.time.in(1, () -> listener.onClose(status, trailers));
     }
   }
 

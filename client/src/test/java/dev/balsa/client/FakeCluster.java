@@ -1,11 +1,16 @@
 package dev.balsa.client;
 
 import dev.balsa.api.ResponseHeader;
+import dev.balsa.api.WriteId;
+import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
-/** Three members that store only a revision, and the network that leads to them. */
+/** Members that store only a revision, and the network that leads to them. */
 final class FakeCluster {
 
   static final String[] URLS = {"http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:3"};
@@ -19,7 +24,9 @@ final class FakeCluster {
     /** Clients reach the member, but its peers do not. */
     CUT_OFF,
     /** The member is down, and its proxy answers. */
-    BAD_GATEWAY
+    BAD_GATEWAY,
+    /** The member is down, and its proxy has withdrawn the route. */
+    NOT_FOUND
   }
 
   final class Member {
@@ -54,7 +61,7 @@ final class FakeCluster {
   }
 
   final VirtualTime time = new VirtualTime(url -> new FakeChannel(this, url));
-  final List<Member> members = List.of(new Member(1), new Member(2), new Member(3));
+  final List<Member> members;
   final List<FakeChannel> connections = new ArrayList<>();
   final List<FakeCall<?, ?>> calls = new ArrayList<>();
   final List<Object> requests = new ArrayList<>();
@@ -63,7 +70,7 @@ final class FakeCluster {
   final List<Long> events = new ArrayList<>();
 
   /** Where a new connection leads. */
-  Function<String, Member> route = url -> members.get(List.of(URLS).indexOf(url));
+  Function<String, Member> route = url -> member(url);
 
   /** Whether a proxy routes each call by itself. */
   boolean routesCalls;
@@ -75,12 +82,57 @@ final class FakeCluster {
   /** The epoch of the tickets; 0 if the members do not know them. */
   long epoch;
 
+  /** What a proxy answers to the requests for tickets; null if it routes them. */
+  Status ticketPage;
+
+  /** The method for which a proxy has no route; null for none. */
+  String unrouted;
+
+  /** The {@code server} header of all responses; null for none. */
+  String serverHeader;
+
+  /** The positions of tickets before this one are refused. */
+  long horizon;
+
+  /** Whether the test answers the requests on streams; see {@link FakeCall#takeRequests}. */
+  boolean scriptedStreams;
+
+  long lastLease;
   long quorumMillis;
+
+  /** How long the disk takes for each put, one after another. */
+  long diskMillis;
+
+  long diskBusyUntil;
+
+  /** Whether a probe or a ticket waits for the puts before it. */
+  boolean readsWaitForDisk;
+
+  /** The values of the puts, in the order in which they took effect. */
+  final List<String> stored = new ArrayList<>();
+
+  final Set<WriteId> executed = new HashSet<>();
 
   /** How long a member works on a range request, and how long its response is in transit. */
   long rangeMillis;
 
   long transferMillis;
+
+  FakeCluster() {
+    this(URLS.length);
+  }
+
+  FakeCluster(int size) {
+    members = IntStream.rangeClosed(1, size).mapToObj(Member::new).toList();
+  }
+
+  String[] urls() {
+    return members.stream().map(each -> "http://127.0.0.1:" + each.id).toArray(String[]::new);
+  }
+
+  private Member member(String url) {
+    return members.get(List.of(urls()).indexOf(url));
+  }
 
   BalsaClient.Builder client(String... urls) {
     BalsaClient.Builder builder = BalsaClient.builder().endpoints(urls).executor(Runnable::run);

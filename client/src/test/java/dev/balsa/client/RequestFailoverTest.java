@@ -148,16 +148,12 @@ class RequestFailoverTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        GOAWAY + "NO_ERROR",
-        "RST_STREAM closed stream. HTTP/2 error code: REFUSED_STREAM"
-      })
-  void aWriteThatThePeerHasNotProcessedIsSentAgain(String description) {
+  @Test
+  void aWriteThatWasNotSentBeforeAGoAwayIsSentAfterIt() {
     connect(cluster.client(URLS[0]));
     for (int revision = 2; revision < 10; revision++) {
-      assertEquals(revision, within(150, putAcrossGoAway(description)).revision());
+      Reply<PutResult> put = putAcrossGoAway("Abrupt GOAWAY closed unsent stream");
+      assertEquals(revision, within(150, put).revision());
     }
   }
 

@@ -53,7 +53,7 @@ public interface ClientEnvironment {
   /** Returns a generator for jitter and load balancing, for immediate use by this thread. */
   Random random();
 
-  /** Returns a number that no other process is likely to draw. */
+  /** Returns a number that no other process is likely to draw, not even a copy of this one. */
   long uniqueNumber();
 
   /** Runs short tasks one at a time. */

@@ -65,7 +65,8 @@ public class SystemEnvironment implements ClientEnvironment {
 
   @Override
   public long uniqueNumber() {
-    return UUID.randomUUID().getLeastSignificantBits();
+    // The clock tells the clones of a VM apart until their kernels have new entropy.
+    return UUID.randomUUID().getLeastSignificantBits() ^ System.nanoTime();
   }
 
   @Override

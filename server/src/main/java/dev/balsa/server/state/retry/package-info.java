@@ -13,7 +13,8 @@
  * field of the request. As in NFS 4.1, a slot has one write under way, and its next write
  * acknowledges that one. So the cache needs one record for each slot, and a write that is stuck
  * holds back no other acknowledgement. Slots have random 64-bit numbers. In a slot, sequence
- * numbers grow, and positions never fall.
+ * numbers grow, and positions never fall. A part of each sequence number is random, because a
+ * process may be copied with its slots; the client's {@code WriteSlot} has the details.
  *
  * <p>Every attempt goes through the log. Its caller needs the usual permissions, and the first
  * matching row decides:

@@ -1,0 +1,100 @@
+package dev.balsa.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.FakeCluster.Fault;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One thread's writes take effect in the order of its calls, in virtual time. */
+class WriteOrderTest {
+
+  private final FakeCluster cluster = new FakeCluster();
+  private final VirtualTime time = cluster.time;
+  private final List<Reply<PutResult>> puts = new ArrayList<>();
+  private BalsaClient client;
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  private void put() {
+    puts.add(client.kv().put("k", String.valueOf(puts.size())));
+  }
+
+  /** Also puts whenever a put completes, which is before the timer has heard of that answer. */
+  private void write(long millis) {
+    for (long end = time.now() + millis; time.now() < end; time.pass(20)) {
+      put();
+      var unused = puts.get(puts.size() - 1).thenRun(this::put);
+    }
+  }
+
+  private void assertInOrder() {
+    time.pass(10_000);
+    assertEquals(
+        IntStream.range(0, puts.size()).mapToObj(String::valueOf).toList(), cluster.stored);
+  }
+
+  @ParameterizedTest(name = "epoch {0}")
+  @ValueSource(longs = {0, 7})
+  void writesKeepTheirOrderThroughPausesOfTheOnlyServer(long epoch) {
+    cluster.epoch = epoch;
+    client = cluster.client(FakeCluster.URLS[0]).build();
+    for (long pause = 400; pause < 2_000; pause += 200) {
+      write(200);
+      cluster.members.get(0).suffer(Fault.FROZEN);
+      write(pause);
+      cluster.members.get(0).suffer(Fault.NONE);
+    }
+    assertInOrder();
+  }
+
+  @Test
+  void writesKeepTheirOrderWhileOtherMembersStandInForTheEmbeddedOne() {
+    cluster.epoch = 7;
+    cluster.quorumMillis = 5;
+    client = cluster.client(FakeCluster.URLS[0]).channels(new FakeLocalMember()).build();
+    write(200);
+    cluster.members.get(0).suffer(Fault.FROZEN);
+    write(2_000);
+    assertTrue(puts.get(20).isDone());
+    cluster.members.get(0).suffer(Fault.NONE);
+    write(1_000);
+    assertInOrder();
+  }
+
+  @Test
+  void writesThatWaitForTheirTurnEndWithTheClient() {
+    cluster.epoch = 7;
+    client = cluster.client(FakeCluster.URLS[0]).build();
+    time.pass(1_510);
+    cluster.members.get(0).suffer(Fault.FROZEN);
+    IntStream.range(0, 2_000).forEach(any -> put());
+    client.close();
+    for (Reply<PutResult> each :
+        puts.subList(1, puts.size())) { // the first one ends with its ticket's call
+      assertTrue(each.isDone());
+      assertThrows(ClientClosedException.class, each::await);
+    }
+  }
+
+  @Test
+  void aCancelledWriteHoldsBackNoOther() {
+    cluster.epoch = 7;
+    client = cluster.client(FakeCluster.URLS[0]).build();
+    time.pass(1_510);
+    client.kv().put("k", "cancelled").cancel(false);
+    put();
+    time.pass(20);
+    assertEquals(List.of("0"), cluster.stored);
+  }
+}
