@@ -10,11 +10,13 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A {@code LeaseKeepAlive} stream. The server answers renewals in order, and ends the stream with
- * an error at the first one that it rejects. Guarded by the monitor of {@link LeaseRenewer}.
+ * A {@code LeaseKeepAlive} stream. A member answers renewals in order, and ends the stream with an
+ * error at the first one that it rejects. etcd's gRPC proxy keeps only the order within each lease.
+ * Guarded by the monitor of {@link LeaseRenewer}.
  */
 final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> {
 
@@ -111,14 +113,26 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     checkForRestore(response);
     Asked first;
     synchronized (renewer) {
-      first = ended ? null : pending.poll();
+      first = ended ? null : removeOldest(response.getID());
       answeredAt = clock.now();
       renewer.onResponse();
     }
-    if (first != null && first.lease().id() == response.getID()) {
+    if (first != null) {
       first.lease().renewed(first.time(), response.getTTL());
     }
     call.request(1);
+  }
+
+  /** Returns null if no renewal of the lease is unanswered. */
+  private Asked removeOldest(long leaseId) {
+    for (Iterator<Asked> all = pending.iterator(); all.hasNext(); ) {
+      Asked each = all.next();
+      if (each.lease().id() == leaseId) {
+        all.remove();
+        return each;
+      }
+    }
+    return null;
   }
 
   /** Renewals do not wait for the check, so that a lagging member costs no lease. */

@@ -22,8 +22,8 @@ import java.util.Map;
  * A watch stream to one server, shared by many watches. Guarded by the monitor of {@link
  * WatchStreamPool}.
  *
- * <p>The client chooses the watch ids and uses each once. The server answers create requests in
- * order, but leaves out the id if it rejects one; the queue of pending ids tells which one it was.
+ * <p>The client gives each watch an id that it uses once. The answer to a create request may have
+ * another id or none, so the queue of pending ids tells which one it was; see {@link WatchIds}.
  */
 final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
 
@@ -38,7 +38,14 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   private final String token;
   private final long openedNanos;
   private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
+  private final WatchIds ids = new WatchIds();
   private final Deque<Long> creating = new ArrayDeque<>();
+
+  /** The watches whose create requests wait for the answer to another one. */
+  private final Deque<Long> unsent = new ArrayDeque<>();
+
+  /** Whether the stream expects a server that chooses the ids itself. */
+  private final boolean cautious;
 
   /**
    * The last watch id at each unanswered progress request. An answer does not cover later watches.
@@ -51,11 +58,13 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   private final RestoreDetector.Position opened;
   private ClientCall<WatchRequest, WatchResponse> call;
   private ByteString firstKey = ByteString.EMPTY;
-  private long lastId;
+  private long lastId = WatchIds.FIRST - 1;
   private boolean hasResponded;
   private boolean ended;
 
-  SharedWatchStream(WatchStreamPool streams, Connection connection, String token) {
+  SharedWatchStream(
+      WatchStreamPool streams, Connection connection, String token, boolean cautious) {
+    this.cautious = cautious;
     this.streams = streams;
     this.connection = connection;
     this.token = token;
@@ -105,13 +114,31 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   void create(Watcher watcher) {
     long id = ++lastId;
     watchers.put(id, watcher);
-    creating.add(id);
+    unsent.add(id);
     watcher.assignTo(this, id);
-    WatchCreateRequest request = watcher.createRequest(id);
-    if (id == 1) {
-      firstKey = request.getKey();
+    sendCreates();
+  }
+
+  private void sendCreates() {
+    while (!ended && !unsent.isEmpty() && (creating.isEmpty() || pipelines())) {
+      Long id = unsent.remove();
+      Watcher watcher = watchers.get(id);
+      if (watcher != null) {
+        creating.add(id);
+        WatchCreateRequest request = watcher.createRequest(id);
+        firstKey = firstKey.isEmpty() ? request.getKey() : firstKey;
+        call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());
+      }
     }
-    call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());
+  }
+
+  private boolean pipelines() {
+    return ids.areClients() || !(cautious || ids.areServers());
+  }
+
+  /** Whether the server is known to behave like a member, and not like etcd's gRPC proxy. */
+  boolean usesClientsIds() {
+    return ids.areClients();
   }
 
   WatchStreamCheck check() {
@@ -126,7 +153,8 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   /**
    * Makes the server send its revision. A progress request also advances quiet watches past the
    * next compaction, but gets no answer while a watch lags or starts in the future. A request to
-   * create a watch with an id that is in use always gets one.
+   * create a watch with an id that is in use always gets one. etcd's gRPC proxy knows neither, so
+   * it has to create a watch.
    *
    * @param progress whether a progress request may be used
    * @param reached the highest revision that the server has reported
@@ -136,7 +164,10 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       return;
     }
     WatchRequest.Builder request = WatchRequest.newBuilder();
-    if (progress
+    if (ids.areServers()) {
+      creating.add(NO_WATCH);
+      request.setCreateRequest(throwawayWatch());
+    } else if (progress
         && watchers.values().stream().allMatch(each -> each.requestedRevision() <= reached)) {
       progressRequests.add(lastId);
       request.setProgressRequest(WatchProgressRequest.getDefaultInstance());
@@ -146,6 +177,19 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       request.setCreateRequest(any.getValue().createRequest(any.getKey()));
     }
     call.sendMessage(request.build());
+  }
+
+  /**
+   * A watch for which the user has the permission, but with a range of its own. The proxy would
+   * otherwise merge it with a real one, and answer by itself.
+   */
+  private WatchCreateRequest throwawayWatch() {
+    WatchCreateRequest any = watchers.values().iterator().next().createRequest(0);
+    WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder().setKey(any.getKey());
+    if (any.getRangeEnd().isEmpty()) {
+      request.setRangeEnd(any.getKey().concat(ByteString.copyFrom(new byte[1])));
+    }
+    return request.build();
   }
 
   /** Like {@link #askForRevision}, with a progress request whose answer advances no watch. */
@@ -171,17 +215,21 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     if (ended || watchers.remove(key) == null) {
       return;
     }
-    Recovery.guard(SharedWatchStream::sendCancel, this, key, streams.restart);
+    Recovery.guard(SharedWatchStream::remove, this, key, streams.restart);
   }
 
-  private void sendCancel(long id) {
+  private void remove(long id) {
+    sendCancel(ids.remove(id));
+  }
+
+  private void sendCancel(long serverId) {
     if (watchers.isEmpty()) {
       streams.left(this);
       abandon("no watches left");
-    } else {
+    } else if (serverId != WatchIds.UNKNOWN) {
       call.sendMessage(
           WatchRequest.newBuilder()
-              .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
+              .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(serverId))
               .build());
     }
   }
@@ -207,6 +255,9 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     synchronized (streams) {
       first = !hasResponded;
       hasResponded = true;
+      if (first) {
+        streams.reachedMember();
+      }
       key = firstKey;
     }
     if (first) {
@@ -242,17 +293,13 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       if (ended || epoch() != restores.epoch()) { // then the pool is about to replace this stream
         return;
       }
-      Long id = response.getCreated() ? creating.peek() : Long.valueOf(response.getWatchId());
-      boolean forWatch = id == null || id != NO_WATCH;
-      check.received(response, forWatch);
-      if (!forWatch) {
-        checked(response);
-      } else if (response.getCreated()) {
-        created(response);
-      } else if (response.getCanceled()) {
-        canceled(response);
+      if (!response.getCreated()
+          || creating.isEmpty()
+          || ids.matches(response, creating.peek(), creating.size() == 1)) {
+        reached = dispatch(response);
+        sendCreates();
       } else {
-        reached = onResponse(response);
+        streams.reopenCautiously(this);
       }
     }
     streams.runDeferred();
@@ -262,17 +309,38 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     call.request(1);
   }
 
+  /** Returns the watcher that has got events or progress; null for none. */
+  private Watcher dispatch(WatchResponse response) {
+    Long id =
+        response.getCreated() ? creating.peek() : Long.valueOf(ids.own(response.getWatchId()));
+    if (id == null || id == WatchIds.UNKNOWN) {
+      return null;
+    }
+    boolean forWatch = id != NO_WATCH;
+    check.received(response, forWatch);
+    if (!forWatch) {
+      checked(response);
+    } else if (response.getCreated()) {
+      created(response);
+    } else if (response.getCanceled() || response.getCompactRevision() > 0) {
+      canceled(id, response);
+    } else {
+      return onResponse(id, response);
+    }
+    return null;
+  }
+
   /** Handles the answer to {@link #askForRevision}. */
   private void checked(WatchResponse response) {
     if (response.getCreated()) {
       creating.remove();
-      boolean inUse = watchers.containsKey(response.getWatchId());
+      boolean inUse = ids.areClients() && watchers.containsKey(response.getWatchId());
       if (response.getCanceled() && inUse) {
         // So etcd before 3.4.22 and 3.5.6 refuses an expired token. It then mutes that watch.
         streams.calls.tokens().refused(token);
         giveUp("the auth token is no longer valid", null);
       } else if (!response.getCanceled() && !inUse) {
-        sendCancel(response.getWatchId()); // the server had just ended the watch with that id
+        sendCancel(response.getWatchId()); // a throwaway, or the id had just become free
       }
     } else if (!response.getCanceled() && !progressRequests.isEmpty()) {
       long lastCovered = progressRequests.remove();
@@ -289,19 +357,22 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     Long id = creating.poll();
     Watcher watcher = id == null ? null : watchers.get(id);
     if (watcher == null) {
-      return;
-    }
-    if (response.getCanceled()) {
+      if (ids.areServers() && !response.getCanceled()) {
+        sendCancel(response.getWatchId()); // it was closed before its id was known
+      }
+    } else if (response.getCanceled()) {
       watchers.remove(id);
       streams.refused(this, watcher, response);
     } else {
+      ids.created(id, response.getWatchId());
       watcher.created(response.getHeader().getRevision());
     }
   }
 
-  private void canceled(WatchResponse response) {
-    Watcher watcher = watchers.remove(response.getWatchId());
+  private void canceled(long id, WatchResponse response) {
+    Watcher watcher = watchers.remove(id);
     if (watcher != null) {
+      ids.remove(id);
       if (response.getCompactRevision() > 0) {
         sendCancel(response.getWatchId()); // until then, etcd answers no progress request
       }
@@ -310,13 +381,22 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   }
 
   /** Returns the watcher that has got the response; null if it has ended. */
-  private Watcher onResponse(WatchResponse response) {
-    Watcher watcher = watchers.get(response.getWatchId());
+  private Watcher onResponse(long id, WatchResponse response) {
+    Watcher watcher = watchers.get(id);
     if (watcher == null) {
       return null;
     }
     if (response.getEventsCount() > 0) {
+      boolean mayBeCutShort =
+          ids.areServers() && watcher.nextRevision() == watcher.requestedRevision();
       watcher.events(response);
+      if (mayBeCutShort
+          && !response.getFragment()
+          && watcher.nextRevision() <= response.getHeader().getRevision()) {
+        // After the first part of a backlog, etcd's gRPC proxy takes a watch to be current. It
+        // then merges it with another one of the same range, and the rest is never delivered.
+        watcher.restart();
+      }
     } else {
       watcher.progress(response.getHeader().getRevision());
     }
@@ -336,6 +416,6 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   }
 
   private void lost(Status status) {
-    streams.lost(this, RetryDecision.of(status, true));
+    streams.ended(this, status);
   }
 }

@@ -93,7 +93,7 @@ final class WatchStreamCheck {
   private void ask(boolean due) {
     boolean first = !asked;
     asked = true;
-    if (first && answersProgressAtOnce(version)) {
+    if (first && stream.usesClientsIds() && answersProgressAtOnce(version)) {
       stream.askForUnorderedProgress(); // unlike a create request, it needs no valid token
     } else {
       // A server may leave a progress request unanswered, so the second question is another one.

@@ -30,7 +30,11 @@ final class WatchStreamPool extends StreamOpener {
   private final List<SharedWatchStream> streams = new ArrayList<>();
   private final Deque<Watcher> unassigned = new ArrayDeque<>();
   private final Set<Watcher> all = new LinkedHashSet<>();
+  private final RouteCheck routes = new RouteCheck();
   private boolean closed;
+
+  /** Whether a new stream sends one create request at a time; see {@link WatchIds}. */
+  private boolean cautious;
 
   /** How often the policy has moved streams in a row that never passed a check. */
   private int moves;
@@ -85,6 +89,7 @@ final class WatchStreamPool extends StreamOpener {
 
   /** Removes a stream that has no watches left. */
   void left(SharedWatchStream stream) {
+    cautious &= !stream.usesClientsIds();
     streams.remove(stream);
   }
 
@@ -123,7 +128,7 @@ final class WatchStreamPool extends StreamOpener {
 
   @Override
   void open(Connection connection, String token) {
-    SharedWatchStream stream = new SharedWatchStream(this, connection, token);
+    SharedWatchStream stream = new SharedWatchStream(this, connection, token, cautious);
     if (stream.epoch() != epoch) { // restored() is about to be called
       return;
     }
@@ -179,10 +184,7 @@ final class WatchStreamPool extends StreamOpener {
           }
           for (SharedWatchStream each : List.copyOf(streams)) {
             if (!each.hasEnded() && !each.connection().location().isNear()) {
-              streams.remove(each);
-              each.watchers().forEach(Watcher::moved);
-              unassigned.addAll(each.watchers());
-              each.abandon("a server in the client's zone is available again");
+              move(each, "a server in the client's zone is available again");
               avoid(null);
             }
           }
@@ -196,19 +198,44 @@ final class WatchStreamPool extends StreamOpener {
         () -> {
           epoch = Math.max(epoch, restore.epoch());
           for (SharedWatchStream each : List.copyOf(streams)) {
-            streams.remove(each);
-            each.watchers().forEach(Watcher::moved);
-            unassigned.addAll(each.watchers());
-            each.abandon("the cluster was restored");
+            move(each, "the cluster was restored");
           }
           List.copyOf(all).forEach(each -> each.restored(restore));
           openIfNeeded();
         });
   }
 
+  /** Starts the watches of a stream again, after an answer that could be for any of them. */
+  void reopenCautiously(SharedWatchStream stream) {
+    cautious = true;
+    move(stream, "an answer does not name its watch");
+    openIfNeeded();
+  }
+
+  /** Ends a stream without its listeners noticing. The caller then opens another one. */
+  private void move(SharedWatchStream stream, String reason) {
+    streams.remove(stream);
+    stream.watchers().forEach(Watcher::moved);
+    unassigned.addAll(stream.watchers());
+    stream.abandon(reason);
+  }
+
+  /** Notes the first response on a stream. */
+  void reachedMember() {
+    routes.reset();
+  }
+
+  /** Handles the status of a stream that the client has not ended. The caller holds the monitor. */
+  void ended(SharedWatchStream stream, Status status) {
+    RetryDecision decision = RetryDecision.of(status, true);
+    boolean unrouted = MemberErrors.isMissingRoute(status);
+    lost(stream, unrouted ? routes.judge(stream.connection(), decision.failure()) : decision);
+  }
+
   /** Handles an unexpected end of a stream. The caller holds the monitor. */
   void lost(SharedWatchStream stream, RetryDecision decision) {
     streams.remove(stream);
+    cautious &= !stream.usesClientsIds();
     if (stream.wasStable()) {
       succeeded();
     }

@@ -222,6 +222,14 @@ public final class Watcher implements AutoCloseable {
     }
   }
 
+  /** Creates the watch at the server again, from its next revision. */
+  void restart() {
+    if (stream != null) {
+      leaveStream();
+      streams.assign(this);
+    }
+  }
+
   /** Detaches the watch from its stream, to resume it on another server. */
   void moved() {
     stream = null;

@@ -185,7 +185,7 @@ class WatchFailoverTest {
     stream.forgotten = true;
     time.pass(600);
     Watcher later = client.watches().listen(Watch.key("k").fromRevision(5), batch -> {});
-    stream.respond(stream.about(2).setCreated(true).build());
+    stream.respond(stream.about(WatchIds.FIRST + 1).setCreated(true).build());
     stream.respond(stream.about(-1).build());
     time.pass(1);
     assertEquals(List.of(101L, 5L), List.of(first.nextRevision(), later.nextRevision()));
