@@ -15,6 +15,7 @@ import dev.balsa.programs.Ports;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.cluster.LiveCluster;
 import dev.balsa.programs.cluster.MemberFault;
+import dev.balsa.programs.cluster.ProxyProcess;
 import dev.balsa.programs.cluster.Relay;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import dev.balsa.client.KeyRange;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.server.interop.ClientTarget;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
@@ -40,8 +41,8 @@ abstract class OnEachServer {
 
   /** The instance is the same for all servers: nothing may be left of the one before. */
   @BeforeParameterizedClassInvocation
-  void start(Server started) {
-    server = started.start();
+  void start(Server started) throws IOException, InterruptedException {
+    server = ProxiedServer.ifRequested(started.start());
     assertEquals(started.name().toLowerCase(Locale.ROOT), server.name());
   }
 

@@ -10,6 +10,9 @@
  *        -Dsurefire.failIfNoSpecifiedTests=false verify
  * </pre>
  *
+ * <p>With {@code -Dclient.via=nginx}, or {@code haproxy-tcp}, {@code haproxy-http}, {@code
+ * grpc-proxy} or {@code gateway}, that program stands before each server.
+ *
  * <p>What users of Java clients complain about, and the test that keeps it from happening here:
  *
  * <pre>

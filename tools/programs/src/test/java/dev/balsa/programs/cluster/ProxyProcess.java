@@ -1,4 +1,4 @@
-package dev.balsa.jepsen.live;
+package dev.balsa.programs.cluster;
 
 import dev.balsa.programs.OutputLines;
 import dev.balsa.programs.Ports;
@@ -6,11 +6,13 @@ import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/** nginx or HAProxy in front of client ports on loopback. */
-final class ProxyProcess implements AutoCloseable {
+/** nginx, HAProxy or one of etcd's proxies in front of client ports on loopback. */
+public final class ProxyProcess implements AutoCloseable {
   private final Process process;
   private final int[] ports;
 
@@ -27,9 +29,17 @@ final class ProxyProcess implements AutoCloseable {
   }
 
   /** Starts nginx with a port for each member, and further directives. */
-  static ProxyProcess nginx(Path directory, List<Integer> members, String directives)
+  public static ProxyProcess nginx(Path directory, List<Integer> members, String directives)
       throws IOException, InterruptedException {
-    int[] ports = Ports.free(members.size());
+    return nginx(
+        Program.NGINX.path(), directory, members.stream().map(List::of).toList(), directives);
+  }
+
+  /** Starts nginx with a port for each group of members. */
+  static ProxyProcess nginx(
+      Path program, Path directory, List<List<Integer>> groups, String directives)
+      throws IOException, InterruptedException {
+    int[] ports = Ports.free(groups.size());
     StringBuilder config =
         new StringBuilder(
             """
@@ -48,12 +58,14 @@ final class ProxyProcess implements AutoCloseable {
               client_max_body_size 0;
             """);
     for (int i = 0; i < ports.length; i++) {
+      config.append("upstream group%d {".formatted(i));
+      groups.get(i).forEach(port -> config.append(" server 127.0.0.1:%d;".formatted(port)));
       config.append(
-          "server { listen 127.0.0.1:%d http2; %s location / { grpc_pass 127.0.0.1:%d; } }%n"
-              .formatted(ports[i], directives, members.get(i)));
+          " keepalive 32; }%nserver { listen 127.0.0.1:%d http2; %s location / { grpc_pass group%d; } }%n"
+              .formatted(ports[i], directives, i));
     }
     String file = Files.writeString(directory.resolve("nginx.conf"), config + "}\n").toString();
-    String nginx = Program.NGINX.path().toString();
+    String nginx = program.toString();
     return new ProxyProcess(
         ports, "nginx/", nginx, "-e", "stderr", "-p", directory + "/", "-c", file);
   }
@@ -63,7 +75,12 @@ final class ProxyProcess implements AutoCloseable {
    *
    * @param mode {@code tcp} balances connections, and {@code http} calls
    */
-  static ProxyProcess haproxy(Path directory, List<Integer> members, String mode)
+  public static ProxyProcess haproxy(Path directory, List<Integer> members, String mode)
+      throws IOException, InterruptedException {
+    return haproxy(Program.HAPROXY.path(), directory, members, mode);
+  }
+
+  static ProxyProcess haproxy(Path program, Path directory, List<Integer> members, String mode)
       throws IOException, InterruptedException {
     int[] ports = Ports.free(1);
     String protocol = mode.equals("http") ? "proto h2" : "";
@@ -85,11 +102,31 @@ final class ProxyProcess implements AutoCloseable {
       config.append("  server m%d 127.0.0.1:%d %s%n".formatted(port, port, protocol));
     }
     String file = Files.writeString(directory.resolve("haproxy.cfg"), config).toString();
-    return new ProxyProcess(
-        ports, "Loading success", Program.HAPROXY.path().toString(), "-W", "-f", file);
+    return new ProxyProcess(ports, "Loading success", program.toString(), "-W", "-f", file);
   }
 
-  List<Integer> ports() {
+  /** Starts {@code etcd gateway} or {@code etcd grpc-proxy}. */
+  static ProxyProcess etcd(Path program, String command, List<Integer> members)
+      throws IOException, InterruptedException {
+    int[] ports = Ports.free(1);
+    String own = "127.0.0.1:" + ports[0];
+    List<String> words =
+        new ArrayList<>(List.of(program.toString(), command, "start", "--listen-addr=" + own));
+    words.add(
+        members.stream()
+            .map(port -> "127.0.0.1:" + port)
+            .collect(Collectors.joining(",", "--endpoints=", "")));
+    boolean gateway = command.equals("gateway");
+    // By default, the gateway leaves out a member for a minute after it was down.
+    words.add(gateway ? "--retry-delay=200ms" : "--advertise-client-url=" + own);
+    return new ProxyProcess(
+        ports,
+        gateway ? "ready to proxy" : "listening for gRPC proxy",
+        words.toArray(String[]::new));
+  }
+
+  /** The ports on which the proxy listens. */
+  public List<Integer> ports() {
     return Arrays.stream(ports).boxed().toList();
   }
 
