@@ -44,6 +44,12 @@ enum AppFault {
   COMPACT,
   /** The cluster is restored from a backup. */
   RESTORE,
+  /** An application's process is copied, and both go on. */
+  CLONE,
+  /** Connections end at a proxy that does not route Balsa's services, so writes have no IDs. */
+  UNROUTED,
+  /** Connections end at etcd's gRPC proxy. */
+  GRPC_PROXY,
   /** An application has one address, and each connection to it may reach another member. */
   BALANCER,
   /** Connections end at a gRPC proxy: that of a member, or with a balancer one for all members. */
@@ -73,6 +79,6 @@ enum AppFault {
   /** The name on the command line. */
   @Override
   public String toString() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

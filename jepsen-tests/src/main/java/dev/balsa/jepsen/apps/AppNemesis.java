@@ -74,6 +74,7 @@ final class AppNemesis {
     add(AppFault.DELETE, any -> deleteKey());
     add(AppFault.REVOKE, any -> revokeLease());
     add(AppFault.COMPACT, any -> compact());
+    add(AppFault.CLONE, run::startCopy);
     add(AppFault.GOAWAY, Application::receiveGoAway);
     if (!run.settings.isFailover()) {
       add(AppFault.SLOW, this::slowDown);

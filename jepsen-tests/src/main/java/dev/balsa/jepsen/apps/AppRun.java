@@ -35,6 +35,9 @@ final class AppRun {
 
   private static final long POLL_NANOS = 250 * MILLI;
 
+  /** Limits the copies of processes. */
+  private static final int MAX_APPLICATIONS = 6;
+
   private enum Phase {
     FAULTS,
     HEALING,
@@ -257,11 +260,19 @@ final class AppRun {
     after(afterNanos, () -> start("a" + ++started));
   }
 
-  private void start(String name) {
+  /** Starts an application whose client goes on from the state of another one's. */
+  void startCopy(Application original) {
+    if (activeApplications().size() < MAX_APPLICATIONS) {
+      after(0, () -> ProcessCopy.copyWriteState(original, start("a" + ++started)));
+    }
+  }
+
+  private Application start(String name) {
     applications.removeIf(each -> each.process.hasEnded());
     Application application = new Application(this, name);
     applications.add(application);
     workloads.forEach(each -> each.start(application));
+    return application;
   }
 
   /**

@@ -30,7 +30,10 @@ final class Application {
   /** Whether the client has only the address of a balancer. */
   final boolean balanced;
 
-  private final boolean proxied;
+  /** Null if no proxy stands between the client and the members. */
+  final ProxyModel proxy;
+
+  final WriteAttempts attempts = new WriteAttempts();
 
   /** Runs the callbacks of gRPC. */
   final AppProcess.Lane eventLoop;
@@ -62,7 +65,7 @@ final class Application {
     boolean embedded = failover ? name.equals(FailoverWorkload.EMBEDDED) : random.oneIn(3);
     home = embedded ? new EmbeddedHome(this, random.pick(run.cluster.urls()), random) : null;
     balanced = !embedded && isBehind(AppFault.BALANCER);
-    proxied = !embedded && isBehind(AppFault.PROXY);
+    proxy = embedded ? null : drawProxy();
     endpoints = addresses();
     Executor callbacks =
         callback -> {
@@ -94,6 +97,18 @@ final class Application {
     return run.settings.has(middlebox) && (run.settings.isFailover() || random.nextBoolean());
   }
 
+  private ProxyModel drawProxy() {
+    boolean ordinary = isBehind(AppFault.PROXY);
+    if (isBehind(AppFault.GRPC_PROXY)) {
+      return ProxyModel.ETCD;
+    }
+    boolean unrouted = isBehind(AppFault.UNROUTED);
+    SimRandom kinds = SimRandom.of(run.seed, "proxy of " + name);
+    return ordinary || unrouted
+        ? new ProxyModel(kinds.pick(List.of(ProxyModel.Outage.values())), !unrouted, false)
+        : null;
+  }
+
   /** The addresses at which the application can reach the cluster now. */
   List<String> addresses() {
     return balanced ? List.of(Route.BALANCER_URL) : run.cluster.urls();
@@ -101,7 +116,7 @@ final class Application {
 
   Route route(String url) {
     return routes.computeIfAbsent(
-        url, any -> new Route(run, name, url, home != null && home.url.equals(url), proxied));
+        url, any -> new Route(run, name, url, home != null && home.url.equals(url), proxy));
   }
 
   void add(SimConnection connection) {

@@ -36,9 +36,10 @@ final class ProxyHop {
     member = route.selectMember();
     heardNanos = run.now();
     if (member == null) {
-      run.after(LATENCY_NANOS, () -> fail(502));
+      run.after(LATENCY_NANOS, () -> fail(route.proxy.outage().answer(false)));
     }
-    route.cutWhenIdle(() -> heardNanos, () -> ended, () -> fail(504));
+    route.cutWhenIdle(
+        () -> heardNanos, () -> ended, () -> fail(ProxyModel.page(Status.UNAVAILABLE, 504)));
   }
 
   void toMember(Runnable arrival) {
@@ -69,7 +70,7 @@ final class ProxyHop {
   void watchMember() {
     if (!ended && member != null && !member.isAlive()) {
       if (memberGone ? run.cluster.processAt(member.url()) != null : !route.hidesEnd()) {
-        fail(502);
+        fail(route.proxy.outage().answer(true));
       }
       memberGone = true;
     }
@@ -79,7 +80,7 @@ final class ProxyHop {
     ended = true;
   }
 
-  private void fail(int httpStatus) {
+  private void fail(Status answer) {
     if (!ended) {
       ended = true;
       run.cluster.count("calls ended by a proxy");
@@ -87,8 +88,7 @@ final class ProxyHop {
           answered
               ? Status.INTERNAL.withDescription(
                   "RST_STREAM closed stream. HTTP/2 error code: INTERNAL_ERROR")
-              : Status.UNAVAILABLE.withDescription(
-                  "HTTP status code " + httpStatus + "\ninvalid content-type: text/html"));
+              : answer);
     }
   }
 }

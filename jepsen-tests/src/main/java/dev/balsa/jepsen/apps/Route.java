@@ -20,8 +20,8 @@ final class Route {
   /** Whether the member runs in the application's process. */
   final boolean local;
 
-  /** Whether a gRPC proxy has the address. */
-  final boolean proxied;
+  /** The kind of proxy that has the address; null for none. */
+  final ProxyModel proxy;
 
   /** The number of calls after which the server ends a connection; 0 for no limit. */
   final long callsUntilGoAway;
@@ -37,8 +37,8 @@ final class Route {
   private long lostOneIn;
   private long lateOneIn;
 
-  Route(AppRun run, String application, String url, boolean local, boolean proxied) {
-    this.proxied = proxied;
+  Route(AppRun run, String application, String url, boolean local, ProxyModel proxy) {
+    this.proxy = proxy;
     this.run = run;
     this.url = url;
     this.local = local;
@@ -106,6 +106,11 @@ final class Route {
   /** How much later than usual the next request arrives; mostly 0. */
   long lateness() {
     return !local && random.oneIn(lateOneIn) ? random.logBetween(20, MAX_LATE_MILLIS) * MILLI : 0;
+  }
+
+  /** How long a proxy holds back the responses of one watch or lease. */
+  long proxyDelay(long maxNanos) {
+    return random.logBetween(1_000, maxNanos);
   }
 
   /** Whether the end of the member's process goes unnoticed, as after a power failure. */

@@ -2,6 +2,8 @@ package dev.balsa.jepsen.apps;
 
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.DirectCallOption;
+import dev.balsa.api.LeaseKeepAliveRequest;
+import dev.balsa.api.LeaseKeepAliveResponse;
 import dev.balsa.jepsen.sim.MemberProcess;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -11,7 +13,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A gRPC call on a simulated connection, with flow control, deadline and cancellation. */
@@ -31,8 +35,8 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
   private final CallOptions options;
   private final ArrayDeque<A> received = new ArrayDeque<>();
 
-  /** When the requests without a response were sent; leases answer each one, in order. */
-  private final ArrayDeque<Long> sentNanos = new ArrayDeque<>();
+  /** When the requests without a response were sent, for each lease. Only accessed by key. */
+  private final Map<Long, ArrayDeque<Long>> sentNanos = new HashMap<>();
 
   private Listener<A> listener;
   private Metadata headers;
@@ -54,6 +58,7 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
   // The server's side. The hop is null without a proxy.
   private boolean accepted;
   private ProxyHop hop;
+  private GrpcProxyStream translation;
   private MemberProcess.ServedCall<Q> served;
   private boolean over;
 
@@ -115,8 +120,14 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
     connection.request(
         () -> {
           accepted = connection.accept();
-          if (accepted && connection.route.proxied) {
+          ProxyModel proxy = connection.route.proxy;
+          if (accepted && proxy != null && !proxy.routes(method)) {
+            toClient(0, () -> status = proxy.missingRoute(method));
+            return;
+          } else if (accepted && proxy != null) {
             hop = new ProxyHop(application.run, connection.route, this::endAtProxy);
+            translation =
+                proxy.translates() ? new GrpcProxyStream(application.run, connection.route) : null;
           }
           forward(arrival);
         });
@@ -157,12 +168,29 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
       throw new IllegalStateException("call was cancelled");
     }
     application.process.allocate("a message");
-    sentNanos.add(application.run.now());
+    sentNanos
+        .computeIfAbsent(leaseOf(message), any -> new ArrayDeque<>())
+        .add(application.run.now());
     if (isUnary()) {
       request = message;
     } else if (status == null) {
-      send(() -> served.onMessage(message));
+      send(() -> deliverToMember(message));
     }
+  }
+
+  private void deliverToMember(Q message) {
+    if (translation == null) {
+      served.onMessage(message);
+    } else {
+      translation.request(message, served::onMessage);
+    }
+  }
+
+  /** Returns 0 unless the message is a renewal or its answer. */
+  private static long leaseOf(Object message) {
+    return message instanceof LeaseKeepAliveRequest asked
+        ? asked.getID()
+        : message instanceof LeaseKeepAliveResponse renewed ? renewed.getID() : 0;
   }
 
   @Override
@@ -179,6 +207,7 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
   }
 
   private void sendRequest() {
+    application.attempts.sent(request, connection);
     if (connection.route.local
         && DirectCallOption.isSet(options)
         && connection.member.isRunning()) {
@@ -201,7 +230,21 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
   private void open() {
     MemberProcess member = hop == null ? connection.member : hop.member;
     served =
-        member.call(method, headers, this::sendHeaders, this::sendResponse, this::sendTrailers);
+        member.call(
+            hop == null ? connection.atMember() : member.connect(),
+            method,
+            headers,
+            this::sendHeaders,
+            this::translate,
+            this::sendTrailers);
+  }
+
+  private void translate(A response) {
+    if (translation == null || isUnary()) {
+      sendResponse(response);
+    } else {
+      translation.response(response, this::sendResponse);
+    }
   }
 
   private void sendHeaders(Metadata sent) {
@@ -235,12 +278,16 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
 
   private void sendTrailers(Status ended, Metadata sent) {
     over = true;
+    if (!ended.isOk()) {
+      application.attempts.failed(request);
+    }
     respond(
         0,
         () -> {
           tracers.forEach(tracer -> tracer.inboundTrailers(sent));
-          trailers = sent;
+          trailers = translation == null ? sent : new Metadata();
           status = connection.route.local ? ended : ended.withCause(null);
+          status = translation == null ? status : GrpcProxyStream.status(method, status);
         });
     if (hop != null) {
       hop.toProxy(hop::end);
@@ -248,8 +295,9 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
   }
 
   private void receive(A response) {
-    if (!sentNanos.isEmpty()) {
-      application.claims.answered(response, sentNanos.remove());
+    ArrayDeque<Long> unanswered = sentNanos.get(leaseOf(response));
+    if (unanswered != null && !unanswered.isEmpty()) {
+      application.claims.answered(response, unanswered.remove());
     }
     received.add(response);
   }
@@ -329,6 +377,7 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
     if (closed || (status != null && received.isEmpty())) {
       return;
     }
+    application.attempts.failed(request);
     status = reason;
     received.clear();
     application.eventLoop.execute(this::deliver);

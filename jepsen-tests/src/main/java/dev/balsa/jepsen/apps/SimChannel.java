@@ -64,7 +64,7 @@ final class SimChannel extends ManagedChannel {
   }
 
   private void reachServer() {
-    MemberProcess member = route.proxied ? null : route.selectMember();
+    MemberProcess member = route.proxy != null ? null : route.selectMember();
     if (member == null) {
       answer(null);
     } else {
@@ -78,7 +78,7 @@ final class SimChannel extends ManagedChannel {
   }
 
   private void connected(MemberProcess member) {
-    if (member == null && !route.proxied) {
+    if (member == null && route.proxy == null) {
       enter(ConnectivityState.TRANSIENT_FAILURE);
       attachWaiting(null);
     } else if (state == ConnectivityState.CONNECTING || !waiting.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.balsa.jepsen.apps;
 
 import dev.balsa.jepsen.sim.MemberProcess;
+import io.grpc.Attributes;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ final class SimConnection {
   private final Consumer<SimConnection> onEnd;
   private final List<SimCall<?, ?>> calls = new ArrayList<>();
   private final Downlink.Flow flow;
+  private Attributes atMember;
   private long lastAtServer;
   private long lastAtClient;
   private long acceptedCalls;
@@ -50,6 +52,12 @@ final class SimConnection {
     flow = application.downlink.new Flow();
     lastAtClient = run.now();
     route.cutWhenIdle(() -> Math.max(lastAtServer, lastAtClient), this::isClosed, this::reset);
+  }
+
+  /** How the member knows this connection. */
+  Attributes atMember() {
+    atMember = atMember == null ? member.connect() : atMember;
+    return atMember;
   }
 
   void add(SimCall<?, ?> call) {

@@ -33,6 +33,7 @@ final class WriteWorkload implements Workload {
   private final AppRun run;
   private final SimRandom random;
   private final Effects effects;
+  private final PipelinedWrites pipelined;
 
   /** What each write did; twice only if a restore has undone it. Only accessed by key. */
   private final Map<String, List<Applied>> applied = new HashMap<>();
@@ -50,6 +51,7 @@ final class WriteWorkload implements Workload {
     this.run = run;
     random = SimRandom.of(run.seed, "writes");
     effects = new Effects(run);
+    pipelined = new PipelinedWrites(run);
     run.store.listen(this::changed);
   }
 
@@ -58,6 +60,7 @@ final class WriteWorkload implements Workload {
     for (int i = 0; i <= run.threads; i++) {
       application.spawn("writer" + i, this::work);
     }
+    application.spawn("pipeline", pipelined::work);
   }
 
   private void work(Actor actor) throws InterruptedException {

@@ -1,6 +1,7 @@
 package dev.balsa.jepsen.sim;
 
 import dev.balsa.api.LeaseKeepAliveRequest;
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -46,8 +47,14 @@ public final class MemberProcess {
     }
   }
 
+  /** Accepts a connection. Must run while the process does. */
+  public Attributes connect() {
+    return machine.counter().connect();
+  }
+
   /** Starts a call. This and the methods of the result must run while the process does. */
   public <Q, A> ServedCall<Q> call(
+      Attributes connection,
       MethodDescriptor<Q, A> method,
       Metadata headers,
       Consumer<Metadata> responseHeaders,
@@ -77,7 +84,7 @@ public final class MemberProcess {
             end.accept(status, trailers);
           }
         };
-    return new ServedCall<>(method, machine.counter().call(method, headers, caller));
+    return new ServedCall<>(method, machine.counter().call(connection, method, headers, caller));
   }
 
   /** Sends a request as an operator, and ignores the response. */

@@ -34,19 +34,8 @@ class MemberServices {
   private final Map<String, ServerMethodDefinition<InputStream, InputStream>> methods =
       new HashMap<>();
 
-  /** Every second call pretends to have an event loop, because its reads take another path. */
-  private final Attributes withLoop =
-      Attributes.newBuilder()
-          .set(
-              ReplyLoop.ATTRIBUTE,
-              new ReplyLoop(
-                  Runnable::run,
-                  () -> true,
-                  (step, afterNanos) -> {
-                    throw new RejectedExecutionException("no thread to wait on");
-                  }))
-          .build();
-
+  private final Attributes withLoop = connection(true);
+  private long connections;
   private long calls;
 
   private static final Metadata.Key<String> TOKEN =
@@ -100,11 +89,32 @@ class MemberServices {
     return call(method, headers, caller);
   }
 
+  /** Returns a new connection, whose writes the member keeps in order. */
+  Attributes connect() {
+    return connection(connections++ % 2 == 0);
+  }
+
+  /** Some calls pretend to have an event loop, because their reads take another path. */
+  private static Attributes connection(boolean hasLoop) {
+    ReplyLoop.Scheduler never =
+        (step, afterNanos) -> {
+          throw new RejectedExecutionException("no thread to wait on");
+        };
+    ReplyLoop loop =
+        hasLoop ? new ReplyLoop(Runnable::run, () -> true, never) : ReplyLoop.withoutThread(never);
+    return Attributes.newBuilder().set(ReplyLoop.ATTRIBUTE, loop).build();
+  }
+
   /** Starts a call with the client's own headers. */
   <A> ServerCall.Listener<InputStream> call(
       MethodDescriptor<?, A> method, Metadata headers, Caller<A> caller) {
+    return call(calls++ % 2 == 0 ? Attributes.EMPTY : withLoop, method, headers, caller);
+  }
+
+  /** Starts a call on a connection from {@link #connect}. */
+  <A> ServerCall.Listener<InputStream> call(
+      Attributes attributes, MethodDescriptor<?, A> method, Metadata headers, Caller<A> caller) {
     var served = methods.get(method.getFullMethodName());
-    Attributes attributes = calls++ % 2 == 0 ? Attributes.EMPTY : withLoop;
     ServerCall<InputStream, InputStream> call =
         new ServerCall<>() {
           @Override
