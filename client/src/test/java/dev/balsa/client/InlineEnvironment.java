@@ -134,7 +134,8 @@ final class InlineEnvironment extends SystemEnvironment {
     @Override
     public void halfClose() {
       if (method.getFullMethodName().startsWith("balsa.")) {
-        listener.onClose(Status.UNIMPLEMENTED, new Metadata());
+        listener.onClose(
+            Status.UNIMPLEMENTED.withDescription("unknown service balsa.Writes"), new Metadata());
         return;
       }
       Object response = server.answer(request);

@@ -48,6 +48,7 @@ enum ClientBug {
   RETRY_AT_OLDER_SERVER("write-twice", WorkloadKind.WRITES, WriteBugs::retriesAtOlderServer),
   RESTORE_WITHOUT_RECORDS("write-twice", WorkloadKind.WRITES, WriteBugs::restoreWithoutRecords),
   PREVIOUS_FORGOTTEN("write-result", WorkloadKind.WRITES, WriteBugs::previousForgotten),
+  WRITES_SWAPPED("write-order", WorkloadKind.WRITES, WriteBugs::writesSwapped),
   SHORT_LEASES("expired-early", WorkloadKind.EXPIRY, ClientBug::shortLeases),
   RESULT_TOO_HIGH("counter-result", WorkloadKind.COUNTER, ClientBug::doubledCells),
   CELL_WITHOUT_LEASE("counter-splits", WorkloadKind.EXPIRY, ClientBug::cellWithoutLease),
@@ -274,7 +275,9 @@ enum ClientBug {
     return new Tampering() {
       @Override
       Status status(Object response, Status real) {
-        return response instanceof PutResponse ? Status.PERMISSION_DENIED : real;
+        return response instanceof PutResponse
+            ? Status.PERMISSION_DENIED.withDescription("etcdserver: permission denied")
+            : real;
       }
     };
   }

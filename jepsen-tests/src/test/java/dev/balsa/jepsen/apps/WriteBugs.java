@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import dev.balsa.api.PutResponse;
 import dev.balsa.api.WriteId;
+import io.grpc.ClientCall;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Status;
 import java.util.HashSet;
 import java.util.Set;
@@ -25,6 +27,23 @@ final class WriteBugs {
       @Override
       Object response(AppRun run, Object real) {
         return real instanceof PutResponse put ? put.toBuilder().clearPrevKv().build() : real;
+      }
+    };
+  }
+
+  /** Some requests leave a while after their call, so that later ones pass them. */
+  static Plant writesSwapped() {
+    return new Plant() {
+      private int calls;
+
+      @Override
+      <Q, A> ClientCall<Q, A> call(AppRun run, ClientCall<Q, A> real) {
+        return new SimpleForwardingClientCall<>(real) {
+          @Override
+          public void halfClose() {
+            run.after(calls++ % 2 * 20L * AppRun.MILLI, real::halfClose);
+          }
+        };
       }
     };
   }

@@ -7,6 +7,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Maintenance.MemberStatus;
+import dev.balsa.client.PutResult;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Watch;
 import dev.balsa.client.Watcher;
@@ -160,6 +161,27 @@ class RealNetworksTest {
     }
     nat.forget(0);
     assertArrives(event, client);
+  }
+
+  @Test
+  void oneThreadsWritesKeepTheirOrderThroughPausesOfItsServer() throws Exception {
+    int member = member(false);
+    BalsaClient client = patient(cluster.clientPort(member));
+    List<Reply<PutResult>> puts = new ArrayList<>();
+    for (int pause = 0; pause < 5; pause++) {
+      MemberFault.FREEZE.begin(cluster, member);
+      keepWriting(client, 400 + 100 * pause, puts);
+      MemberFault.FREEZE.end(cluster, member);
+      keepWriting(client, 400, puts);
+    }
+    List<Long> revisions = puts.stream().map(each -> each.await().revision()).toList();
+    assertTrue(revisions.equals(revisions.stream().sorted().toList()), "a write was overtaken");
+  }
+
+  private void keepWriting(BalsaClient client, long millis, List<Reply<PutResult>> puts) {
+    for (var end = after(millis); !end.isDone(); after(1).join()) {
+      puts.add(client.kv().put(key, ""));
+    }
   }
 
   @Test

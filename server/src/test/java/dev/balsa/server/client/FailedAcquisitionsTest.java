@@ -75,7 +75,8 @@ class FailedAcquisitionsTest extends OnEachServer {
 
   @Test
   void aRefusalIsReportedHoweverShortTheTimeout() {
-    tap.replaceTransactionResponses(Status.PERMISSION_DENIED);
+    tap.replaceTransactionResponses(
+        Status.PERMISSION_DENIED.withDescription("etcdserver: permission denied"));
     assertThrows(
         NotAllowedException.class, mine.locks().tryAcquire("a", TTL, Duration.ZERO)::await);
     tap.replaceTransactionResponses(FULL);

@@ -152,7 +152,8 @@ class LockSessionTest {
     FencedLock kept = locked("kept");
     FencedLock job = locked("job");
     long lease = holder("job").lease();
-    tap.refuseTransactions(Status.INVALID_ARGUMENT);
+    tap.refuseTransactions(
+        Status.INVALID_ARGUMENT.withDescription("etcdserver: request is too large"));
     job.unlock();
     other.locks().acquire("job", TTL).await();
     assertTrue(isTrue(kept.held()));
@@ -166,7 +167,8 @@ class LockSessionTest {
   void aRefusedUnlockOfTheOnlyLockEndsItsLease() {
     HeldLock held = client.locks().acquire("job", TTL).await();
     long lease = holder("job").lease();
-    tap.refuseTransactions(Status.INVALID_ARGUMENT);
+    tap.refuseTransactions(
+        Status.INVALID_ARGUMENT.withDescription("etcdserver: request is too large"));
     assertThrows(BalsaException.class, held.unlock()::await);
     other.locks().acquire("job", TTL).await();
     assertFalse(leases().contains(lease));
