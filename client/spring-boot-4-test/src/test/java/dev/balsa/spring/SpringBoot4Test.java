@@ -19,6 +19,9 @@ class SpringBoot4Test extends SampleTest {
   class SettingsPrecedence extends SettingsPrecedenceTest {}
 
   @Nested
+  class LateSettings extends LateSettingsTest {}
+
+  @Nested
   class LiveConfiguration extends LiveConfigurationTest {}
 
   @Nested

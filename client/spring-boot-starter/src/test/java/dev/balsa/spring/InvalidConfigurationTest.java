@@ -30,6 +30,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationRunner;
@@ -103,6 +104,9 @@ public class InvalidConfigurationTest {
     @BalsaScheduled(name = "nightly", cron = "${nightly:-}", zone = "${zone:UTC}")
     void nightly() {}
 
+    @BalsaScheduled(name = "daily", cron = "0 0 ${hour:4} * * *")
+    void daily() {}
+
     @Scheduled(cron = "${hourly:-}")
     void hourly() {}
 
@@ -122,6 +126,12 @@ public class InvalidConfigurationTest {
     @EventListener(BalsaReady.class)
     void ready() {
       assertNotEquals("when ready", fails);
+    }
+
+    @Bean
+    Duration database() {
+      assertNotEquals("in a bean", fails);
+      return Duration.ZERO;
     }
 
     @Bean
@@ -194,30 +204,54 @@ public class InvalidConfigurationTest {
   }
 
   @Test
-  void aCronTypoShowsInTheHealthAndNeitherItNorAListenerTakesTheMemberAway() throws Exception {
+  void aCronTypoShowsInTheHealthAndDoesNotTakeTheMemberAway() throws Exception {
     try (LocalInstances instances = new LocalInstances(directory, 1)) {
       try (var app = run(instances)) {
         put(app, "nightly", "0 4 * * *");
         put(app, "hourly", "0 * * * *");
-        put(app, "balsa/namespace", "other/");
+        put(app, "balsa/embedded/voters", "5");
         put(app, "a.yaml", "spring.config.activate.on-profile: a & b | c");
         await(
-            "rejectedProperties=[${hourly:-}, ${nightly:-}, balsa.namespace, config/a.yaml]",
+            "rejectedProperties=[${hourly:-}, ${nightly:-}, balsa.embedded.voters, config/a.yaml]",
             () -> health(app));
-        for (String key : List.of("nightly", "hourly", "balsa/namespace", "a.yaml")) {
+        for (String key : List.of("nightly", "hourly", "balsa/embedded/voters", "a.yaml")) {
           app.getBean(BalsaClient.class).kv().delete("config/" + key).await();
         }
         await("false", () -> String.valueOf(health(app).contains("rejected")));
         put(app, "nightly", "0 4 * * *");
-        put(app, "fails", "when ready");
         put(app, "version", "7");
       }
-      correctWhileTheStartWaits(instances, "nightly", "0 0 4 * * *");
       String printed =
           LocalInstances.printedBy(
               () ->
-                  assertDoesNotThrow(() -> correctWhileTheStartWaits(instances, "fails", "never")));
+                  assertDoesNotThrow(
+                      () ->
+                          correctWhileTheStartWaits(
+                              instances, "nightly", "0 0 4 * * *", "--logging.level.root=error")));
       assertTrue(printed.contains("correct its key below config/"), printed);
+    }
+  }
+
+  @Test
+  void aRunnerThatThrowsEndsTheApplication() throws Exception {
+    assertEndsDespiteAStoredValue("--fails=in a runner");
+  }
+
+  @ParameterizedTest
+  @Tag("extended")
+  @ValueSource(
+      strings = {"--fails=when ready", "--fails=in a bean", "--retries=many", "--motto=a bug"})
+  void aFailureThatNoStoredValueHasReachedEndsTheApplication(String mistake) throws Exception {
+    assertEndsDespiteAStoredValue(mistake);
+  }
+
+  private void assertEndsDespiteAStoredValue(String mistake) throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 1)) {
+      try (var app = run(instances)) {
+        put(app, "orders/limit", "7");
+        put(app, "motto", "");
+      }
+      assertFailsWithoutWaiting(instances, mistake);
     }
   }
 
@@ -250,7 +284,7 @@ public class InvalidConfigurationTest {
   @CsvSource({
     "motto, a bug, none",
     "hourly, 0 * * * *, -",
-    "fails, in a runner, never",
+    "hour, 25, 4",
     "pool/size, -1, 1",
     "retries, three, 3",
     "delay, soon, 2s",

@@ -80,7 +80,7 @@ public class SettingsPrecedenceTest {
             "spring.main.banner-mode",
             "off",
             "logging.level.root",
-            "off"));
+            "warn"));
     return application.run(arguments);
   }
 
@@ -180,7 +180,7 @@ public class SettingsPrecedenceTest {
     write("application", IMPORT, "balsa.embedded.directory=${here}/laptop");
     write("application-prod", "spring.config.import=missing.properties");
     String message = assertThrows(RuntimeException.class, () -> run(PROD).close()).getMessage();
-    assertTrue(message.matches(".*via location 'missing.properties'.* move the value .*"), message);
+    assertTrue(message.contains("via location 'missing.properties'"), message);
     assertFalse(Files.exists(directory.resolve("laptop")));
   }
 
@@ -203,13 +203,20 @@ public class SettingsPrecedenceTest {
     "c/, tenant, s3cret, balsa.namespace, application.properties",
     "d/, app.yaml, 'balsa.embedded.clusterName: s3cret', balsa.embedded.clustername, d/app.yaml"
   })
-  void aSettingThatDependsOnTheStoreFailsTheStartAndSaysWhatToMove(
+  void aSettingThatDependsOnTheStoreReachesOnlyTheBeansWithAWarning(
       String prefix, String key, String value, String setting, String origin) throws IOException {
     staging.client().kv().put(prefix + key, value).await();
     write("application", "spring.config.import=balsa:" + prefix, "balsa.namespace=${tenant:}");
     write("application-prod", at(production));
-    String message = assertThrows(IllegalStateException.class, () -> run().close()).getMessage();
-    assertTrue(message.matches(".*: " + setting + " .from .*" + origin + ".* Move .*"), message);
-    assertFalse(message.contains("s3cret"), message);
+    staging.client().kv().put(prefix + "stage", "staging").await();
+    String log =
+        LocalInstances.printedBy(
+            () -> {
+              try (var app = run()) {
+                assertEquals("staging", app.getEnvironment().getProperty("stage"));
+              }
+            });
+    assertTrue(log.matches("(?s).*: " + setting + " .from .*" + origin + ".* move .*"), log);
+    assertFalse(log.contains("s3cret"), log);
   }
 }

@@ -97,8 +97,8 @@ final class BeanRebinder {
     Map<String, String> before = failingValues;
     Map<String, String> now = new TreeMap<>(new ValueCheck(context.getBeanFactory()).failures());
     try {
-      ImportSettings.changedByStore(context.getEnvironment())
-          .forEach(name -> now.put(name, "it is needed to read the store, so it cannot be stored"));
+      LateSettingsListener.changedByStore(context.getEnvironment())
+          .forEach(name -> now.put(name, "the member needs it before it can read the store"));
     } catch (BindException e) {
       now.put(e.getName().toString(), NestedExceptionUtils.getMostSpecificCause(e).toString());
     }

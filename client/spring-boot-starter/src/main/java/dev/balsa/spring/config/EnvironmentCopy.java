@@ -1,5 +1,6 @@
 package dev.balsa.spring.config;
 
+import java.util.List;
 import java.util.function.Predicate;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.AbstractEnvironment;
@@ -20,6 +21,12 @@ final class EnvironmentCopy extends AbstractEnvironment {
     setConversionService(original.getConversionService());
     setActiveProfiles(original.getActiveProfiles());
     setDefaultProfiles(original.getDefaultProfiles());
+  }
+
+  /** Without profiles, to bind properties from. */
+  EnvironmentCopy(List<PropertySource<?>> sources) {
+    sources.forEach(getPropertySources()::addLast);
+    ConfigurationPropertySources.attach(this);
   }
 
   /** Spring Boot evaluates the properties for profiles itself, when it has read the files. */

@@ -5,6 +5,7 @@ import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEven
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -30,9 +31,19 @@ final class FailedStartListener implements ApplicationListener<SpringApplication
             new ConfigPreview(begun.getSpringApplication(), environment));
       }
     } else if (event instanceof ApplicationFailedEvent failed && environment != null) {
-      OpenSources.in(environment).ifPresent(OpenSources::close);
-      CorrectionWait.arrange(environment, failed.getException());
+      OpenSources.in(environment).ifPresent(open -> close(open, failed.getException()));
+      ConfigurableApplicationContext context = failed.getApplicationContext();
+      // With an active context, a runner has failed. That is the result of a batch job.
+      if (context == null || !context.isActive()) {
+        CorrectionWait.arrange(environment, context, failed.getException());
+      }
     }
+  }
+
+  /** Another import may have failed only because it lacked the values of a postponed one. */
+  private static void close(OpenSources open, Throwable failure) {
+    open.close();
+    open.imports().forEach(each -> each.postponedFailure().ifPresent(failure::addSuppressed));
   }
 
   /** Before Spring Boot's listener that reads the configuration. */

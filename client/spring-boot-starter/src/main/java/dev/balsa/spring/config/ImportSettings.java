@@ -2,10 +2,11 @@ package dev.balsa.spring.config;
 
 import dev.balsa.spring.BalsaConnectionDetails;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -14,91 +15,125 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.RandomValuePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
 
 /**
- * The settings that decide which store an import reads, and as whom. They are needed before the
- * store is read, so nothing that comes later may give the beans other values.
+ * The settings that decide which store an import reads, and as whom, at one moment of the start.
+ *
+ * @param values of the settings that are set; a list is the same whether it is written with commas
+ *     or with indexes
  */
-final class ImportSettings {
+record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
 
-  private static final String MEMBER = "balsa.embedded";
+  private static final ConfigurationPropertyName ENDPOINTS = name("balsa.endpoints");
+  private static final ConfigurationPropertyName MEMBER = name("balsa.embedded");
+  private static final ConfigurationPropertyName TEST_SERVER =
+      name(BalsaConnectionDetails.EARLY_PROPERTY);
 
   /** Only beans read these properties of the member. */
-  private static final Set<ConfigurationPropertyName> READ_LATER =
-      Set.of(name(MEMBER + ".prometheus"), name(MEMBER + ".snapshot-directory"));
+  private static final List<ConfigurationPropertyName> READ_LATER =
+      ofMember("prometheus", "snapshot-directory");
 
-  private final Binder properties;
-
-  ImportSettings(Binder properties) {
-    this.properties = properties;
-  }
+  /** A member that ignored one of these would be in another cluster, or less protected. */
+  private static final List<ConfigurationPropertyName> ESSENTIAL =
+      ofMember(
+          "join",
+          "directory",
+          "temporary-directory",
+          "port",
+          "client-port",
+          "cluster-name",
+          "voters",
+          "join-secret",
+          "encryption-key",
+          "tls",
+          "flags");
 
   /** Leaves {@code ${random.uuid}} unresolved, because it differs each time that it is read. */
-  static ImportSettings of(ConfigurableEnvironment environment) {
-    return new ImportSettings(
-        Binder.get(
-            new EnvironmentCopy(
-                environment,
-                source ->
-                    source
-                        .getName()
-                        .equals(RandomValuePropertySource.RANDOM_PROPERTY_SOURCE_NAME))));
+  static ImportSettings of(List<PropertySource<?>> sources) {
+    String random = RandomValuePropertySource.RANDOM_PROPERTY_SOURCE_NAME;
+    Binder properties =
+        new SettingsSources(sources.stream().filter(s -> !s.getName().equals(random)).toList())
+            .binder();
+    Map<ConfigurationPropertyName, List<String>> values = new LinkedHashMap<>();
+    List<ConfigurationPropertyName> names = new ArrayList<>();
+    Stream.of("namespace", "user", "password", "ssl.bundle", "zone")
+        .forEach(each -> names.add(name("balsa." + each)));
+    properties
+        .bind("balsa.ssl.bundle", String.class)
+        .ifBound(
+            bundle ->
+                Stream.of("spring.ssl.bundle.pem.", "spring.ssl.bundle.jks.")
+                    .forEach(type -> names.addAll(below(name(type + bundle), properties))));
+    // The server of a test replaces both the endpoints and the member.
+    if (properties.bind(TEST_SERVER, Bindable.of(BalsaConnectionDetails.class)).isBound()) {
+      values.put(TEST_SERVER, List.of("set"));
+    } else {
+      names.add(ENDPOINTS);
+      names.addAll(below(MEMBER, properties));
+      names.removeAll(READ_LATER);
+    }
+    for (ConfigurationPropertyName name : names) {
+      properties
+          .bind(name, Bindable.listOf(String.class))
+          .ifBound(value -> values.put(name, value));
+    }
+    values.values().removeIf(List::isEmpty);
+    return new ImportSettings(values);
   }
 
-  /** Returns the settings that stored values change, which would fail the next start. */
-  static List<String> changedByStore(ConfigurableEnvironment environment) {
-    return of(new EnvironmentCopy(environment, StorePropertySource.class::isInstance))
-        .differences(of(environment))
-        .map(Object::toString)
+  private static List<ConfigurationPropertyName> below(
+      ConfigurationPropertyName parent, Binder properties) {
+    return properties
+        .bind(parent, Bindable.mapOf(String.class, String.class))
+        .orElse(Map.of())
+        .keySet()
+        .stream()
+        .map(key -> name(parent + "." + key.replaceFirst("\\.\\d+$", "")))
         .toList();
   }
 
-  /** Throws if the beans would get other values. The message omits them: they may be secrets. */
-  void requireSameIn(ConfigurableEnvironment environment) {
-    List<String> changed =
-        differences(of(environment)).map(name -> name + origin(environment, name)).toList();
-    if (!changed.isEmpty()) {
-      throw new IllegalStateException(
-          "the balsa: import needs these settings before it reads the store, but they changed afterwards: "
-              + String.join(", ", changed)
-              + ". Move them to application.yml, the environment or the command line, together with"
-              + " the values of their placeholders and the property that activates their profile");
-    }
-  }
-
-  private Stream<ConfigurationPropertyName> differences(ImportSettings later) {
-    return Stream.concat(names(), later.names())
-        .map(ImportSettings::name)
+  List<ConfigurationPropertyName> differences(ImportSettings later) {
+    return Stream.concat(values.keySet().stream(), later.values.keySet().stream())
         .distinct()
-        .filter(name -> !READ_LATER.contains(name) && !value(name).equals(later.value(name)));
+        .filter(name -> !Objects.equals(values.get(name), later.values.get(name)))
+        .toList();
   }
 
-  private Stream<String> names() {
-    List<String> names =
-        new ArrayList<>(
-            List.of(
-                "balsa.namespace",
-                "balsa.user",
-                "balsa.password",
-                "balsa.ssl.bundle",
-                "balsa.zone"));
-    // The server of a test replaces both the endpoints and the member.
-    if (!properties
-        .bind(BalsaConnectionDetails.EARLY_PROPERTY, BalsaConnectionDetails.class)
-        .isBound()) {
-      names.add("balsa.endpoints");
-      properties
-          .bind(MEMBER, Bindable.mapOf(String.class, String.class))
-          .orElse(Map.of())
-          .keySet()
-          .forEach(key -> names.add(MEMBER + "." + key.replaceFirst("\\.\\d+$", "")));
-    }
-    return names.stream();
+  boolean namesEndpoints() {
+    return values.containsKey(ENDPOINTS);
   }
 
-  /** A list is the same whether it is written with commas or with indexes. */
-  private List<String> value(ConfigurationPropertyName name) {
-    return properties.bind(name, Bindable.listOf(String.class)).orElse(List.of());
+  boolean describesMember() {
+    return Stream.of("join", "directory").map(MEMBER::append).anyMatch(values::containsKey);
+  }
+
+  /** Whether a setting of the member has a placeholder whose value is not known yet. */
+  boolean memberLacksValue() {
+    return values.entrySet().stream()
+        .filter(each -> isOfMember(each.getKey()))
+        .flatMap(each -> each.getValue().stream())
+        .anyMatch(value -> value.replace("${random.", "").contains("${"));
+  }
+
+  static boolean isOfMember(ConfigurationPropertyName name) {
+    return MEMBER.isAncestorOf(name);
+  }
+
+  static boolean isEssentialToMember(ConfigurationPropertyName name) {
+    return ESSENTIAL.stream().anyMatch(each -> each.equals(name) || each.isAncestorOf(name));
+  }
+
+  static boolean selectsServers(ConfigurationPropertyName name) {
+    return name.equals(ENDPOINTS) || name.equals(TEST_SERVER);
+  }
+
+  /** Returns the names with their origins, and without their values, which may be secrets. */
+  static String describe(
+      List<ConfigurationPropertyName> names, ConfigurableEnvironment environment) {
+    return names.stream()
+        .map(name -> name + origin(environment, name))
+        .collect(Collectors.joining(", "));
   }
 
   private static String origin(
@@ -110,6 +145,10 @@ final class ImportSettings {
         .findFirst()
         .map(property -> " (from " + property.getOrigin() + ")")
         .orElse("");
+  }
+
+  private static List<ConfigurationPropertyName> ofMember(String... names) {
+    return Stream.of(names).map(MEMBER::append).toList();
   }
 
   private static ConfigurationPropertyName name(String written) {

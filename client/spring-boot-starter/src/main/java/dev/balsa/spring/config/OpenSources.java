@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** The property sources of an application, which a refresh of its configuration uses again. */
+/** The imports of an application, which a refresh of its configuration uses again. */
 final class OpenSources {
 
   /**
@@ -17,13 +19,24 @@ final class OpenSources {
    */
   static final String PROPERTY = "balsa.open-sources";
 
+  private final List<StoreImport> imports = new CopyOnWriteArrayList<>();
+
+  /** Those of the imports, and any whose content has failed the start. */
   private final List<StorePropertySource> sources = new CopyOnWriteArrayList<>();
 
   /** Receives the changes of sources that a refresh adds; null until the application has beans. */
   private volatile Consumer<Set<String>> listener;
 
+  private volatile boolean locationDeferred;
+  private final AtomicBoolean loading = new AtomicBoolean(true);
+
   static Optional<OpenSources> in(ConfigurableEnvironment environment) {
     return DefaultProperties.get(environment, PROPERTY, OpenSources.class);
+  }
+
+  /** Notes that Spring Boot has loaded the configuration; returns true the first time. */
+  boolean finishLoading() {
+    return loading.getAndSet(false);
   }
 
   /** Notes that the application has started, so that each further load is a refresh. */
@@ -31,9 +44,17 @@ final class OpenSources {
     listener = changed;
   }
 
-  /** Returns the source that the started application has for a prefix. It is always up to date. */
-  Optional<StorePropertySource> running(String prefix) {
-    return sources.stream().filter(each -> listener != null && each.follows(prefix)).findFirst();
+  boolean hasStarted() {
+    return listener != null;
+  }
+
+  /** Returns the open import of a prefix. It is always up to date. */
+  Optional<StoreImport> find(ConfigDataLocation location) {
+    String name = StoreResolver.SCHEME + StoreConnection.prefixOf(location);
+    return imports.stream()
+        .filter(each -> each.getName().equals(name))
+        .filter(each -> each.store().filter(StorePropertySource::isClosed).isEmpty())
+        .findFirst();
   }
 
   /** Returns the source, whose changes reach the beans if the application has started. */
@@ -45,12 +66,38 @@ final class OpenSources {
     return source;
   }
 
+  /** Returns true if a location with a placeholder has to wait for a postponed import. */
+  boolean deferLocation() {
+    boolean waits = imports.stream().anyMatch(StoreImport::isPostponed);
+    locationDeferred |= waits;
+    return waits;
+  }
+
+  boolean hasDeferredLocation() {
+    return locationDeferred;
+  }
+
+  void add(StoreImport imported) {
+    imports.add(imported);
+  }
+
   void add(StorePropertySource source) {
     sources.add(source);
   }
 
+  List<StoreImport> imports() {
+    return List.copyOf(imports);
+  }
+
   List<StorePropertySource> all() {
     return List.copyOf(sources);
+  }
+
+  /** Closes a source that its import no longer uses. */
+  @SuppressWarnings("ReferenceEquality") // its successor has the same name, and so is equal
+  void close(StorePropertySource replaced) {
+    sources.removeIf(each -> each == replaced);
+    replaced.close();
   }
 
   void close() {

@@ -38,6 +38,13 @@ record PlaceholderReferences(MutablePropertySources sources) {
     return all;
   }
 
+  /** Whether a text refers to one of the properties, directly or indirectly. */
+  boolean refers(String text, Set<String> properties) {
+    Set<ConfigurationPropertyName> names = new HashSet<>();
+    properties.forEach(each -> names.add(name(each)));
+    return refersToAny(text, names);
+  }
+
   /** Returns the property that an environment variable sets: {@code SHOP_URL} is shop.url. */
   private static String ofVariable(String variable) {
     return variable.toLowerCase(Locale.ROOT).replace('_', '.');

@@ -32,15 +32,7 @@ public class StoreConfigAutoConfiguration {
   /** Runs when all property sources are known, and before any bean uses them. */
   @Bean
   static BeanFactoryPostProcessor balsaImportSettingsCheck(ConfigurableEnvironment environment) {
-    return beans ->
-        sourcesIn(environment)
-            .forEach(store -> store.resource().settings.requireSameIn(environment));
-  }
-
-  private static Stream<StorePropertySource> sourcesIn(ConfigurableEnvironment environment) {
-    return environment.getPropertySources().stream()
-        .filter(StorePropertySource.class::isInstance)
-        .map(StorePropertySource.class::cast);
+    return beans -> LateSettingsListener.beforeBeans(environment);
   }
 
   @Bean
@@ -79,6 +71,10 @@ public class StoreConfigAutoConfiguration {
     @Override
     public void afterSingletonsInstantiated() {
       OpenSources.in(context.getEnvironment()).ifPresent(open -> open.started(this::changed));
+      attempt(
+          "failed to check the settings of the imports",
+          () ->
+              imports().forEach(each -> LateSettingsListener.warn(each, context.getEnvironment())));
       List<StorePropertySource> late = sources().filter(Follower::isLate).toList();
       attempt("failed to find the uses of @Value", () -> defaults.beforeFollowing(late));
       sources().forEach(store -> store.follow(this::changed));
@@ -90,7 +86,13 @@ public class StoreConfigAutoConfiguration {
     }
 
     private Stream<StorePropertySource> sources() {
-      return sourcesIn(context.getEnvironment());
+      return imports().flatMap(each -> each.store().stream());
+    }
+
+    private Stream<StoreImport> imports() {
+      return context.getEnvironment().getPropertySources().stream()
+          .filter(StoreImport.class::isInstance)
+          .map(StoreImport.class::cast);
     }
 
     @Override
@@ -155,6 +157,7 @@ public class StoreConfigAutoConfiguration {
     @Override
     public void destroy() {
       sources().forEach(StorePropertySource::close);
+      OpenSources.in(context.getEnvironment()).ifPresent(OpenSources::close);
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.recipes.KeyRangeCache;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -26,7 +27,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
   private static final System.Logger LOG = System.getLogger(StorePropertySource.class.getName());
   private static final long RETRY_MILLIS = 500;
 
-  private final StoreResource resource;
+  private final StoreConnection connection;
   private final String prefix;
 
   /** The revision that the application's start has seen; 0 for none. */
@@ -62,18 +63,23 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
    *
    * @throws IllegalArgumentException if a key contains a malformed file
    */
-  StorePropertySource(StoreResource resource, BalsaClient client, KeyRangeCache cache) {
-    super(resource.toString(), client);
-    this.resource = resource;
-    this.prefix = resource.prefix;
+  StorePropertySource(
+      StoreConnection connection,
+      ApplicationProfiles profiles,
+      OpenSources open,
+      BalsaClient client,
+      KeyRangeCache cache) {
+    super(connection.toString(), client);
+    this.connection = connection;
+    this.prefix = connection.prefix();
     this.firstRevision = cache.revision();
-    this.current = Properties.load(prefix, 0, new TreeMap<>(), resource.profiles);
+    this.current = Properties.load(prefix, 0, new TreeMap<>(), profiles);
     this.cache = cache;
-    resource.open.add(this); // so that it is closed if the next line throws
-    this.current = Properties.load(prefix, firstRevision, keysOf(cache), resource.profiles);
+    open.add(this); // so that it is closed if the next line throws
+    this.current = Properties.load(prefix, firstRevision, keysOf(cache), profiles);
     this.lastNotified = current;
     follow(cache);
-    resource.profiles.whenKnown(this::select);
+    profiles.whenKnown(this::select);
   }
 
   /**
@@ -81,15 +87,20 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
    *
    * @param failure why it cannot be read
    */
-  StorePropertySource(StoreResource resource, BalsaClient client, Throwable failure) {
-    super(resource.toString(), client);
-    this.resource = resource;
-    this.prefix = resource.prefix;
+  StorePropertySource(
+      StoreConnection connection,
+      ApplicationProfiles profiles,
+      OpenSources open,
+      BalsaClient client,
+      Throwable failure) {
+    super(connection.toString(), client);
+    this.connection = connection;
+    this.prefix = connection.prefix();
     this.firstRevision = 0;
-    resource.open.add(this);
-    this.current = Properties.load(prefix, 0, new TreeMap<>(), resource.profiles);
+    open.add(this);
+    this.current = Properties.load(prefix, 0, new TreeMap<>(), profiles);
     this.lastNotified = current;
-    resource.profiles.whenKnown(this::select);
+    profiles.whenKnown(this::select);
     rewatch(failure);
   }
 
@@ -237,8 +248,8 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     }
   }
 
-  StoreResource resource() {
-    return resource;
+  StoreConnection connection() {
+    return connection;
   }
 
   long firstRevisionWithKeys() {
@@ -258,9 +269,12 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     return current.malformedKeys();
   }
 
-  /** Whether this source is open and has the keys with this prefix. */
-  synchronized boolean follows(String keys) {
-    return !closed && prefix.equals(keys);
+  synchronized boolean isClosed() {
+    return closed;
+  }
+
+  Map<String, Object> values() {
+    return current.values();
   }
 
   @Override

@@ -1,24 +1,25 @@
 package dev.balsa.spring.config;
 
-import dev.balsa.spring.BalsaConnectionDetails;
-import dev.balsa.spring.BalsaProperties;
-import dev.balsa.spring.ClientFactory;
-import dev.balsa.spring.embedded.MemberHolder;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
-import org.springframework.boot.context.properties.bind.BindResult;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
 
-/** Resolves {@code balsa:PREFIX} in {@code spring.config.import}. */
+/**
+ * Resolves {@code balsa:PREFIX} in {@code spring.config.import}. Spring Boot asks twice: before and
+ * after it has determined the profiles.
+ */
 final class StoreResolver implements ConfigDataLocationResolver<StoreResource> {
 
   static final String SCHEME = "balsa:";
 
   private final ApplicationProfiles profiles = new ApplicationProfiles();
+
+  /** For configuration that no {@code SpringApplication} loads. */
+  private final OpenSources own = new OpenSources();
 
   @Override
   public boolean isResolvable(
@@ -29,38 +30,28 @@ final class StoreResolver implements ConfigDataLocationResolver<StoreResource> {
   @Override
   public List<StoreResource> resolve(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-    // Without a SpringApplication, there is only what Spring Boot has read so far.
-    BindResult<ConfigurableEnvironment> preview =
-        context
-            .getBinder()
-            .bind(ConfigPreview.PROPERTY, ConfigPreview.class)
-            .map(found -> found.environment(context));
-    Binder binder = preview.map(Binder::get).orElseGet(context::getBinder);
-    if (location.isOptional() && MemberHolder.isLeftOut(binder)) {
-      return List.of();
-    }
-    BalsaProperties cluster = binder.bindOrCreate("balsa", BalsaProperties.class);
-    String prefix = location.getNonPrefixedValue(SCHEME).strip();
-    OpenSources open =
-        binder.bind(OpenSources.PROPERTY, OpenSources.class).orElseGet(OpenSources::new);
-    BalsaConnectionDetails remote = () -> ClientFactory.at(cluster);
-    BalsaConnectionDetails connection =
-        open.running(prefix).isPresent()
-            ? remote // not used, so a refresh never starts a member for a source that it has
-            : binder
-                .bind(BalsaConnectionDetails.EARLY_PROPERTY, BalsaConnectionDetails.class)
-                .orElseGet(
-                    () -> MemberHolder.forImport(binder, !location.isOptional()).orElse(remote));
-    return List.of(
-        new StoreResource(
-            location,
-            prefix,
-            connection,
-            cluster,
-            EarlyBundle.of(binder, cluster.ssl().bundle()),
-            preview.map(ImportSettings::of).orElseGet(() -> new ImportSettings(binder)),
-            profiles,
-            open));
+    OpenSources open = open(context);
+    List<PropertySource<?>> loaded = SettingsSources.loadedBy(context.getBinder());
+    Optional<StoreImport> known = open.find(location);
+    known.ifPresent(imported -> imported.whileLoading(loaded));
+    StoreImport imported =
+        known.orElseGet(
+            () -> new StoreImport(location, loaded, preview(context, open), profiles, open));
+    return List.of(new StoreResource(imported, location.isOptional()));
+  }
+
+  private OpenSources open(ConfigDataLocationResolverContext context) {
+    return context.getBinder().bind(OpenSources.PROPERTY, OpenSources.class).orElse(own);
+  }
+
+  /** Without a {@code SpringApplication}, there is only what Spring Boot has read so far. */
+  private static ConfigPreview.Result preview(
+      ConfigDataLocationResolverContext context, OpenSources open) {
+    return context
+        .getBinder()
+        .bind(ConfigPreview.PROPERTY, ConfigPreview.class)
+        .map(preview -> open.hasStarted() ? preview.ofRunningApplication() : preview.get(context))
+        .orElse(new ConfigPreview.Result(List.of(), ConfigPreview.Pending.NOTHING));
   }
 
   /** Adds no resources. The loaded ones select their documents for the active profiles instead. */
@@ -68,6 +59,10 @@ final class StoreResolver implements ConfigDataLocationResolver<StoreResource> {
   public List<StoreResource> resolveProfileSpecific(
       ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles known) {
     profiles.set(known);
+    OpenSources open = open(context);
+    if (!open.hasStarted()) { // an earlier resolver has created it if the files are loaded again
+      open.find(location).ifPresent(imported -> imported.profiles().set(known));
+    }
     return List.of();
   }
 }

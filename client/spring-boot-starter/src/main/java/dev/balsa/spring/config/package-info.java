@@ -20,8 +20,8 @@
  * refer to them by a placeholder. The health detail {@code pendingRestart} names those without a
  * setter.
  *
- * <p>If a start fails that has imported stored values, an embedded member runs on until a key of
- * the import changes, or {@code balsa.embedded.start-timeout} has passed, by default for 5 minutes.
- * It also does so if a property is missing, unless the store has never been written.
+ * <p>If a stored value can have failed a start, an embedded member runs on until a key of the
+ * import changes, or {@code balsa.embedded.start-timeout} has passed, by default for 5 minutes. It
+ * also does so if a property is missing, unless the store has never been written.
  */
 package dev.balsa.spring.config;

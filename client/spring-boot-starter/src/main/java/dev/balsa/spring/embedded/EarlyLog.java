@@ -54,11 +54,6 @@ final class EarlyLog implements System.Logger {
     deferred.clear();
   }
 
-  /** Stops passing messages on, because Spring Boot has shut its logging down. */
-  void loggingHasEnded() {
-    early = true;
-  }
-
   /** Prints the deferred and all further warnings, unless or until logging is configured. */
   synchronized void printWarnings() {
     printing = true;

@@ -2,6 +2,7 @@ package dev.balsa.spring.embedded;
 
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.BalsaConnectionDetails;
+import java.io.File;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,6 +14,8 @@ import java.util.function.Supplier;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * The member of one application. It starts when it is first needed: for a configuration import,
@@ -37,7 +40,6 @@ public final class MemberHolder implements AutoCloseable {
   private EmbeddedBalsa balsa;
   private Optional<EarlyLog> earlyLog = Optional.empty();
   private boolean loggingReady;
-  private volatile boolean loggingEnded;
   private boolean closed;
 
   MemberHolder() {}
@@ -79,9 +81,6 @@ public final class MemberHolder implements AutoCloseable {
   public void runUntil(CompletableFuture<?> event, String error) {
     Duration limit;
     synchronized (this) {
-      if (loggingEnded) {
-        earlyLog.orElseThrow().loggingHasEnded();
-      }
       earlyLog.orElseThrow().printWarnings();
       limit = Objects.requireNonNullElse(startedWith.startTimeout(), CORRECTION_TIMEOUT);
       earlyLog
@@ -91,7 +90,7 @@ public final class MemberHolder implements AutoCloseable {
               error + ". The member keeps running for up to " + limit.toSeconds() + " s");
     }
     CountDownLatch happened = new CountDownLatch(1);
-    // Spring Boot's own hook skips a context that has failed, and waits for one that is closing.
+    // Spring Boot's own hook skips a context that has failed.
     Thread stopper =
         new Thread(
             () -> {
@@ -136,6 +135,28 @@ public final class MemberHolder implements AutoCloseable {
     }
   }
 
+  /** Whether the properties ask for a member that would found a cluster of its own. */
+  public static boolean wouldBeEmpty(Binder binder) {
+    EmbeddedProperties properties = EmbeddedProperties.from(binder);
+    if (!EmbeddedProperties.isEnabled(binder) || properties.joins()) {
+      return false;
+    }
+    return !StringUtils.hasText(properties.directory())
+        || ObjectUtils.isEmpty(new File(properties.directory()).list());
+  }
+
+  /** Stops a member that has started for an import, so that the next one gets other settings. */
+  public static void discardMember(Binder binder) {
+    binder.bind(PROPERTY, MemberHolder.class).ifBound(MemberHolder::discard);
+  }
+
+  private synchronized void discard() {
+    if (balsa != null) {
+      balsa.close();
+      balsa = null;
+    }
+  }
+
   /** Whether the application has a member, which this test of one of its slices must not start. */
   public static boolean isLeftOut(Binder binder) {
     return binder.bind(SLICE_PROPERTY, Boolean.class).orElse(false)
@@ -160,16 +181,11 @@ public final class MemberHolder implements AutoCloseable {
     earlyLog.ifPresent(EarlyLog::loggingIsReady);
   }
 
-  /** Called when the context has closed, which shuts Spring Boot's logging down. */
-  void loggingHasEnded() {
-    loggingEnded = true;
-  }
-
   /** Returns the member, and starts it at the first call. */
   synchronized EmbeddedBalsa member(Binder binder, boolean forImport) {
     if (balsa == null) {
       requireServer();
-      if (forImport && !loggingReady) {
+      if (forImport && !loggingReady && earlyLog.isEmpty()) {
         earlyLog = Optional.of(EarlyLog.start());
       }
       balsa = start(binder, forImport);

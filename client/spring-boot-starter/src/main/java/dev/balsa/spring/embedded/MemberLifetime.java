@@ -48,11 +48,8 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
     } else if (event instanceof ApplicationReadyEvent ready
         && owns(ready.getApplicationContext())) {
       new ReadyPublisher(ready.getApplicationContext()).publishAfter(holder);
-    } else if (event instanceof ApplicationFailedEvent failed
-        && holder != null
-        && !borrowed
-        && (failed.getApplicationContext() == null || !failed.getApplicationContext().isActive())) {
-      holder.stop(); // Spring Boot closes an active context next, which stops the member
+    } else if (event instanceof ApplicationFailedEvent && holder != null && !borrowed) {
+      holder.stop();
     }
   }
 
@@ -65,7 +62,6 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
         BEAN,
         () -> {
           if (context.isClosed()) {
-            member.loggingHasEnded();
             member.stop();
           }
         });

@@ -36,11 +36,16 @@ final class AnnotatedMethods {
       return values;
     }
 
-    IllegalStateException invalid(RuntimeException cause) {
+    /** Names the placeholders, whose values may be the cause. */
+    IllegalStateException invalid(RuntimeException cause, Environment environment) {
+      String placeholders = String.join(", ", placeholders(environment).keySet());
       return new IllegalStateException(
-          "invalid @%s on %s: %s"
+          "invalid @%s on %s%s: %s"
               .formatted(
-                  annotation.annotationType().getSimpleName(), target.method(), cause.getMessage()),
+                  annotation.annotationType().getSimpleName(),
+                  target.method(),
+                  placeholders.isEmpty() ? "" : " with " + placeholders,
+                  cause.getMessage()),
           cause);
     }
   }

@@ -111,7 +111,7 @@ final class JobLifecycle
       all.forEach((other, taken) -> checkName(method, declared, other, taken.declaration()));
       all.put(method, new Prepared(declared, declared.prepare(beans.getBean(BalsaClient.class))));
     } catch (RuntimeException e) {
-      throw method.invalid(e);
+      throw method.invalid(e, context.getEnvironment());
     }
   }
 
