@@ -95,6 +95,9 @@
     <!-- The starter is compiled against the oldest supported Spring Boot, and tested with both versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <!-- client/bin/spring-cloud tests the starter beside Vault's and the config server's clients; the releases for those of Spring Boot. -->
+    <spring-cloud.version>2025.0.0</spring-cloud.version>
+    <spring-cloud-for-boot-4.version>2026.0.0</spring-cloud-for-boot-4.version>
     <!-- The starter's optional LockRegistry; the versions that those of Spring Boot manage. -->
     <spring-integration.version>6.5.10</spring-integration.version>
     <spring-integration-7.version>7.2.0</spring-integration-7.version>

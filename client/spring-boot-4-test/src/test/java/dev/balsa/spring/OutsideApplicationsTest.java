@@ -51,6 +51,11 @@ class OutsideApplicationsTest {
   }
 
   @Test
+  void theImportWorksBesideSpringCloudVaultAndConfig() throws Exception {
+    assertSucceeds("../bin/spring-cloud");
+  }
+
+  @Test
   void theSampleApplicationRunsAsAFatJar() throws Exception {
     assertSucceeds("../bin/sample-application");
   }
