@@ -110,6 +110,11 @@ final class ConnectionMemory {
     return true;
   }
 
+  /** Whether so much more could be held now. */
+  boolean hasRoom(long bytes) {
+    return pool.hasRoom(heldBytes, bytes);
+  }
+
   /** Whether the token may be valid all the same: another member may have just issued it. */
   boolean mayBeValid() {
     return port.authorizer().isBehind(presented);

@@ -92,6 +92,10 @@ final class LargeRequests {
       return timer == null && !ended;
     }
 
+    long missingBytes() {
+      return Math.max(0, missingBytes);
+    }
+
     void arrived(int bytes) {
       missingBytes -= bytes;
     }

@@ -9,12 +9,19 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2LocalFlowControlle
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The HTTP/2 flow-control windows for a connection's requests. A request that exceeds its stream's
  * window gets a larger one when it has its turn among the {@link LargeRequests}. While memory is
  * scarce the windows are small, so that thousands can wait. For the connection's event loop.
+ *
+ * <p>A proxy such as HAProxy 2.6 stops reading its client's whole connection at the first frame of
+ * a stream that has to wait. That shows as silence of the requests that have their turn. The
+ * waiting ones then get one more window: at once if there is room for all that is missing, and
+ * otherwise after a long silence, at the risk that some are turned away.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a channel that fails closes, and that is noticed
 final class RequestWindows {
@@ -26,6 +33,11 @@ final class RequestWindows {
   /** The window of the connection, and of a request that has its turn. */
   private static final int OPEN_BYTES = 4 << 20;
 
+  private static final int CHECK_MILLIS = 10;
+
+  /** Longer than a round trip, and shorter than the silence that ends a turn. */
+  private static final int LONG_SILENCE_CHECKS = 40;
+
   private final GrpcHttp2ConnectionHandler handler;
   private final Http2LocalFlowController windows;
   private final ConnectionMemory memory;
@@ -34,6 +46,12 @@ final class RequestWindows {
 
   /** Whether the client has acknowledged the latest settings. */
   private boolean settled;
+
+  /** Whether {@link #checkSilence} is scheduled. */
+  private boolean checking;
+
+  /** How often it has run since the last frame of a request that has its turn. */
+  private int silentChecks;
 
   RequestWindows(GrpcHttp2ConnectionHandler handler, ConnectionMemory memory, Channel channel) {
     this.handler = handler;
@@ -54,6 +72,9 @@ final class RequestWindows {
   void arrived(ChannelHandlerContext ctx, Http2Stream stream, int frameBytes, long missingBytes)
       throws Http2Exception {
     LargeRequests.Turn turn = turns.isEmpty() ? null : turns.get(stream);
+    if (turn != null && !turn.isWaiting()) {
+      silentChecks = 0;
+    }
     if (turn != null && missingBytes <= 0) {
       turn.allArrived();
     } else if (turn != null) {
@@ -61,6 +82,7 @@ final class RequestWindows {
     } else if (missingBytes > 0 && missingBytes > windows.windowSize(stream)) {
       resize(stream, 0);
       turns.put(stream, large.await(missingBytes, () -> open(ctx, stream)));
+      checkLater(ctx);
     }
     if (windows.initialWindowSize() != SCARCE_BYTES) {
       if (frameBytes > SCARCE_BYTES && memory.isScarce()) {
@@ -68,6 +90,50 @@ final class RequestWindows {
       }
     } else if (turns.isEmpty() && !memory.isScarce()) {
       announce(ctx, USUAL_BYTES);
+    }
+  }
+
+  private void checkLater(ChannelHandlerContext ctx) {
+    if (!checking && turns.size() > 1) {
+      checking = true;
+      new ConnectionTasks(ctx.channel())
+          .schedule(() -> checkSilence(ctx), TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
+    }
+  }
+
+  private void checkSilence(ChannelHandlerContext ctx) {
+    checking = false;
+    long awaitedBytes = 0;
+    long waitingBytes = 0;
+    // The order of a sum does not matter.
+    for (LargeRequests.Turn turn : turns.values()) {
+      waitingBytes += turn.isWaiting() ? turn.missingBytes() : 0;
+      awaitedBytes += turn.isWaiting() ? 0 : turn.missingBytes();
+    }
+    if (waitingBytes == 0) {
+      return;
+    }
+    silentChecks = awaitedBytes == 0 ? 0 : silentChecks + 1;
+    if (silentChecks > 1
+        && (memory.hasRoom(awaitedBytes + waitingBytes)
+            || silentChecks % LONG_SILENCE_CHECKS == 0)) {
+      refillWaiting(ctx);
+    }
+    checkLater(ctx);
+  }
+
+  /** Fills each window once. That of a client which sends nothing stays as it is. */
+  private void refillWaiting(ChannelHandlerContext ctx) {
+    try {
+      for (var each : List.copyOf(turns.entrySet())) {
+        if (each.getValue().isWaiting()) {
+          resize(each.getKey(), USUAL_BYTES);
+          resize(each.getKey(), 0);
+        }
+      }
+      handler.flush(ctx);
+    } catch (Http2Exception e) {
+      handler.onError(ctx, true, e);
     }
   }
 

@@ -213,6 +213,35 @@ class BurstsTest {
     }
   }
 
+  /** HAProxy forwards nothing of the first request while a frame of the second is in its way. */
+  @Test
+  void aRequestThatWaitsGetsAnotherWindowIfTheOneWithTheTurnIsSilent() throws Exception {
+    FairSemaphore.Permit others = connections.turns(false).permit(Long.MAX_VALUE);
+    byte[] prefix = ByteBuffer.allocate(16_000).putInt(1, 500_000).array();
+    try (FrameClient proxy =
+        new FrameClient((InetSocketAddress) server.getListenSockets().get(0), 1_000)) {
+      for (int stream : List.of(1, 3)) {
+        proxy.head(stream, "/etcdserverpb.KV/Put", "content-type", "application/grpc");
+        proxy.send(FrameClient.DATA, 0, stream, prefix);
+        if (stream == 1) {
+          proxy.ping();
+          others.acquire(() -> {}); // the second request gets no turn
+        }
+      }
+      for (int i = 0; i < 3; i++) {
+        proxy.send(FrameClient.DATA, 0, 3, new byte[16_000]);
+      }
+
+      FrameClient.Frame frame = proxy.read();
+      while (frame.stream() != 3) {
+        frame = proxy.read();
+      }
+      assertEquals(FrameClient.WINDOW_UPDATE, frame.type());
+    } finally {
+      others.release();
+    }
+  }
+
   @Test
   void clientsThatStallInTheirTurnDoNotKeepOthersOut() throws Exception {
     InetSocketAddress address = (InetSocketAddress) server.getListenSockets().get(0);

@@ -27,12 +27,12 @@ final class FrameClient implements AutoCloseable {
   static final int RESET = 3;
   static final int PING = 6;
   static final int GO_AWAY = 7;
+  static final int WINDOW_UPDATE = 8;
   static final int CONTINUATION = 9;
   static final int END_STREAM = 1;
   static final int END_HEADERS = 4;
 
   private static final int SETTINGS = 4;
-  private static final int WINDOW_UPDATE = 8;
   private static final int HEADER_TABLE = 1;
   private static final int INITIAL_WINDOW = 4;
 
