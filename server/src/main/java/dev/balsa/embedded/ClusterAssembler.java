@@ -1,5 +1,7 @@
 package dev.balsa.embedded;
 
+import dev.balsa.server.BalsaServer;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.FileDisk;
@@ -41,11 +43,21 @@ final class ClusterAssembler {
       members.add(member);
       states.set(member, EmbeddedState.STARTING, Optional.empty());
     }
+    if (members.size() > 1) {
+      states.addClient(() -> shareHeap(members));
+    }
     Optional<Faults> faults =
         settings.breakable()
             ? Optional.of(new Faults(settings, members, network, clock))
             : Optional.empty();
     return new MemberGroup(settings, members, states, faults);
+  }
+
+  /** Lets each running member use the room for bursts that the others leave. */
+  private static void shareHeap(List<EmbeddedMember> members) {
+    List<MemoryAccount> accounts =
+        members.stream().flatMap(each -> each.serving().stream()).map(BalsaServer::memory).toList();
+    accounts.forEach(account -> account.shareHeapWith(accounts));
   }
 
   /** Whether no member has ever run. */

@@ -3,6 +3,7 @@ package dev.balsa.server;
 import dev.balsa.api.GrpcProviders;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.raft.node.CloseSteps;
+import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.bootstrap.ClientEndpoints;
 import dev.balsa.server.bootstrap.LibraryCheck;
 import dev.balsa.server.bootstrap.Lifecycle;
@@ -191,6 +192,11 @@ public final class BalsaServer implements AutoCloseable {
    */
   public MemberApi memberApi() {
     return member.api();
+  }
+
+  /** Returns the account of the member's work, for Balsa's own packages; it may change, too. */
+  public MemoryAccount memory() {
+    return components.memory();
   }
 
   /** Returns the member's metrics, for Balsa's own packages; they may change in any release. */

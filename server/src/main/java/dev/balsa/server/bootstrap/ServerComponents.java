@@ -78,6 +78,7 @@ public final class ServerComponents implements AutoCloseable {
 
   private DirectoryLock lock;
   private Member member;
+  private MemoryAccount memory;
   private Metrics metrics;
 
   /** Null if the members do not communicate through a port. */
@@ -94,7 +95,6 @@ public final class ServerComponents implements AutoCloseable {
   private HttpPort monitoring;
 
   private HttpPages pages;
-
   private BackupSetup backups;
 
   /** Does nothing if the store is not being rewritten. */
@@ -179,7 +179,7 @@ public final class ServerComponents implements AutoCloseable {
     var unused = environment.failure().thenAccept(member.failure()::complete);
     MemberApi memberApi = member.api();
     GaugeBindings.connect(metrics, member, config);
-    MemoryAccount memory = MemorySetup.open(config, member, metrics);
+    memory = MemorySetup.open(config, member, metrics);
     BootstrapDefrag.run(config, memberApi.maintenance());
 
     // Health checks and metrics are served while the member waits for a majority.
@@ -425,6 +425,10 @@ public final class ServerComponents implements AutoCloseable {
 
   public Member member() {
     return member;
+  }
+
+  public MemoryAccount memory() {
+    return memory;
   }
 
   public Metrics metrics() {

@@ -11,7 +11,8 @@ import java.util.function.LongUnaryOperator;
  *
  * <p>Each kind of work is sure of a part, and may take whatever the others are neither using nor
  * sure of. With 96 MiB, requests are sure of 36 and the other three of 6 each. So requests alone
- * get 78; beside 30 MiB of unread responses they get 54.
+ * get 78; beside 30 MiB of unread responses they get 54. It may also take what {@link
+ * MemoryPlan#burstBytesBeside} allows.
  *
  * <p>[INVARIANT] No wait depends on a call that waits for the same kind of memory. A request that
  * holds bytes never waits for more: it is turned away. It may wait for the room of its response,
@@ -29,7 +30,14 @@ public final class MemoryAccount {
 
   private final MemoryPlan plan;
   private final LongUnaryOperator capacity;
+
+  /** The limit of one kind of work in a burst, given all other work. */
+  private final LongUnaryOperator burstLimit;
+
   private final AtomicLong overheadBytes = new AtomicLong();
+
+  /** The accounts of the other members that the application has started with this one. */
+  private volatile List<MemoryAccount> neighbours = List.of();
 
   private final Pool requests = new Pool(null, REQUEST_PARTS);
   private final Pool responses = new Pool(null, 1);
@@ -49,12 +57,19 @@ public final class MemoryAccount {
   public MemoryAccount(MemoryPlan plan, LongSupplier heldBytes) {
     this.plan = plan;
     this.capacity = overhead -> plan.workBytesBeside(heldBytes.getAsLong() + overhead);
+    this.burstLimit = others -> plan.burstBytesBeside(heldBytes.getAsLong(), others);
   }
 
   /** An account of a fixed size. */
   public MemoryAccount(MemoryPlan plan, long bytes) {
     this.plan = plan;
     this.capacity = overhead -> bytes;
+    this.burstLimit = others -> 0;
+  }
+
+  /** Sets the accounts that divide one heap; the list may include this one. */
+  public void shareHeapWith(List<MemoryAccount> all) {
+    neighbours = all.stream().filter(other -> !other.equals(this)).toList();
   }
 
   public MemoryPlan plan() {
@@ -98,7 +113,20 @@ public final class MemoryAccount {
 
   /** Everything that is counted; 0 when the last client has left. */
   public long usedBytes() {
-    return overheadBytes.get() + kinds.stream().mapToLong(Pool::usedBytes).sum();
+    long bytes = overheadBytes.get();
+    for (int i = 0; i < kinds.size(); i++) {
+      bytes += kinds.get(i).usedBytes();
+    }
+    return bytes;
+  }
+
+  private long usedBytesOfNeighbours() {
+    List<MemoryAccount> others = neighbours;
+    long bytes = 0;
+    for (int i = 0; i < others.size(); i++) {
+      bytes += others.get(i).usedBytes();
+    }
+    return bytes;
   }
 
   /** The memory of one kind of work, which its connections share. */
@@ -107,7 +135,10 @@ public final class MemoryAccount {
     /** The pool in which these bytes count, too; null if there is none. */
     private final Pool whole;
 
-    /** Sixteenths: the most of the whole, or else the least of the account. */
+    /**
+     * This pool's sixteenths: its limit within {@link #whole}, or else its sure part of the
+     * account.
+     */
     private final int parts;
 
     private final AtomicLong usedBytes = new AtomicLong();
@@ -124,11 +155,16 @@ public final class MemoryAccount {
       }
       long part = capacity.applyAsLong(overheadBytes.get()) / PARTS;
       long left = PARTS * part;
+      long otherWork = overheadBytes.get() + usedBytesOfNeighbours();
       for (int i = 0; i < kinds.size(); i++) {
         Pool other = kinds.get(i);
-        left -= other.equals(this) ? 0 : Math.max(other.usedBytes(), other.parts * part);
+        if (!other.equals(this)) {
+          long used = other.usedBytes();
+          left -= Math.max(used, other.parts * part);
+          otherWork += used;
+        }
       }
-      return Math.max(left, parts * part);
+      return Math.max(Math.max(left, parts * part), burstLimit.applyAsLong(otherWork));
     }
 
     public boolean isHalfFull() {

@@ -14,11 +14,14 @@ import dev.balsa.mvcc.backend.RocksConfig;
  *
  * <p>[INVARIANT] The six parts add up to no more than the budget that was asked for, unless that is
  * less than the share and the smallest sizes with which a member works. The other methods are
- * limits within these parts.
+ * limits within these parts, except that a default budget yields to {@link #burstBytesBeside a
+ * burst}.
  *
  * @param heapBytes the whole heap of the JVM
  * @param scaleBytes the heap of a server that has the same limits: this member's part of the heap
  * @param embedded whether the rest of the heap belongs to an application
+ * @param members the number of members that divide the heap
+ * @param strict whether the budget was set, so that no burst may exceed it
  * @param baseBytes what an idle member takes
  * @param shareBytes keys, versions, leases, users and watchers
  * @param cacheBytes the two caches of small values
@@ -30,6 +33,8 @@ public record MemoryPlan(
     long heapBytes,
     long scaleBytes,
     boolean embedded,
+    int members,
+    boolean strict,
     long baseBytes,
     long shareBytes,
     long cacheBytes,
@@ -103,7 +108,18 @@ public record MemoryPlan(
             Math.min(128 * MIB, scale / 8));
     long events = clamp(buffers - log - caches, MIN_BUFFER_BYTES, Math.min(32 * MIB, scale / 8));
     long work = clamp(rest - log - caches - events, minWork, maxWork(scale));
-    return new MemoryPlan(heap, scale, embedded, base, share, caches, log, events, work);
+    return new MemoryPlan(
+        heap,
+        scale,
+        embedded,
+        members,
+        input.budgetBytes() > 0,
+        base,
+        share,
+        caches,
+        log,
+        events,
+        work);
   }
 
   /**
@@ -138,6 +154,29 @@ public record MemoryPlan(
   }
 
   /**
+   * What one kind of work may take now, even beyond the budget. A limit that turns calls away or
+   * holds up other clients has to follow the heap, because applications have sized that for their
+   * bursts. The work of all members together still gets no more than that of a server.
+   *
+   * @param heldBytes the store, of which each member has a copy
+   * @param otherWorkBytes what all other work in this JVM takes
+   */
+  public long burstBytesBeside(long heldBytes, long otherWorkBytes) {
+    if (strict) {
+      return 0;
+    }
+    long ofMember = baseBytes + cacheBytes + logBytes + eventBytes + heldBytes;
+    long forWork = Math.min(maxWork(heapBytes), heapBytes - heapBytes / 16 - members * ofMember);
+    long forOneKind = Math.max(heapBytes / 4, (heapBytes - 48 * MIB) / 8 * 3);
+    return Math.min(forOneKind, forWork - otherWorkBytes);
+  }
+
+  /** The heap that a limit follows if it turns clients away. */
+  private long limitScaleBytes() {
+    return strict ? scaleBytes : heapBytes;
+  }
+
+  /**
    * What the store and a deletion may take together. It follows the heap instead of the budget,
    * because a member must apply what others accept, and must be able to revoke every lease that an
    * earlier release has admitted. It leaves room for the buffers of a server.
@@ -166,17 +205,18 @@ public record MemoryPlan(
 
   /** The writes that have been proposed and are not applied yet. */
   public long pendingWriteBytes() {
-    return Math.min(256 * MIB, Math.min(maxWork(scaleBytes) / 2, workBytes / 4 * 3));
+    long most = Math.min(256 * MIB, maxWork(limitScaleBytes()) / 2);
+    return embedded && !strict ? most : Math.min(most, workBytes / 4 * 3);
   }
 
   /** The large requests that are received at once. */
   public long arrivingBytes() {
-    return workBytes / 4;
+    return workBytes / 4 * (strict ? 1 : members);
   }
 
   /** The parts of an old key index that slow readers keep after a compaction. */
   public long pinnedIndexBytes() {
-    return clamp(scaleBytes / 8, 4 * MIB, 128 * MIB);
+    return clamp(limitScaleBytes() / 8, 4 * MIB, 128 * MIB);
   }
 
   /** The largest response that is read in one go. Each core may be reading one. */
@@ -196,12 +236,12 @@ public record MemoryPlan(
 
   /** The connections of all client ports. */
   public int maxConnections() {
-    return (int) Math.min(Integer.MAX_VALUE, scaleBytes / (32 << 10));
+    return (int) Math.min(Integer.MAX_VALUE, limitScaleBytes() / (32 << 10));
   }
 
   /** The snapshots that clients save at once. */
   public long maxSnapshots() {
-    return scaleBytes / (8 * MIB);
+    return limitScaleBytes() / (8 * MIB);
   }
 
   /** The large messages that are converted at once; JSON takes about five times their size. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,16 +99,43 @@ class MemoryAccountTest {
     }
   }
 
-  /** Release 9eacf4c7 gave open calls a third of the heap beyond 48 MiB. */
+  /** Release 9eacf4c7 gave each kind a fraction of the heap, whatever else that held. */
   @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void besideASmallStoreRequestsHaveAboutAsMuchRoomAsInEarlierReleases(int guests) {
-    for (long heap = 64 * MIB; heap < 1L << 36; heap += heap / 16) {
+  @ValueSource(ints = {0, 1, 3, 5})
+  void besideASmallStoreEachKindHasAsMuchRoomAsInEarlierReleases(int guests) {
+    for (long heap = (guests < 2 ? 64 : 48 * guests) * MIB; heap < 1L << 36; heap += heap / 16) {
       MemoryPlan plan = MemoryPlan.of(new MemoryPlan.Input(heap, guests, 0, 0, 1_572_864));
-      long room = new MemoryAccount(plan, () -> 0).requests().maxBytes();
-      assertTrue(
-          room >= Math.max(heap / 2, heap - 48 * MIB) / 3.0 * (guests == 0 ? 1 : 0.9),
-          plan::toString);
+      MemoryAccount account = new MemoryAccount(plan, () -> 0);
+      long earlier = Math.max(heap / 2, heap - 48 * MIB);
+      assertTrue(account.requests().maxBytes() >= earlier / 3, plan::toString);
+      long forResponses = new UnreadResponseLimit(account.unread()).roomOfAll();
+      assertTrue(forResponses + MIB >= earlier / 4, plan::toString);
+      assertEquals(heap / (32 << 10), plan.maxConnections(), plan::toString);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 3, 5})
+  void aFullShareLeavesRequestsTheirEarlierRoomInAHeapOf256Mebibytes(int guests) {
+    MemoryPlan plan = MemoryPlan.of(new MemoryPlan.Input(256 * MIB, guests, 0, 0, 1_572_864));
+    MemoryAccount account = new MemoryAccount(plan, () -> plan.shareBytes() / 8 * 7);
+    assertTrue(account.requests().maxBytes() >= (256 - 48) * MIB / 3, plan::toString);
+  }
+
+  @Test
+  void membersOfOneHeapExceedTheirBudgetsOnlyAsFarAsTheOthersLeaveRoom() {
+    MemoryPlan plan = MemoryPlan.of(new MemoryPlan.Input(256 * MIB, 3, 0, 0, 1_572_864));
+    List<MemoryAccount> members =
+        Stream.generate(() -> new MemoryAccount(plan, () -> 0)).limit(3).toList();
+    members.forEach(member -> member.shareHeapWith(members));
+    assertEquals(
+        List.of(78L, 26L, 17L), members.stream().map(member -> fill(member.requests())).toList());
+  }
+
+  @Test
+  void aBudgetThatWasSetHoldsInABurst() {
+    MemoryPlan plan = MemoryPlan.of(new MemoryPlan.Input(1_024 * MIB, 1, 64 * MIB, 0, 1_572_864));
+    MemoryAccount account = new MemoryAccount(plan, plan::shareBytes);
+    assertTrue(account.requests().maxBytes() <= plan.workBytes());
   }
 }
