@@ -83,6 +83,15 @@ public final class FairSemaphore {
       grant();
     }
 
+    /** Takes the permit if that needs no wait. */
+    public boolean tryAcquire() {
+      synchronized (FairSemaphore.this) {
+        held = !released && waiting.isEmpty() && used + weight <= capacity;
+        used += held ? weight : 0;
+        return held;
+      }
+    }
+
     /** Returns the permit, or stops waiting for it. Idempotent. */
     public void release() {
       synchronized (FairSemaphore.this) {
@@ -90,6 +99,9 @@ public final class FairSemaphore {
         held = false;
         released = true;
         whenGranted = null;
+        if (waiting.isEmpty()) {
+          return;
+        }
         waiting.remove(this);
       }
       grant();

@@ -5,8 +5,10 @@ import dev.balsa.server.platform.env.BackgroundExecutor;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.memory.JvmHeap;
 import dev.balsa.server.platform.memory.MemoryPlan;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -44,6 +46,9 @@ public final class PiecewiseResponses {
 
   /** The heap that is promised to responses that are being gathered. */
   private final AtomicLong reservedBytes = new AtomicLong();
+
+  /** The steps of responses that wait for such heap. */
+  private final Queue<Runnable> unreserved = new ConcurrentLinkedQueue<>();
 
   PiecewiseResponses(BackgroundExecutor background, Clock clock, MemoryAccount memory) {
     this.memory = memory;
@@ -86,26 +91,40 @@ public final class PiecewiseResponses {
    * Reserves heap for a response that is needed in one piece. That is the application's memory, so
    * it is outside the budget.
    */
-  Reservation reserve(long bytes) {
+  synchronized Reservation reserve(long bytes) {
     if (bytes > plan().heapBytes()) {
       return Reservation.TOO_LARGE;
     }
-    long all = reservedBytes.addAndGet(bytes);
+    long all = reservedBytes.get() + bytes;
     if (all <= plan().heapBytes() && JvmHeap.hasRoom(all)) {
+      reservedBytes.addAndGet(bytes);
       return Reservation.GRANTED;
     }
-    release(bytes);
     return all > bytes ? Reservation.BUSY : Reservation.TOO_LARGE;
   }
 
+  /** Runs a short step when another attempt at a reservation may succeed. */
+  void afterRelease(Runnable step) {
+    unreserved.add(step);
+    if (reservedBytes.get() == 0) {
+      release(0);
+    }
+  }
+
+  /** Ends a response. Only one that waits goes on, because each attempt may cost a collection. */
   void release(long bytes) {
     reservedBytes.addAndGet(-bytes);
+    Runnable next = unreserved.poll();
+    if (next != null) {
+      next.run();
+    }
   }
 
   /** Gives up the responses of stalled clients. */
   public void tick(long nowNanos) {
     // The order in which calls end does not matter.
     open.forEach(response -> response.checkStall(nowNanos));
+    memory.unread().checkStalls(nowNanos);
     memory.unread().resumeStarved(); // other kinds of work may have made room
   }
 }

@@ -18,7 +18,7 @@ import io.grpc.Status;
  * taken the one before the last. Each step is a background task, so no thread waits for a client.
  *
  * <p>A transport that cannot send pieces, as within this JVM, gets the whole message if the heap
- * has room for it.
+ * has room for it. It waits while that room is promised to other messages.
  */
 final class PiecewiseSender implements PiecewiseResponses.Holder {
 
@@ -109,7 +109,9 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
         end(ending);
       }
     }
-    if (ending == null && hasRoom()) {
+    if (ending == null && sink == null && size > 0 && reservedBytes == 0) {
+      shared.afterRelease(() -> shared.run(source, step));
+    } else if (ending == null && hasRoom()) {
       shared.run(source, step);
     }
   }
@@ -120,6 +122,8 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
       return target::finish;
     } else if (size == PiecewiseMessage.UNMEASURED) {
       return measure();
+    } else if (sink == null && reservedBytes == 0) {
+      return begin();
     }
     WireMessage piece = message.next();
     long length = piece.size();
@@ -150,12 +154,17 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
       return target::finish;
     } else if (size > Integer.MAX_VALUE) {
       return () -> target.fail(StatusMapper.tooLargeToSend(size));
-    } else if (sink == null) {
+    }
+    return begin();
+  }
+
+  private Runnable begin() {
+    if (sink == null) {
       // The bytes, their parsed copy, and some room for everything else.
       long needed = size * 5 / 2 + message.entries() * ENTRY_BYTES;
       Reservation room = shared.reserve(needed);
-      if (room == Reservation.BUSY) { // clients repeat the read, or resume the watch
-        return () -> target.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS.status());
+      if (room == Reservation.BUSY) {
+        return null;
       } else if (room == Reservation.TOO_LARGE) {
         return () -> target.fail(StatusMapper.tooLargeForHeap(size));
       }
@@ -192,14 +201,18 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
       }
       waiting = false; // so no step follows
     }
+    logStall(call, size);
+    sink.reset();
+    end(() -> target.fail(StatusMapper.STALLED));
+  }
+
+  static void logStall(ServerCall<?, ?> call, long responseBytes) {
     LOG.warn(
         "gave up a response that its client has stopped reading",
         "remote",
         UsageMeter.textOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
         "response-bytes",
-        size);
-    sink.reset();
-    end(() -> target.fail(StatusMapper.STALLED));
+        responseBytes);
   }
 
   private void noThread() {

@@ -35,7 +35,7 @@ public final class ReplyLoop {
     void set(Runnable step, long afterNanos);
   }
 
-  private static final ReplyLoop NONE = withoutThread();
+  private static final ReplyLoop NONE = withoutThread(ReplyLoop::refuse);
 
   private final Executor thread;
   private final BooleanSupplier isHere;
@@ -70,11 +70,6 @@ public final class ReplyLoop {
    * A new loop for a connection of a transport that has no event loop of its own, so that the
    * connection can be told from others.
    */
-  public static ReplyLoop withoutThread() {
-    return withoutThread(ReplyLoop::refuse);
-  }
-
-  /** The same for a transport that can run steps after a delay. */
   public static ReplyLoop withoutThread(Scheduler alarm) {
     return new ReplyLoop(Runnable::run, () -> true, alarm, false);
   }

@@ -1,5 +1,7 @@
 package dev.balsa.server.api.calls;
 
+import dev.balsa.server.api.wire.PieceSink;
+import io.grpc.ServerCall;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 
 /**
@@ -20,6 +22,9 @@ final class ResponseRoom {
 
   /** Null unless the call has waited for its client to read responses. */
   private volatile UnreadResponseLimit.Waiter waiter;
+
+  /** Ends the watch for a stalled client; null unless the transport has kept the response. */
+  private volatile Runnable unwatch;
 
   /**
    * @param limit null if responses are not queued at the connection
@@ -79,6 +84,24 @@ final class ResponseRoom {
     }
   }
 
+  /** The call is closed. What its transport still has is given up if the client stalls. */
+  void closed(ServerCall<?, ?> call) {
+    if (bytes > 0 && call instanceof PieceSink sink) {
+      unwatch =
+          limit.watch(
+              sink::progress, SocketProgress.of(call.getAttributes()), () -> giveUp(call, sink));
+      if (bytes == OVER) {
+        unwatch.run();
+      }
+    }
+  }
+
+  private void giveUp(ServerCall<?, ?> call, PieceSink sink) {
+    PiecewiseSender.logStall(call, bytes);
+    sink.reset();
+    release(); // grpc-java does not notice that its stream was reset
+  }
+
   /** The transport holds no data of the call any more. */
   void release() {
     if (limit != null) {
@@ -89,6 +112,10 @@ final class ResponseRoom {
       long counted = BYTES.getAndSet(this, OVER);
       if (counted > 0) {
         limit.remove(counted);
+      }
+      Runnable watched = unwatch;
+      if (watched != null) {
+        watched.run();
       }
     }
   }

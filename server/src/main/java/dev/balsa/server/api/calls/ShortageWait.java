@@ -20,8 +20,7 @@ public final class ShortageWait {
   /**
    * Runs a step after a pause, unless the call has ended by then.
    *
-   * @return false if the error is no shortage, or if the call has waited long enough or comes from
-   *     a client in this JVM, which repeats it
+   * @return false if the error is no shortage, or if the call has waited long enough
    */
   public static boolean repeats(UnaryCall call, EtcdError error, Runnable step) {
     if (error != EtcdError.REQUEST_TOO_MANY_REQUESTS) {

@@ -121,19 +121,19 @@ final class StoreResponder {
   }
 
   private final class Timeout implements PiecewiseResponses.Holder {
-    private long progress = call.unread().progress();
-    private long sinceNanos = shared.now();
+    private final StallDetector stall =
+        new StallDetector(
+            call.unread()::progress, SocketProgress.of(call.transport().getAttributes()));
+
+    Timeout() {
+      stall.restart(shared.now());
+    }
 
     @Override
-    public synchronized void checkStall(long nowNanos) {
+    public void checkStall(long nowNanos) {
       if (call.isEnded()) {
         shared.remove(this);
-      } else if (progress != call.unread().progress()) {
-        progress = call.unread().progress();
-        sinceNanos = nowNanos;
-      } else if (nowNanos - sinceNanos >= PiecewiseResponses.STALL_NANOS
-          && !SocketProgress.of(call.transport().getAttributes())
-              .isDraining(PiecewiseResponses.STALL_NANOS)) {
+      } else if (stall.hasStalled(nowNanos)) {
         call.fail(StatusMapper.STALLED);
       }
     }

@@ -378,6 +378,7 @@ public final class UnaryCall implements OpenCall {
 
   void close(Status status) {
     pass(() -> call.close(status, NoEffectTrailer.trailersFor(status)));
+    room.closed(call);
   }
 
   private boolean pass(Runnable sending) {

@@ -6,9 +6,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /**
  * Limits the bytes of responses that a connection's client has not read yet. A call is over for the
@@ -27,6 +29,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>Reads whose responses have no room wait, and so do all requests that arrive while the
  * connection is at its limit. A write that is under way cannot wait or be repeated, so its response
  * may exceed the limits, as far as the {@link MemoryAccount} has room.
+ *
+ * <p>A response whose client has {@linkplain StallDetector stalled} is given up as soon as its room
+ * is needed. Until then it harms nobody, and a client that was suspended can still read it.
  */
 public final class UnreadResponseLimit {
 
@@ -55,6 +60,9 @@ public final class UnreadResponseLimit {
     /** The connections that wait for the reserve, in the order of their arrival. */
     private final Queue<UnreadResponseLimit> starved = new ConcurrentLinkedQueue<>();
 
+    /** The counted responses that the transports have. */
+    private final Set<Unsent> unsent = ConcurrentHashMap.newKeySet();
+
     Total(MemoryAccount.Pool pool) {
       this.pool = pool;
     }
@@ -72,6 +80,17 @@ public final class UnreadResponseLimit {
         next.resumeWaiters();
         tried = next;
       }
+    }
+
+    /** Gives up the responses of stalled clients that are in the way of others. */
+    void checkStalls(long nowNanos) {
+      // All are judged first, because the first one to go may end the shortage for a moment.
+      List<Unsent> stalled =
+          unsent.stream()
+              .filter(each -> each.stall().hasStalled(nowNanos) && each.connection().isRoomNeeded())
+              .toList();
+      // The order in which calls end does not matter.
+      stalled.stream().filter(unsent::remove).forEach(each -> each.giveUp().run());
     }
 
     /** The number of unread bytes. */
@@ -112,6 +131,8 @@ public final class UnreadResponseLimit {
       this.resume = resume;
     }
   }
+
+  private record Unsent(UnreadResponseLimit connection, StallDetector stall, Runnable giveUp) {}
 
   /** A task that waits until the client has received enough. */
   private record Waiting(long limitBytes, Runnable task) {}
@@ -160,6 +181,27 @@ public final class UnreadResponseLimit {
 
   void progressed() {
     progress.incrementAndGet();
+  }
+
+  /**
+   * Watches a counted response that has been passed to the transport.
+   *
+   * @param parts a number that changes whenever the client has taken a part of it
+   * @param giveUp resets the response, which then has to be {@linkplain #remove removed}
+   * @return to be run when the response has left
+   */
+  public Runnable watch(LongSupplier parts, SocketProgress socket, Runnable giveUp) {
+    Unsent response = new Unsent(this, new StallDetector(parts, socket), giveUp);
+    total.unsent.add(response);
+    return () -> total.unsent.remove(response);
+  }
+
+  private synchronized boolean isRoomNeeded() {
+    return !requests.isEmpty()
+        || !reads.isEmpty()
+        || waiting.get() != null
+        || !total.starved.isEmpty()
+        || roomOfAll() <= 0;
   }
 
   /** Counts the response of a read; false if it has no room, or earlier reads wait for room. */

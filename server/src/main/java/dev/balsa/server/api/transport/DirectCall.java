@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.NoEffectTrailer;
 import dev.balsa.server.api.calls.ParsedRequest;
-import dev.balsa.server.api.calls.ShortageStatus;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Attributes;
@@ -24,11 +23,13 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
  * A unary call from a client in this JVM straight to the method's handler, which checks, counts and
  * logs it like any other. A short read is answered before {@link #halfClose} returns.
  *
- * <p>The handler runs on the caller's thread, with two exceptions. A write queues behind calls that
- * wait for the member's thread, so that it does not overtake, say, the creation of a watch. And an
- * interrupted thread would close the files that it reads.
+ * <p>The handler runs on the caller's thread, with three exceptions. A write may have to wait for
+ * its {@linkplain InProcessAdmission turn}. It queues behind calls that wait for the member's
+ * thread, so that it does not overtake, say, the creation of a watch. And an interrupted thread
+ * would close the files that it reads.
  *
- * <p>The call takes no lock, so the deadlock that {@link InProcessCalls} describes cannot occur.
+ * <p>The call holds no lock while it calls its client or its handler, so the deadlock that {@link
+ * InProcessCalls} describes cannot occur.
  *
  * @param <Q> the type of the request
  * @param <A> the type of the response
@@ -53,11 +54,15 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
 
   private Listener<A> client;
   private Metadata headers;
-  private byte[] request;
-  private int requestBytes;
+
+  /** Encoded only when it is served, so that a call that waits takes no memory of the member. */
+  private MessageLite request;
 
   /** Null for writes, whose handlers use only the bytes. */
   private Q parsed;
+
+  /** Null until the request is admitted or waits, and for a read that is answered at once. */
+  private volatile InProcessAdmission.Turn turn;
 
   private List<ClientStreamTracer> tracers = List.of();
 
@@ -87,8 +92,7 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
 
   @Override
   public void sendMessage(Q message) {
-    request = ((MessageLite) message).toByteArray();
-    requestBytes = request.length;
+    request = (MessageLite) message;
     parsed = method.reads() ? message : null;
   }
 
@@ -101,8 +105,12 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
       return;
     }
     traceSending();
-    if (!calls.hasRoom(this)) {
-      end(ShortageStatus.of(method.client().getFullMethodName()), null);
+    int requestBytes = request.getSerializedSize();
+    if (method.takesTurns()) {
+      own(calls.admission().turn(requestBytes));
+    }
+    if (method.takesTurns() && !turn.tryTake()) {
+      turn.await(this::serve, () -> end(EtcdError.REQUEST_TOO_MANY_REQUESTS.status(), null));
     } else if (!Thread.currentThread().isInterrupted()
         && (method.reads() || calls.thread().isIdle())) {
       serve();
@@ -114,6 +122,9 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
       }
     }
     if (state == STARTING) {
+      if (turn == null) {
+        own(calls.admission().count(requestBytes));
+      }
       calls.add(this);
       if (!STATE.compareAndSet(this, STARTING, PENDING)) {
         calls.remove(this);
@@ -136,15 +147,18 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
     tracers = started;
   }
 
-  int requestBytes() {
-    return requestBytes;
+  private void own(InProcessAdmission.Turn given) {
+    turn = given;
+    if (state == ENDED) {
+      given.end();
+    }
   }
 
   private void serve() {
     if (state == ENDED) {
       return;
     }
-    byte[] message = request;
+    byte[] message = request.toByteArray();
     request = null;
     server = method.server().getServerCallHandler().startCall(new ServerSide(), headers);
     server.onMessage(message);
@@ -183,6 +197,10 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
       return false;
     }
     try {
+      InProcessAdmission.Turn own = turn;
+      if (own != null) {
+        own.end();
+      }
       Status result = response == null ? status : deliver(response);
       for (int i = 0; i < tracers.size(); i++) {
         tracers.get(i).streamClosed(result);

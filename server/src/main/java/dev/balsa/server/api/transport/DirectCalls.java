@@ -41,12 +41,14 @@ final class DirectCalls {
    * A method as the client calls it and as the server implements it.
    *
    * @param reads whether it changes nothing, and so may overtake the client's other calls
+   * @param takesTurns see {@link InProcessAdmission#takesTurns}
    */
   record Method(
       MethodDescriptor<?, ?> client,
       Parser<? extends MessageLite> responses,
       ServerMethodDefinition<byte[], WireMessage> server,
-      boolean reads) {}
+      boolean reads,
+      boolean takesTurns) {}
 
   private final Method[] methods;
   private final InProcessCalls thread;
@@ -90,7 +92,8 @@ final class DirectCalls {
         client,
         ((MessageLite) marshaller.getMessagePrototype()).getParserForType(),
         (ServerMethodDefinition<byte[], WireMessage>) server,
-        client == KVGrpc.getRangeMethod());
+        client == KVGrpc.getRangeMethod(),
+        InProcessAdmission.takesTurns(client));
   }
 
   /** Returns a new call; null if the method is not served directly. */
@@ -137,12 +140,11 @@ final class DirectCalls {
     return aborted;
   }
 
-  boolean hasRoom(DirectCall<?, ?> call) {
-    return admission.hasRoom(call.requestBytes());
+  InProcessAdmission admission() {
+    return admission;
   }
 
   void add(DirectCall<?, ?> call) {
-    admission.hold(call.requestBytes());
     pending.add(call);
     if (aborted) {
       call.abort(STOPPED);
@@ -150,7 +152,6 @@ final class DirectCalls {
   }
 
   void remove(DirectCall<?, ?> call) {
-    admission.release(call.requestBytes());
     pending.remove(call);
     if (draining && pending.isEmpty()) {
       drained.complete(null);

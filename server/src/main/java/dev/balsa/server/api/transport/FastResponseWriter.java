@@ -217,7 +217,12 @@ final class FastResponseWriter {
       begin(stream);
       if (LargeResponse.isLarge(message)) {
         Runnable end = () -> end(call, true, status, trailers);
-        turns.add(new LargeResponse(turns, message, chunk -> writeChunk(stream, chunk), end));
+        turns.add(
+            new LargeResponse(
+                turns,
+                message,
+                chunk -> writeChunk(stream, chunk).addListener(written -> call.progressed()),
+                end));
         return;
       }
       write(stream, message, () -> {});

@@ -49,6 +49,9 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
   private final Attributes known;
   private final Http2Connection.PropertyKey key;
 
+  /** Leads from a stream to its {@link GrpcJavaCall}. */
+  private final Http2Connection.PropertyKey handedOver;
+
   /** Created with the first call. */
   private FastResponseWriter responses;
 
@@ -65,6 +68,7 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
     this.methods = methods;
     this.known = known;
     this.key = connection.connection().newKey();
+    this.handedOver = connection.connection().newKey();
   }
 
   /**
@@ -212,9 +216,24 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
     handover.current = new PieceWriter(responses(ctx), stream);
     try {
       super.onHeadersRead(ctx, stream.id(), headers, 0, DEFAULT_WEIGHT, false, 0, false);
+      stream.setProperty(handedOver, handover.started);
     } finally {
       handover.current = null;
+      handover.started = null;
     }
+  }
+
+  /** A client that widens the window of a response is reading it, however that was written. */
+  @Override
+  public void onWindowUpdateRead(ChannelHandlerContext ctx, int streamId, int increment)
+      throws Http2Exception {
+    Http2Stream stream = connection.connection().stream(streamId);
+    if (stream.<Object>getProperty(key) instanceof FastUnaryCall<?, ?> call) {
+      call.progressed();
+    } else if (stream.<Object>getProperty(handedOver) instanceof GrpcJavaCall<?, ?> call) {
+      call.progressed();
+    }
+    super.onWindowUpdateRead(ctx, streamId, increment);
   }
 
   /**

@@ -38,6 +38,9 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
     /** Null between two streams. */
     PieceWriter current;
 
+    /** The unary call that has been started for that stream; otherwise null. */
+    GrpcJavaCall<?, ?> started;
+
     /** Null until the connection's handlers are in place. */
     StreamAdmission admission;
   }
@@ -82,10 +85,13 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
           if (writer == null) {
             return handler.startCall(call, headers);
           }
+          GrpcJavaCall<Q, A> unary =
+              descriptor.getType() == MethodType.UNARY ? new GrpcJavaCall<>(call, writer) : null;
+          handover.started = unary;
           return new InflatedRequest<>(
               call,
               bytes -> handover.admission.holdRequest(writer.stream(), bytes),
-              handler.startCall(inPieces ? new GrpcJavaCall<>(call, writer) : call, headers));
+              handler.startCall(unary != null ? unary : call, headers));
         });
   }
 
@@ -106,7 +112,7 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes it
-  private void progressed() {
+  void progressed() {
     progress++;
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.api.calls.SocketProgress;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.gateway.Gateway;
 import dev.balsa.server.api.gateway.JsonMessages;
@@ -70,9 +71,10 @@ record Http1Settings(
   /**
    * Serves a page, or a call of the console, whose large response is refused if it has no room.
    *
+   * @param abort ends the response of a stalled client; any thread
    * @param write called once, on any thread; runs its task when the response has left
    */
-  void servePage(HttpRequestIn request, BiConsumer<PageResponse, Runnable> write) {
+  void servePage(HttpRequestIn request, Runnable abort, BiConsumer<PageResponse, Runnable> write) {
     UnreadResponseLimit limit = new UnreadResponseLimit(unread);
     pages.serve(
         request,
@@ -82,7 +84,13 @@ record Http1Settings(
               || !request.query().path().startsWith(CONSOLE_CALLS)) {
             write.accept(answer, () -> {});
           } else if (limit.add(bytes)) {
-            write.accept(answer, () -> limit.remove(bytes));
+            Runnable unwatch = limit.watch(() -> 0, SocketProgress.of(request.connection()), abort);
+            write.accept(
+                answer,
+                () -> {
+                  unwatch.run();
+                  limit.remove(bytes);
+                });
           } else {
             String json = JsonMessages.error(EtcdError.REQUEST_TOO_MANY_REQUESTS.status());
             write.accept(

@@ -121,7 +121,10 @@ final class Http2Exchange implements GatewayReply {
       request = request.withoutBody();
       call = http.gateway().open(query.method(), query.path(), lowered, json, this);
     } else {
-      http.servePage(request, (answer, sent) -> ctx.executor().execute(() -> write(answer, sent)));
+      http.servePage(
+          request,
+          () -> ctx.executor().execute(this::abort),
+          (answer, sent) -> ctx.executor().execute(() -> write(answer, sent)));
     }
   }
 

@@ -154,6 +154,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       ctx.channel().config().setAutoRead(false);
       http.servePage(
           next,
+          () -> ctx.executor().execute(() -> forceClose(ctx)),
           (answer, sent) ->
               ctx.executor()
                   .execute(() -> finish(ctx, answer, next).addListener(written -> sent.run())));

@@ -11,6 +11,7 @@ import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.inprocess.AnonymousInProcessSocketAddress;
 import java.net.SocketAddress;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * The address of an {@link InProcessPort} that also serves {@link DirectCall direct calls}. It
@@ -44,6 +45,14 @@ public final class InProcessAddress extends SocketAddress {
     }
   }
 
+  private void runLater(Runnable step, long afterNanos) {
+    DirectCalls calls = direct;
+    if (calls == null) {
+      throw new RejectedExecutionException("the member has stopped");
+    }
+    calls.thread().set(step, afterNanos);
+  }
+
   /**
    * Returns the interceptor for one channel to this address. It takes the calls that can be served
    * directly, and leaves all others to the channel.
@@ -52,7 +61,7 @@ public final class InProcessAddress extends SocketAddress {
     Attributes connection =
         Attributes.newBuilder()
             .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, transport)
-            .set(ReplyLoop.ATTRIBUTE, ReplyLoop.withoutThread())
+            .set(ReplyLoop.ATTRIBUTE, ReplyLoop.withoutThread(this::runLater))
             .build();
     return new ClientInterceptor() {
       @Override

@@ -3,9 +3,14 @@ package dev.balsa.server.api.transport;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.raft.node.CloseSteps;
+import dev.balsa.server.api.calls.ReplyLoop;
 import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,9 +27,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>A {@link DirectCall} has no such lock, and needs this thread only in rare cases.
  *
- * <p>The same thread calls {@link ApiServices#tick} if no client port does.
+ * <p>The same thread calls {@link ApiServices#tick} if no client port does, and runs the steps that
+ * calls delay.
  */
-final class InProcessCalls implements Agent, Executor, AutoCloseable {
+final class InProcessCalls implements Agent, Executor, ReplyLoop.Scheduler, AutoCloseable {
 
   /** How many steps of calls may be queued; a call makes three or four. */
   static final int MAX_WAITING = 1 << 18;
@@ -36,7 +42,17 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
   private final long periodNanos;
   private final ConcurrentLinkedQueue<Runnable> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waitingCount = new AtomicInteger();
+  private final Clock clock;
   private final AgentHandle handle;
+
+  private record Timer(long dueNanos, long number, Runnable step) {}
+
+  // For the agent's thread.
+  private final Queue<Timer> timers =
+      new PriorityQueue<>(
+          Comparator.<Timer, Long>comparing(Timer::dueNanos, (a, b) -> Long.signum(a - b))
+              .thenComparingLong(Timer::number));
+  private long timersSet;
 
   /** {@link Long#MAX_VALUE} if a client port calls {@link ApiServices#tick}. */
   private long nextTickNanos;
@@ -48,6 +64,7 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
    */
   InProcessCalls(ApiServices api, Environment environment, boolean ticks) {
     this.api = api;
+    this.clock = environment.clock();
     this.periodNanos = TimeUnit.MILLISECONDS.toNanos(api.settings().electionTimeoutMillis());
     this.nextTickNanos = ticks ? environment.clock().nanoTime() + periodNanos : Long.MAX_VALUE;
     this.handle = environment.start(this);
@@ -69,6 +86,22 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
     } else {
       handle.wake();
     }
+  }
+
+  @Override
+  public void set(Runnable step, long afterNanos) {
+    if (closed) {
+      throw new RejectedExecutionException("the member has stopped");
+    }
+    long dueNanos = clock.nanoTime() + afterNanos;
+    execute(
+        () -> {
+          if (closed) {
+            step.run();
+          } else {
+            timers.add(new Timer(dueNanos, timersSet++, step));
+          }
+        });
   }
 
   /** Whether all steps so far have run to their end. */
@@ -103,6 +136,9 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
   @Override
   public int doWork(long nowNanos) {
     int work = drain(MAX_STEPS_PER_TURN);
+    for (; !timers.isEmpty() && nowNanos - timers.element().dueNanos() >= 0; work++) {
+      timers.remove().step().run();
+    }
     if (nextTickNanos != Long.MAX_VALUE && nowNanos - nextTickNanos >= 0) {
       nextTickNanos = nowNanos + periodNanos;
       api.tick();
@@ -113,7 +149,7 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
 
   @Override
   public long deadlineNanos() {
-    return nextTickNanos;
+    return timers.isEmpty() ? nextTickNanos : Math.min(nextTickNanos, timers.element().dueNanos());
   }
 
   @Override
@@ -134,6 +170,7 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
     } finally {
       closed = true;
       CloseSteps.drain(waiting::poll, this::run);
+      CloseSteps.drain(timers::poll, timer -> timer.step().run()); // they release what calls hold
     }
   }
 }

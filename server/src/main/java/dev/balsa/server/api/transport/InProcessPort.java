@@ -48,17 +48,15 @@ public final class InProcessPort implements AutoCloseable {
       SocketAddress address, ApiServices api, Environment environment, boolean ticks)
       throws IOException {
     InProcessCalls calls = new InProcessCalls(api, environment, ticks);
-    InProcessAdmission admission =
-        new InProcessAdmission(api.memory(), api.settings().maxReceiveBytes());
+    InProcessAdmission admission = new InProcessAdmission(api.memory(), calls);
     try {
       Server server =
           InProcessServerBuilder.forAddress(
                   address instanceof InProcessAddress own ? own.transport() : address)
               .executor(calls)
-              .intercept(admission)
-              .addServices(api.services())
+              .addServices(api.services().stream().map(admission::guard).toList())
               .fallbackHandlerRegistry(api.unknownMethods())
-              .addTransportFilter(new Connections())
+              .addTransportFilter(new Connections(calls))
               .build()
               .start();
       api.serving(true);
@@ -78,9 +76,17 @@ public final class InProcessPort implements AutoCloseable {
 
   /** Lets the server tell its clients apart. */
   private static final class Connections extends ServerTransportFilter {
+    private final ReplyLoop.Scheduler alarm;
+
+    Connections(ReplyLoop.Scheduler alarm) {
+      this.alarm = alarm;
+    }
+
     @Override
     public Attributes transportReady(Attributes connection) {
-      return connection.toBuilder().set(ReplyLoop.ATTRIBUTE, ReplyLoop.withoutThread()).build();
+      return connection.toBuilder()
+          .set(ReplyLoop.ATTRIBUTE, ReplyLoop.withoutThread(alarm))
+          .build();
     }
   }
 

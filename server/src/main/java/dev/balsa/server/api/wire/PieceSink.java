@@ -13,7 +13,7 @@ public interface PieceSink {
    */
   void sendPiece(WireMessage piece, long offset, long size, Runnable sent);
 
-  /** A number that changes whenever the socket has taken some tens of kilobytes of a piece. */
+  /** A number that changes whenever the client has taken another part of the response. */
   default long progress() {
     return 0;
   }

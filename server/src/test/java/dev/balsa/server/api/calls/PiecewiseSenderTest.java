@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.server.api.wire.PiecewiseMessage;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.env.SystemEnvironment;
-import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -15,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Responses for a client in the member's own JVM, which needs each of them in one piece. */
@@ -26,11 +26,16 @@ class PiecewiseSenderTest {
           background::add, SystemEnvironment.SYSTEM_CLOCK, Accounts.ofHeap(heap));
 
   @Test
-  void aResponseWhoseRoomIsPromisedToOthersMayBeRequestedAgain() {
+  void aResponseWhoseRoomIsPromisedToOthersWaitsForThem() {
     assertEquals(PiecewiseResponses.Reservation.GRANTED, shared.reserve(heap / 32));
+    Refusals target = start(heap - heap / 64);
+    assertEquals(List.of(), target.statuses());
 
-    assertEquals(
-        EtcdError.REQUEST_TOO_MANY_REQUESTS.text(), refusalOf(heap - heap / 64).getDescription());
+    target.cancelled().set(true); // a real attempt would fill the heap
+    shared.release(heap / 32);
+    runSteps();
+
+    assertEquals(List.of(Status.OK), target.statuses());
   }
 
   @Test
@@ -41,14 +46,23 @@ class PiecewiseSenderTest {
   }
 
   private Status refusalOf(long parsedBytes) {
-    Refusals target = new Refusals(new ArrayList<>());
+    Refusals target = start(parsedBytes);
+    assertEquals(1, target.statuses().size());
+    return target.statuses().get(0);
+  }
+
+  private Refusals start(long parsedBytes) {
+    Refusals target = new Refusals(new ArrayList<>(), new AtomicBoolean());
     Message message = new Message(parsedBytes / PiecewiseSender.ENTRY_BYTES);
-    new PiecewiseSender(shared, new IdleCall(), null, message, target).start();
+    new PiecewiseSender(shared, new IdleCall(target.cancelled()), null, message, target).start();
+    runSteps();
+    return target;
+  }
+
+  private void runSteps() {
     while (!background.isEmpty()) {
       background.remove().run();
     }
-    assertEquals(1, target.statuses().size());
-    return target.statuses().get(0);
   }
 
   private record Message(long entries) implements PiecewiseMessage {
@@ -66,7 +80,8 @@ class PiecewiseSenderTest {
     public void close() {}
   }
 
-  private record Refusals(List<Status> statuses) implements PiecewiseSender.Target {
+  private record Refusals(List<Status> statuses, AtomicBoolean cancelled)
+      implements PiecewiseSender.Target {
     @Override
     public boolean begin(long size) {
       return true;
@@ -76,7 +91,9 @@ class PiecewiseSenderTest {
     public void sendWhole(WireMessage message) {}
 
     @Override
-    public void finish() {}
+    public void finish() {
+      statuses.add(Status.OK);
+    }
 
     @Override
     public void fail(Status status) {
@@ -85,6 +102,12 @@ class PiecewiseSenderTest {
   }
 
   private static final class IdleCall extends ServerCall<byte[], WireMessage> {
+    private final AtomicBoolean cancelled;
+
+    IdleCall(AtomicBoolean cancelled) {
+      this.cancelled = cancelled;
+    }
+
     @Override
     public void request(int messages) {}
 
@@ -99,7 +122,7 @@ class PiecewiseSenderTest {
 
     @Override
     public boolean isCancelled() {
-      return false;
+      return cancelled.get();
     }
 
     @Override
