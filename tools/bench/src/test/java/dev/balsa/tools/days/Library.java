@@ -12,7 +12,9 @@ enum Library {
   JETCD,
   GO,
   ETCD3GW,
-  PYTHON_ETCD3;
+  PYTHON_ETCD3,
+  /** gRPC stubs in an application that embeds the members; see {@link HostRun}. */
+  IN_PROCESS;
 
   /** Starts the library's driver from the sources in a checkout. */
   RealClient.Factory start(Path checkout) throws IOException, InterruptedException {
@@ -22,6 +24,7 @@ enum Library {
       case GO -> new DriverProcess(buildGoDriver(module));
       case ETCD3GW -> python(Program.PYTHON3_ETCD3GW, module, "etcd3gw_driver.py");
       case PYTHON_ETCD3 -> python(Program.PYTHON3_ETCD3, module, "etcd3_driver.py");
+      case IN_PROCESS -> throw new IllegalStateException("the stubs run in their host");
     };
   }
 

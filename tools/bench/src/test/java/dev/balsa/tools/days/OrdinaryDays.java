@@ -106,13 +106,15 @@ public final class OrdinaryDays implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (days.stream().allMatch(day -> workloadsOn(day).isEmpty())) {
-      throw new ParameterException(spec.commandLine(), "these workloads need --days quiet");
+    if (libraries.stream()
+        .allMatch(library -> days.stream().allMatch(day -> workloadsOn(library, day).isEmpty()))) {
+      throw new ParameterException(
+          spec.commandLine(), "these workloads need --days quiet, or other --clients");
     }
     out().printf(ROW, "client", "day", "workload", "Balsa", "earlier", "etcd", "");
     for (Library library : libraries) {
       for (Day day : days) {
-        if (!workloadsOn(day).isEmpty()) {
+        if (!workloadsOn(library, day).isEmpty()) {
           compare(library, day);
         }
       }
@@ -124,15 +126,19 @@ public final class OrdinaryDays implements Callable<Integer> {
     return verdicts.containsKey(Verdict.BROKEN) ? 1 : 0;
   }
 
-  private List<Workload> workloadsOn(Day day) {
-    return workloads.stream().filter(each -> each.runsOn(day)).distinct().sorted().toList();
+  private List<Workload> workloadsOn(Library library, Day day) {
+    return workloads.stream()
+        .filter(each -> each.runsOn(library, day))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private void compare(Library library, Day day) throws IOException, InterruptedException {
     Path balsa = launcher(tested);
     Path release = earlier == null ? balsa : launcher(earlier);
     Path etcd = withoutEtcd || !suitsEtcd(library, day) ? null : Program.ETCD.path();
-    List<Workload> all = workloadsOn(day);
+    List<Workload> all = workloadsOn(library, day);
     Map<Workload, Outcome> own =
         run(library, day, all, day == Day.UPGRADE ? release : balsa, balsa);
     List<Workload> failed = all.stream().filter(each -> !own.get(each).isServed()).toList();
@@ -196,7 +202,7 @@ public final class OrdinaryDays implements Callable<Integer> {
    */
   private static boolean suitsEtcd(Library library, Day day) throws IOException {
     if (library != Library.GO || day == Day.QUIET) {
-      return true;
+      return library != Library.IN_PROCESS;
     }
     Process etcd = new ProcessBuilder(Program.ETCD.path().toString(), "--version").start();
     return !new String(etcd.getInputStream().readAllBytes(), UTF_8).contains("Version: 3.4.");
@@ -216,12 +222,17 @@ public final class OrdinaryDays implements Callable<Integer> {
     Path directory = Files.createTempDirectory("ordinary-days");
     List<String> all = Stream.concat(DayRun.flags(day).stream(), flags.stream()).toList();
     Map<Workload, Outcome> outcomes;
-    try (ChartCluster cluster = new ChartCluster(home, first, directory, members, all);
-        RealClient.Factory clients = library.start(home);
-        DayRun run = new DayRun(cluster, clients, leaseSeconds)) {
-      outcomes = run.run(day, chosen, last);
-    } finally {
-      Scratch.delete(directory.resolve("data"));
+    if (library == Library.IN_PROCESS) {
+      Path checkout = last.equals(launcher(tested)) ? tested : earlier;
+      outcomes = new HostRun(home, checkout, directory, all).run(chosen, members);
+    } else {
+      try (ChartCluster cluster = new ChartCluster(home, first, directory, members, all);
+          RealClient.Factory clients = library.start(home);
+          DayRun run = new DayRun(cluster, clients, leaseSeconds)) {
+        outcomes = run.run(day, chosen, last);
+      } finally {
+        Scratch.delete(directory.resolve("data"));
+      }
     }
     if (last.equals(launcher(tested)) && !outcomes.values().stream().allMatch(Outcome::isServed)) {
       out().printf("Balsa's logs of the following day are in %s%n", directory);

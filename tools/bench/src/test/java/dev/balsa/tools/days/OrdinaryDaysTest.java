@@ -65,6 +65,12 @@ class OrdinaryDaysTest {
     assertServedOnEveryDay(Library.PYTHON_ETCD3);
   }
 
+  @Test
+  @Tag("extended")
+  void anApplicationWithEmbeddedMembersIsServed() {
+    assertServedOnEveryDay(Library.IN_PROCESS);
+  }
+
   private static void assertServedOnEveryDay(Library library) {
     List<String> arguments = new ArrayList<>(List.of("--quick", "--clients=" + library));
     String previous = System.getProperty("balsa.previous", "");

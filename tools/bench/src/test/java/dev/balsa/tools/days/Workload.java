@@ -1,6 +1,7 @@
 package dev.balsa.tools.days;
 
 import java.util.Locale;
+import java.util.Set;
 
 /** What an application does. It begins before the event of a {@link Day}, and goes on after it. */
 enum Workload {
@@ -15,7 +16,8 @@ enum Workload {
   LARGE_DELETE,
   SORTED_LIST,
   KEEP_ALIVE,
-  STEADY_WRITES;
+  STEADY_WRITES,
+  FROZEN_READERS;
 
   /** The work after an event. It throws {@link WorkloadFailure} if the application is hurt. */
   interface Round {
@@ -40,6 +42,7 @@ enum Workload {
       case SORTED_LIST -> requests.sortedList();
       case KEEP_ALIVE -> requests.keepAlive();
       case STEADY_WRITES -> watches.steadyWrites();
+      case FROZEN_READERS -> throw new IllegalStateException(this + " needs an embedded member");
     };
   }
 
@@ -48,8 +51,11 @@ enum Workload {
     return this == LARGE_DELETE || this == SORTED_LIST;
   }
 
-  boolean runsOn(Day day) {
-    return day == Day.QUIET || !isHeavy();
+  boolean runsOn(Library library, Day day) {
+    if (library == Library.IN_PROCESS) {
+      return day == Day.QUIET && Set.of(BURSTS, MANY_CLIENTS, FROZEN_READERS).contains(this);
+    }
+    return this != FROZEN_READERS && (day == Day.QUIET || !isHeavy());
   }
 
   @Override
