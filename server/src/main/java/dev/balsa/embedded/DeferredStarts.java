@@ -2,23 +2,41 @@ package dev.balsa.embedded;
 
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.state.apply.MemberInfo;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Lets one thread start the stopped members of a cluster in turn. A member serves nobody without a
  * majority, and waiting for one would keep the caller from starting the others. So its start is put
- * off until that of the member that completes the majority. Thread-safe.
+ * off until that of the member that completes the majority. If another thread begins that at about
+ * the same time, both return when their members serve. Thread-safe.
  */
 final class DeferredStarts {
+  /** Nothing else tells a thread that will start the next member from one that waits for it. */
+  private static final long TOGETHER_MILLIS = 500;
+
   private final EmbeddedSettings settings;
   private final List<EmbeddedMember> members;
   private final MemberStates states;
   private final Set<EmbeddedMember> deferred = new LinkedHashSet<>();
+
+  /** A start that includes the deferred members. */
+  private record Takeover(CompletableFuture<Boolean> begun, CompletableFuture<Void> ended) {
+    Takeover() {
+      this(new CompletableFuture<>(), new CompletableFuture<>());
+    }
+  }
+
+  /** The next one. Guarded by this. */
+  private Takeover takeover = new Takeover();
 
   /** The voters that each member knew when it last ran. */
   private final Map<EmbeddedMember, List<Long>> voters = new ConcurrentHashMap<>();
@@ -42,7 +60,37 @@ final class DeferredStarts {
 
   /** Starts a member together with those that have waited for it, or lets it wait, too. */
   void start(EmbeddedMember member) {
-    settings.startAll(dueWith(member));
+    List<EmbeddedMember> due;
+    Takeover next;
+    synchronized (this) {
+      due = dueWith(member);
+      next = takeover;
+      takeover = due.isEmpty() ? next : new Takeover();
+    }
+    if (due.isEmpty()) {
+      awaitOtherThread(member, next);
+      return;
+    }
+    next.begun().complete(true);
+    try {
+      settings.startAll(due);
+    } finally {
+      next.ended().complete(null);
+    }
+  }
+
+  private static void awaitOtherThread(EmbeddedMember member, Takeover next) {
+    if (next.begun()
+        .copy()
+        .completeOnTimeout(false, TOGETHER_MILLIS, TimeUnit.MILLISECONDS)
+        .join()) {
+      next.ended().join();
+      if (!member.isRunning()) {
+        IOException failure =
+            new IOException(member.name() + " has not started", member.failure().orElse(null));
+        throw new UncheckedIOException(failure.getMessage(), failure);
+      }
+    }
   }
 
   private synchronized List<EmbeddedMember> dueWith(EmbeddedMember member) {

@@ -172,7 +172,7 @@ public final class EmbeddedMember {
    * members it waits, until it is stopped or the start timeout has passed.
    *
    * <p>You can start the stopped members of one {@link EmbeddedBalsa} in turn, unless you have set
-   * a start timeout: while too many others are stopped, this returns at once in the state {@code
+   * a start timeout: while too many others are stopped, this returns soon in the state {@code
    * STARTING}, and the call that completes the majority returns when all of them serve clients.
    *
    * @throws IllegalStateException if it is running, unless it has just restarted by itself

@@ -1,12 +1,15 @@
 package dev.balsa.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.embedded.EmbeddedState;
 import dev.balsa.embedded.Faults;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,5 +35,26 @@ class StartInTurnTest {
     balsa.member(2).start();
 
     assertEquals("1", balsa.client().kv().get("a").await().orElseThrow().valueText());
+  }
+
+  @Test
+  @Tag("extended") // a starved machine may hold up the second thread for too long
+  void startsOfSeveralThreadsReturnWhenTheirMembersServe(EmbeddedBalsa balsa) throws Exception {
+    balsa.members().forEach(EmbeddedMember::stop);
+    List<FutureTask<Boolean>> starts =
+        balsa.members().stream()
+            .map(
+                member ->
+                    new FutureTask<>(
+                        () -> {
+                          member.start();
+                          return member.isRunning();
+                        }))
+            .toList();
+    starts.forEach(start -> new Thread(start).start());
+
+    for (FutureTask<Boolean> start : starts) {
+      assertTrue(start.get());
+    }
   }
 }
