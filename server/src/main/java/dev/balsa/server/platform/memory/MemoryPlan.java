@@ -171,7 +171,7 @@ public record MemoryPlan(
     return Math.min(forOneKind, forWork - otherWorkBytes);
   }
 
-  /** The heap that a limit follows if it turns clients away. */
+  /** The heap that a limit follows if clients can notice it. */
   private long limitScaleBytes() {
     return strict ? scaleBytes : heapBytes;
   }
@@ -221,12 +221,12 @@ public record MemoryPlan(
 
   /** The largest response that is read in one go. Each core may be reading one. */
   public long wholeResponseBytes(int cores) {
-    return Math.min(32 * MIB, scaleBytes / 8 / Math.max(4, cores));
+    return Math.min(32 * MIB, limitScaleBytes() / 8 / Math.max(4, cores));
   }
 
   /** What one read may gather: keys to sort, or the console's changes of a revision. */
   public long readBufferBytes() {
-    return scaleBytes / 64;
+    return limitScaleBytes() / 64;
   }
 
   /** The log entries that the archive reads at once; it takes about five times as much. */
