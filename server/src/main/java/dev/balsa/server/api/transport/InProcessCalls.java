@@ -45,13 +45,13 @@ final class InProcessCalls implements Agent, Executor, ReplyLoop.Scheduler, Auto
   private final Clock clock;
   private final AgentHandle handle;
 
-  private record Timer(long dueNanos, long number, Runnable step) {}
+  private record Delayed(long dueNanos, long number, Runnable step) {}
 
   // For the agent's thread.
-  private final Queue<Timer> timers =
+  private final Queue<Delayed> timers =
       new PriorityQueue<>(
-          Comparator.<Timer, Long>comparing(Timer::dueNanos, (a, b) -> Long.signum(a - b))
-              .thenComparingLong(Timer::number));
+          Comparator.<Delayed, Long>comparing(Delayed::dueNanos, (a, b) -> Long.signum(a - b))
+              .thenComparingLong(Delayed::number));
   private long timersSet;
 
   /** {@link Long#MAX_VALUE} if a client port calls {@link ApiServices#tick}. */
@@ -99,7 +99,7 @@ final class InProcessCalls implements Agent, Executor, ReplyLoop.Scheduler, Auto
           if (closed) {
             step.run();
           } else {
-            timers.add(new Timer(dueNanos, timersSet++, step));
+            timers.add(new Delayed(dueNanos, timersSet++, step));
           }
         });
   }

@@ -8,7 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +42,7 @@ final class RequestWindows {
   private final Http2LocalFlowController windows;
   private final ConnectionMemory memory;
   private final LargeRequests large;
-  private final Map<Http2Stream, LargeRequests.Turn> turns = new HashMap<>();
+  private final Map<Http2Stream, LargeRequests.Turn> turns = new LinkedHashMap<>();
 
   /** Whether the client has acknowledged the latest settings. */
   private boolean settled;
@@ -105,7 +105,6 @@ final class RequestWindows {
     checking = false;
     long awaitedBytes = 0;
     long waitingBytes = 0;
-    // The order of a sum does not matter.
     for (LargeRequests.Turn turn : turns.values()) {
       waitingBytes += turn.isWaiting() ? turn.missingBytes() : 0;
       awaitedBytes += turn.isWaiting() ? 0 : turn.missingBytes();
