@@ -71,6 +71,19 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
 
     private static final Set<String> PROXIES = Set.of("gateway", "grpc-proxy");
 
+    /** In a file, etcd takes an empty text for these as no value. Templates produce such files. */
+    private static final Set<Setting<?>> EMPTY_IS_DEFAULT =
+        Set.of(
+            MemberSettings.LISTEN_CLIENT_URLS,
+            MemberSettings.LISTEN_PEER_URLS,
+            ClusterSettings.ADVERTISE_CLIENT_URLS,
+            ClusterSettings.INITIAL_ADVERTISE_PEER_URLS,
+            ClusterSettings.INITIAL_CLUSTER_STATE,
+            HistorySettings.AUTO_COMPACTION_RETENTION,
+            LoggingSettings.LOG_FORMAT,
+            LoggingSettings.LOG_LEVEL,
+            MonitoringSettings.METRICS);
+
     private final SettingsReader reader = new SettingsReader();
     private final Set<Setting<?>> flagged = new HashSet<>();
 
@@ -141,11 +154,12 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
     private static void fromFile(
         SettingsReader reader, Path path, String key, ConfigFile.Entry entry) {
       Setting<?> setting = reader.find(key);
-      if (!reader.isKnown(key)
-          || setting == FileSettings.CONFIG_FILE
-          || setting
-              == DiscoverySettings
-                  .DISCOVERY_FALLBACK) { // etcd's sample file still contains this obsolete setting
+      if (setting == FileSettings.CONFIG_FILE
+          || setting == DiscoverySettings.DISCOVERY_FALLBACK // etcd's sample file still has it
+          || ConfigFile.WITHOUT_EFFECT.contains(key)) {
+        reader.warn(key + " has no effect in a config file");
+        return;
+      } else if (!reader.isKnown(key)) {
         reader.warn(
             "unrecognized setting "
                 + key
@@ -156,6 +170,9 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
       }
       try {
         String text = entry.text();
+        if (text.isEmpty() && setting != null && EMPTY_IS_DEFAULT.contains(setting)) {
+          return;
+        }
         reader.give(key, setting == null ? text : YamlValueNormalizer.asFlag(setting, text), key);
       } catch (ConfigException e) {
         throw new ConfigException(e.getMessage() + ConfigFile.at(entry.line()));

@@ -13,10 +13,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.CollectionNode;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -49,7 +51,9 @@ final class ConfigFile {
           "client-transport-security", "",
           "peer-transport-security", "peer-",
           "socket-options", "socket-",
-          "discovery-config", "discovery-");
+          "discovery-config", "discovery-",
+          "clienttlsinfo", "client-",
+          "peertlsinfo", "peer-");
 
   /** Keys in these sections whose flags have another name. */
   private static final Map<String, String> NAMES =
@@ -58,7 +62,40 @@ final class ConfigFile {
           "client-transport-security.allowed-hostname", "client-cert-allowed-hostname",
           "peer-transport-security.allowed-cn", "peer-cert-allowed-cn",
           "peer-transport-security.allowed-hostname", "peer-cert-allowed-hostname",
-          "discovery-config.username", "discovery-user");
+          "discovery-config.username", "discovery-user",
+          "clienttlsinfo.crlfile", "client-crl-file",
+          "peertlsinfo.crlfile", "peer-crl-file");
+
+  /**
+   * Keys of etcd's sections that have nothing to change in Balsa, by the names that they get here.
+   */
+  static final Set<String> WITHOUT_EFFECT =
+      Set.of(
+          "skip-client-san-verification",
+          "discovery-max-request-bytes",
+          "discovery-max-recv-bytes");
+
+  /**
+   * Keys that etcd honours and Balsa cannot, with what to use instead. They stop the start, because
+   * most of them restrict access. Those without dashes are fields of etcd's Go structures.
+   */
+  private static final Map<String, String> UNSUPPORTED =
+      Map.ofEntries(
+          Map.entry("discovery-config.server-name", "that name in the discovery endpoints"),
+          Map.entry("discovery-config.auth.token", "username and password"),
+          Map.entry("hostwhitelist", "host-whitelist"),
+          Map.entry("listenclienturls", "listen-client-urls"),
+          Map.entry("listenclienthttpurls", "listen-client-http-urls"),
+          Map.entry("listenpeerurls", "listen-peer-urls"),
+          Map.entry("listenmetricsurls", "listen-metrics-urls"),
+          Map.entry("advertiseclienturls", "advertise-client-urls"),
+          Map.entry("advertisepeerurls", "initial-advertise-peer-urls"),
+          Map.entry("clienttlsinfo.allowedcn", "client-transport-security.allowed-cn"),
+          Map.entry("clienttlsinfo.allowedhostname", "client-transport-security.allowed-hostname"),
+          Map.entry("clienttlsinfo.ciphersuites", "cipher-suites"),
+          Map.entry("peertlsinfo.allowedcn", "peer-transport-security.allowed-cn"),
+          Map.entry("peertlsinfo.allowedhostname", "peer-transport-security.allowed-hostname"),
+          Map.entry("peertlsinfo.ciphersuites", "cipher-suites"));
 
   /**
    * A value.
@@ -90,7 +127,7 @@ final class ConfigFile {
         .forEach(
             (key, value) -> {
               if (MAPS.containsKey(key)) {
-                read.addMap(key, value);
+                read.addMap(key, key, value);
               } else {
                 read.add(key, key, value);
               }
@@ -150,7 +187,10 @@ final class ConfigFile {
         .toList();
   }
 
-  private void addMap(String key, Node value) {
+  /**
+   * @param parent the key of the map itself, which may be nested in the section
+   */
+  private void addMap(String key, String parent, Node value) {
     if (isNull(value)) {
       return;
     }
@@ -162,7 +202,9 @@ final class ConfigFile {
         .forEach(
             (name, inner) -> {
               if (key.equals("discovery-config") && inner instanceof MappingNode) {
-                addMap(key, inner); // client, with secure and auth inside
+                addMap(key, name, inner); // client, with secure and auth inside
+              } else if (parent.equals("auth") && name.equals("token")) {
+                requireSupported(key + ".auth.token", inner);
               } else {
                 String path = key + "." + name;
                 add(NAMES.getOrDefault(path, MAPS.get(key) + name), path, inner);
@@ -170,7 +212,20 @@ final class ConfigFile {
             });
   }
 
+  private static void requireSupported(String path, Node value) {
+    boolean isEmpty =
+        value instanceof ScalarNode scalar
+            ? scalar.getValue().isEmpty() || isNull(value)
+            : value instanceof CollectionNode<?> several && several.getValue().isEmpty();
+    if (UNSUPPORTED.containsKey(path) && !isEmpty) {
+      throw new ConfigException(
+          "error parsing --config-file: %s is not supported; use %s%s"
+              .formatted(path, UNSUPPORTED.get(path), at(lineOf(value))));
+    }
+  }
+
   private void add(String flag, String path, Node value) {
+    requireSupported(path, value);
     if (flag.equals(ClientTlsSettings.CLIENT_CERT_ALLOWED_CN.name())) {
       requireWholeNames(path, value);
     }

@@ -126,6 +126,40 @@ class FormsOfFilesTest {
   }
 
   @Test
+  void anEmptyTextIsNoValueWhereEtcdTakesItSo() throws IOException {
+    String keys =
+        "auto-compaction-retention initial-advertise-peer-urls initial-cluster-state log-format"
+            + " listen-client-urls listen-peer-urls advertise-client-urls log-level metrics";
+    for (String key : keys.split(" ", -1)) {
+      Setting<?> setting = new SettingsReader().find(key);
+      assertEquals(setting.defaultValue(), config(key + ": ''").get(setting), key);
+    }
+  }
+
+  @Test
+  void aKeyThatEtcdHonoursIsHonouredOrStopsTheStart() throws IOException {
+    assertEquals(
+        "r.crl", config("ClientTLSInfo: {CRLFile: r.crl}").get(ClientTlsSettings.CLIENT_CRL_FILE));
+    for (String text :
+        List.of(
+            "HostWhitelist: {a.test: {}}",
+            "PeerTLSInfo: {AllowedCN: member}",
+            "discovery-config: {client: {secure: {server-name: a.test}}}",
+            "discovery-config: {token: t, client: {auth: {token: secret}}}")) {
+      assertTrue(refusal(text).contains(" is not supported; use "), text);
+    }
+    String empty = "discovery-config: {token: t, client: {endpoints: [a], auth: {token: ''}}}";
+    assertEquals("t", config(empty).get(DiscoverySettings.DISCOVERY_TOKEN));
+  }
+
+  @Test
+  void anObsoleteKeyOfEtcdsSampleIsNotTakenForATypo() throws IOException {
+    assertEquals(
+        "discovery-fallback has no effect in a config file",
+        file("discovery-fallback: proxy".getBytes(StandardCharsets.UTF_8)).warnings().get(1));
+  }
+
+  @Test
   void booleansAcceptYesAndOff() throws IOException {
     for (String yes : List.of("yes", "On", "TRUE", "y")) {
       assertTrue(
