@@ -128,8 +128,9 @@ final class Commands {
         commandLine.addSubcommand(command.getKey(), command.getValue());
       }
     }
-    ParsedLine.prepare(Program.withHelp(commandLine));
+    // Set first, because it would otherwise start programs that measure the terminal.
     commandLine.setUsageHelpLongOptionsMaxWidth(30);
+    ParsedLine.prepare(Program.withHelp(commandLine));
     commandLine.setParameterExceptionHandler(
         (error, args) -> reportUsageError(ctl.terminal(), error));
     commandLine.setExecutionExceptionHandler(

@@ -64,6 +64,10 @@ final class WatchPrinter implements WatchListener {
     ctl.terminal().runListener(() -> ctl.terminal().println("progress notify: " + revision));
   }
 
+  /** The command reports the end, through {@link #canceled}, instead of the client's log. */
+  @Override
+  public void onEnd(RuntimeException reason) {}
+
   /** Reports why the server has ended a watch. */
   void canceled(BalsaException cause) {
     ctl.terminal().printError("watch was canceled (" + BalsaCtl.explain(cause) + ")");

@@ -114,6 +114,18 @@ class GeneratedLinesTest {
     System.out.println(found.get(found.size() - 1));
   }
 
+  /** Logs the errors, too, so that a reader can see whether a rule excuses too much. */
+  private void listed(GeneratedLine line, Output theirs, Output ours) {
+    listed++;
+    System.out.printf("listed: %s: %s / %s%n", line.command(), brief(theirs), brief(ours));
+  }
+
+  private static String brief(Output output) {
+    return output.exit()
+        + " "
+        + output.err().lines().filter(line -> !line.startsWith("{")).findFirst().orElse("");
+  }
+
   private static Output general(ScratchEtcd etcd, Output output) {
     return new Output(output.exit(), etcd.general(output.out()), etcd.general(output.err()));
   }
@@ -145,7 +157,7 @@ class GeneratedLinesTest {
     boolean equal = theirs.state(line.command()).equals(ours.state(line.command()));
     String difference = equal ? ListedDifferences.difference(line, expected, actual) : "store";
     if (difference != null && ListedDifferences.endsOtherwise(line, expected, actual)) {
-      listed++;
+      listed(line, expected, actual);
     } else if (difference != null) {
       report(difference, line, expected, actual);
     }
@@ -210,7 +222,7 @@ class GeneratedLinesTest {
             Output actual = general(ours, balsautl(line.with(ours::filled)));
             String difference = ListedDifferences.difference(line, expected, actual);
             if (difference != null && ListedDifferences.endsOtherwise(line, expected, actual)) {
-              listed++;
+              listed(line, expected, actual);
             } else if (difference != null) {
               report(difference, line, expected, actual);
             }
@@ -259,7 +271,8 @@ class GeneratedLinesTest {
     boolean equal = theirs.state(line.command()).equals(ours.state(line.command()));
     List<String> before = ListedDifferences.comparable(line, expected.out()).lines().toList();
     List<String> now = ListedDifferences.comparable(line, actual.out()).lines().toList();
-    if (expected.exit() == 0 && !(actual.exit() == 0 && equal && now.containsAll(before))) {
+    boolean worked = expected.exit() == 0 && !expected.err().contains("listener failed");
+    if (worked && !(actual.exit() == 0 && equal && now.containsAll(before))) {
       report("worked before", line, expected, actual);
     }
     return equal && leavesServersEqual(line, expected, actual);

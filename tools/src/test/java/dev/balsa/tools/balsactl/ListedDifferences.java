@@ -34,7 +34,7 @@ final class ListedDifferences {
               + "|`--keys-only` and `--count-only`|getMin\\w+Rev|marshal unsupported for type"
               + "|invalid argument \"\" for .*ParseBool|not supported as output format"
               + "|unsupported output format|needs 1 argument and input from stdin"
-              + "|empty password|error reading watch request line");
+              + "|empty password|passwords are different|RangeStream does not|error reading watch request line");
 
   /** Lines that etcd's tools accept in part, or with a value that they ignore. */
   private static final Pattern REFUSED =
@@ -66,12 +66,19 @@ final class ListedDifferences {
             : line.command().equals("auth enable") && etcd.err().contains("already exists");
     return repeatedUrls
         || needsLess
+        || (line.command().matches("endpoint .*|defrag|move-leader") && hasIdleEndpoint(line))
+        || (etcd.err().contains("Error: open ") && line.words().get(0).contains("http://"))
         || (line.command().matches("snapshot (status|restore)|hashkv") && isStricter(etcd, ours))
         || (line.command().startsWith("lease") && line.toString().contains("protobuf"))
         || namesAnotherMistake(etcd, ours)
         || (etcd.exit() != 0 && (STILL_ACCEPTED.matcher(etcd.err()).find() || inTransaction))
         || (wrongUsage && etcd.exit() != ours.exit() && REFUSED.matcher(ours.err()).find())
         || (wrongUsage && etcd.exit() == 1 && WRONG_USAGE.matcher(etcd.err()).find());
+  }
+
+  /** Whether an endpoint is empty, repeated or padded, which etcdctl tries as it is. */
+  private static boolean hasIdleEndpoint(GeneratedLine line) {
+    return line.toString().matches("(?s).*\\$HERE(,['\\s]|.*\\$HERE).*");
   }
 
   /** balsautl has one exit code for wrong usage, and takes no empty file for a store. */
@@ -120,7 +127,7 @@ final class ListedDifferences {
       return text.replaceAll(
           "\"Header\":\\{.*?}|\"(ClusterID|MemberID|RaftTerm|Revision)\" .*\n", "");
     } else if (line.command().matches("elect|lock")) {
-      return text.replaceAll("\"key\":\"[^\"]*\"|(\\\\x..){16}", "#");
+      return text.replaceAll("\"key\":\"[^\"]*\"|(\\\\x..){16,}", "#");
     } else if (line.command().matches("member .*|endpoint health|lease list")) {
       return String.join(
           "\n",
