@@ -3,6 +3,7 @@ package dev.balsa.tools.balsactl;
 import dev.balsa.embedded.EmbeddedBalsa;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
@@ -19,12 +20,15 @@ final class CommandTraining {
           "get --prefix t -w json",
           "get training -w fields",
           "del training",
+          "txn",
           "member list -w table",
           "endpoint status -w table",
           "endpoint health",
           "user list",
           "--help",
           "version");
+
+  private static final String TRANSACTION = "mod(\"training\") = \"0\"\n\nput training 1\n\n\n";
 
   private CommandTraining() {}
 
@@ -40,7 +44,13 @@ final class CommandTraining {
   private static void runCommand(String line) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     Terminal terminal =
-        new Terminal(new ByteArrayInputStream(new byte[0]), output, output, Map.of(), false, null);
+        new Terminal(
+            new ByteArrayInputStream(TRANSACTION.getBytes(StandardCharsets.UTF_8)),
+            output,
+            output,
+            Map.of(),
+            false,
+            null);
     if (BalsaCtl.run(terminal, line.split(" ", -1)) != 0) {
       throw new IllegalStateException(line + ": " + output);
     }
