@@ -97,15 +97,17 @@ class ExactTimeTest {
   class WithAShortRetention {
     @Test
     void aStepCompactsWithoutWaitingForATick(BalsaClient client, Faults faults) {
-      for (int round = 0; round < 20; round++) {
+      client.kv().put(Put.of("leased", "").withTtl(Duration.ofSeconds(30))).await();
+      for (int round = 0; round < 15; round++) {
         long old = client.kv().put("a", "old").await().revision();
         client.kv().put("a", "new").await();
-        for (int step = 0; step < 6; step++) { // a retention has eleven samples
+        for (int step = 0; step < 12; step++) { // a retention has eleven samples
           faults.advanceClock(Duration.ofMillis(1));
         }
         assertThrows(
             CompactedException.class, client.kv().get(Get.prefix("a").atRevision(old))::await);
       }
+      assertEquals(List.of("a", "leased"), keys(client), "the steps have taken real time");
     }
   }
 }
