@@ -44,7 +44,7 @@ final class WriteOrder {
   private static final class Run {
     private final Connection connection;
     private final AtomicInteger unfinished = new AtomicInteger();
-    private volatile boolean lacksIds;
+    private final AtomicInteger unfinishedWithIds = new AtomicInteger();
 
     private Run(Connection connection) {
       this.connection = connection;
@@ -61,6 +61,7 @@ final class WriteOrder {
     private final Runnable attempt;
     private final long endNanos;
     private final AtomicReference<Run> countedIn = new AtomicReference<>();
+    private volatile boolean countedWithId;
 
     /** Whether the write was sent or has ended. A retry does not wait for other writes. */
     private volatile boolean passed;
@@ -114,10 +115,11 @@ final class WriteOrder {
       if (!passed && calls.endpoints().size() == 1) {
         Run current = runOn(connection);
         current.unfinished.incrementAndGet();
-        countedIn.set(current);
-        if (current.lacksIds == hasId) {
-          current.lacksIds = !hasId;
+        if (hasId) {
+          current.unfinishedWithIds.incrementAndGet();
         }
+        countedWithId = hasId;
+        countedIn.set(current);
       }
     }
 
@@ -136,6 +138,9 @@ final class WriteOrder {
     void ended() {
       sent();
       Run counted = countedIn.getAndSet(null);
+      if (counted != null && countedWithId) {
+        counted.unfinishedWithIds.decrementAndGet();
+      }
       if (counted != null && counted.unfinished.decrementAndGet() == 0) {
         resumeSoon();
       }
@@ -157,7 +162,8 @@ final class WriteOrder {
     }
     FailoverClock clock = calls.endpoints().clock();
     switchingSince = switchingSince == FailoverPolicy.NEVER ? clock.now() : switchingSince;
-    return !run.lacksIds || clock.since(switchingSince) < clock.policy().switchDelay();
+    return run.unfinishedWithIds.get() > 0
+        || clock.since(switchingSince) < clock.policy().switchDelay();
   }
 
   private Run runOn(Connection connection) {

@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -85,6 +86,23 @@ class WriteOrderTest {
       assertTrue(each.isDone());
       assertThrows(ClientClosedException.class, each::await);
     }
+  }
+
+  @Test
+  void aLongCallWithoutAnIdHoldsBackTheWritesOfTheNextConnectionOnlyBriefly() {
+    cluster.epoch = 7;
+    client = cluster.client(FakeCluster.URLS[0]).build();
+    time.pass(1_510);
+    var compaction = client.kv().compact(1, true);
+    cluster.call("Compact").forgotten = true;
+    put();
+    time.pass(20);
+    cluster.connections.get(0).goAway();
+    time.pass(20);
+    put();
+    time.pass(1_000);
+    assertFalse(compaction.isDone());
+    assertEquals(List.of("0", "1"), cluster.stored);
   }
 
   @Test
