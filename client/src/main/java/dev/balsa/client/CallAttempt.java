@@ -60,6 +60,12 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
   private A response;
   private boolean traced;
   private volatile boolean written;
+
+  /**
+   * gRPC reports a message as sent when it takes it, but headers only after it has written them.
+   */
+  private volatile boolean headersWritten;
+
   private volatile boolean expired;
 
   /**
@@ -169,8 +175,8 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
     return writeId != null;
   }
 
-  final boolean mayHaveArrived() {
-    return !traced || written;
+  final boolean mayHaveArrived(Status status) {
+    return !traced || headersWritten || (written && !RetryDecision.isFromClosingChannel(status));
   }
 
   @Override
@@ -280,7 +286,7 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
       return new ClientStreamTracer() {
         @Override
         public void outboundHeaders() {
-          written = true;
+          headersWritten = true;
         }
 
         @Override

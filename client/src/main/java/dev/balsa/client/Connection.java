@@ -37,7 +37,7 @@ final class Connection {
   private final CallOptions requestOptions;
   private final CallOptions streamOptions;
   private final ZonePreference.Location location = new ZonePreference.Location();
-  private final RequestLimit requestLimit = new RequestLimit();
+  private final RequestLimit requestLimit;
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicInteger streams = new AtomicInteger();
   private final Consumer<Throwable> notFollowed = this::notFollowed;
@@ -56,6 +56,8 @@ final class Connection {
   Connection(Endpoint endpoint, ManagedChannel channel, Health initial, Endpoint.Shared shared) {
     this.endpoint = endpoint;
     this.channel = channel;
+    Connection previous = endpoint.connection();
+    requestLimit = new RequestLimit(previous == null ? null : previous.requestLimit);
     intercepted =
         ClientInterceptors.interceptForward(
             ClientInterceptors.intercept(channel, new WriteIdInterceptor()),

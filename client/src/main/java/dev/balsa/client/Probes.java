@@ -1,8 +1,12 @@
 package dev.balsa.client;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.api.ClusterGrpc;
+import dev.balsa.api.KVGrpc;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.MemberListRequest;
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.ResponseHeader;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.client.env.Recovery;
 import io.grpc.CallOptions;
@@ -25,31 +29,59 @@ record Probes(ClientSettings settings, FailoverClock clock, Supplier<String> tok
   private static final Consumer<Throwable> FAILED =
       Recovery.logging(Probes.class, "failed to probe a connection");
 
-  /** Tests the health with a linearizable read that needs no permission for any key. */
+  /**
+   * Tests the health with a linearizable read that needs no permission for any key. If a proxy does
+   * not route that, it reads a key; a member's refusal is an answer, too.
+   */
   void probe(Connection connection) {
-    ConnectionHealth health = connection.health();
     long sentAt = clock.now();
-    Metadata headers = headers();
-    headers.put(SharedWatchStream.REQUIRE_LEADER, "true");
-    health.probeSent();
+    connection.health().probeSent();
     send(
         connection,
         ClusterGrpc.getMemberListMethod(),
         MemberListRequest.newBuilder().setLinearizable(true).build(),
-        headers,
+        probeHeaders(),
         (status, response) -> {
-          health.probeEnded();
-          if (response != null) {
-            health.answeredBy(response.getHeader());
-          }
-          if (status.isOk() || !RetryDecision.of(status, true).blamesServer()) {
-            health.proven(sentAt); // a member checks for its leader before it checks the user
-          } else if (RetryDecision.isNoLeader(status)) {
-            health.leaderLost();
-          } else {
-            health.suspect();
+          if (!MemberErrors.isMissingRoute(status) || !probeWithKey(connection, sentAt)) {
+            judge(connection, sentAt, status, response == null ? null : response.getHeader());
           }
         });
+  }
+
+  private boolean probeWithKey(Connection connection, long sentAt) {
+    ByteString anyKey = settings.namespace().plus("/").toByteString();
+    return send(
+        connection,
+        KVGrpc.getRangeMethod(),
+        RangeRequest.newBuilder().setKey(anyKey).setCountOnly(true).build(),
+        probeHeaders(),
+        (status, response) ->
+            judge(connection, sentAt, status, response == null ? null : response.getHeader()));
+  }
+
+  private Metadata probeHeaders() {
+    Metadata headers = headers();
+    headers.put(SharedWatchStream.REQUIRE_LEADER, "true");
+    return headers;
+  }
+
+  /**
+   * @param header null after an error
+   */
+  private static void judge(
+      Connection connection, long sentAt, Status status, ResponseHeader header) {
+    ConnectionHealth health = connection.health();
+    health.probeEnded();
+    if (header != null) {
+      health.answeredBy(header);
+    }
+    if (status.isOk() || !RetryDecision.of(status, true).blamesServer()) {
+      health.proven(sentAt); // a member checks for its leader before it checks the user
+    } else if (RetryDecision.isNoLeader(status)) {
+      health.leaderLost();
+    } else {
+      health.suspect();
+    }
   }
 
   /** Asks for a sign of life, which a member gives also while its disk or its cluster stalls. */

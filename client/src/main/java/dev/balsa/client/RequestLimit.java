@@ -19,6 +19,14 @@ final class RequestLimit {
   private volatile boolean answered;
   private volatile boolean nginx;
 
+  /**
+   * @param previous that of the last connection to the address; null for none. A burst can reach
+   *     the limit before the first answer names the server.
+   */
+  RequestLimit(RequestLimit previous) {
+    nginx = previous != null && previous.nginx;
+  }
+
   /** Notes the headers of a response. */
   void received(Metadata headers) {
     if (!answered) {

@@ -126,6 +126,13 @@ record RetryDecision(Advice advice, BalsaException failure) {
     return advice == Advice.FAILOVER_ERRORS || advice == Advice.UNKNOWN;
   }
 
+  /** Whether gRPC gives this status, among others, to calls that it can no longer begin to send. */
+  static boolean isFromClosingChannel(Status status) {
+    String text = String.valueOf(status.getDescription());
+    return text.equals("Channel shutdown invoked")
+        || text.startsWith("GOAWAY closed buffered stream");
+  }
+
   static boolean isNoLeader(Status status) {
     return NO_LEADER.equals(status.getDescription());
   }

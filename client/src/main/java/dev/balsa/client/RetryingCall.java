@@ -402,12 +402,11 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   private RetryDecision classify(Attempt attempt, Status status) {
     Connection connection = attempt.connection();
-    RetryDecision decision = RetryDecision.of(status, attempt.mayHaveArrived(), connection.name());
+    boolean sent = attempt.mayHaveArrived(status);
+    RetryDecision decision = RetryDecision.of(status, sent, connection.name());
     boolean unrouted =
         MemberErrors.isMissingRoute(status) || (isTicket() && WriteTickets.mayBeUnrouted(status));
-    return unrouted && attempt.mayHaveArrived()
-        ? routes().judge(connection, decision.failure())
-        : decision;
+    return unrouted && sent ? routes().judge(connection, decision.failure()) : decision;
   }
 
   private synchronized RouteCheck routes() {

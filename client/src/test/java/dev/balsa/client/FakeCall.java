@@ -88,6 +88,11 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
         options.getStreamTracerFactories().stream()
             .map(each -> each.newClientStreamTracer(null, headers))
             .toList();
+    if (cluster.unsent != null) {
+      end(cluster.unsent);
+      cluster.unsent = null;
+      return;
+    }
     tracers.forEach(ClientStreamTracer::outboundHeaders);
     if (options.getDeadline() != null) {
       later(
@@ -97,7 +102,7 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
     if (member.fault == Fault.BAD_GATEWAY) {
       end(Status.UNAVAILABLE.withDescription("HTTP status code 502"));
     } else if (member.fault == Fault.NOT_FOUND
-        || method.getBareMethodName().equals(cluster.unrouted)) {
+        || cluster.unrouted.contains(method.getBareMethodName())) {
       end(Status.UNIMPLEMENTED.withDescription("HTTP status code 404"));
     } else if (is("Ticket") && cluster.ticketPage != null) {
       end(cluster.ticketPage);
@@ -110,6 +115,7 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
 
   @Override
   public void sendMessage(Q message) {
+    tracers.forEach(each -> each.outboundMessageSent(0, -1, -1));
     if (is("Ticket") && cluster.epoch == 0) {
       end(Status.UNIMPLEMENTED.withDescription("unknown service balsa.Writes"));
       return;

@@ -85,8 +85,11 @@ final class FakeCluster {
   /** What a proxy answers to the requests for tickets; null if it routes them. */
   Status ticketPage;
 
-  /** The method for which a proxy has no route; null for none. */
-  String unrouted;
+  /** The methods for which a proxy has no route. */
+  Set<String> unrouted = Set.of();
+
+  /** How gRPC ends the next call, after it has taken the message but sent nothing; or null. */
+  Status unsent;
 
   /** The {@code server} header of all responses; null for none. */
   String serverHeader;

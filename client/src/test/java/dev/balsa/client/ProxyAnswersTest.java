@@ -9,6 +9,8 @@ import dev.balsa.api.PutRequest;
 import dev.balsa.api.WriteId;
 import dev.balsa.client.FakeCluster.Fault;
 import io.grpc.Status;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,7 @@ class ProxyAnswersTest {
         "",
         "HTTP status code 404",
         "RBAC: access denied",
+        "Channel shutdown invoked",
         "RST_STREAM closed stream. HTTP/2 error code: REFUSED_STREAM",
         "Abrupt GOAWAY closed sent stream. HTTP/2 error code: NO_ERROR"
       })
@@ -61,6 +64,30 @@ class ProxyAnswersTest {
       Reply<PutResult> put = putEndedWith(code.toStatus().withDescription(text));
       assertThrows(OutcomeUnknownException.class, () -> within(1_000, put), code.name());
       assertEquals(before + 2, cluster.count(PutRequest.class), code.name());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Channel shutdown invoked",
+        "GOAWAY closed buffered stream. HTTP/2 error code: NO_ERROR"
+      })
+  void aWriteThatAClosingConnectionHasNotSentIsSentOnAnother(String text) {
+    connect(cluster.urls());
+    within(1_000, client.kv().put("k", "first"));
+    cluster.unsent = Status.UNAVAILABLE.withDescription(text);
+    within(1_000, client.kv().put("k", "second"));
+    assertEquals(List.of("first", "second"), cluster.stored);
+  }
+
+  @Test
+  void aProxyThatDoesNotRouteTheMemberListDelaysNoWrite() {
+    cluster.unrouted = Set.of("Ticket", "MemberList", "Status");
+    connect(cluster.urls()[0]);
+    for (int i = 0; i < 3; i++) {
+      within(500, client.kv().put("k", "v"));
+      time.pass(3_000);
     }
   }
 
@@ -103,7 +130,7 @@ class ProxyAnswersTest {
   @Test
   void aProxyThatNeverRoutesTicketsDelaysTheFirstWriteBriefly() {
     cluster.epoch = 7;
-    cluster.unrouted = "Ticket";
+    cluster.unrouted = Set.of("Ticket");
     connect(cluster.urls());
     within(500, client.kv().put("k", "v"));
     assertFalse(
@@ -113,7 +140,7 @@ class ProxyAnswersTest {
 
   @Test
   void aWatchThatIsNeverRoutedEndsWithTheProxysAnswer() {
-    cluster.unrouted = "Watch";
+    cluster.unrouted = Set.of("Watch");
     connect(cluster.urls()[0]);
     Watcher watcher = client.watches().listen(Watch.key("k"), batch -> {});
     var failure = assertThrows(InvalidRequestException.class, () -> within(2_000, watcher.ended()));
@@ -128,5 +155,20 @@ class ProxyAnswersTest {
     time.pass(1_000);
     puts.forEach(each -> within(0, each));
     assertEquals(4, cluster.connections.size());
+  }
+
+  @Test
+  void aNewConnectionToNginxIsLimitedBeforeItsFirstAnswer() {
+    cluster.serverHeader = "nginx/1.22.1";
+    connect(cluster.urls()[0]);
+    within(500, client.kv().put("k", "v"));
+    cluster.connections.get(0).goAway();
+    time.pass(20);
+    cluster.quorumMillis = 100;
+    var puts = Stream.generate(() -> client.kv().put("k", "v")).limit(1_024).toList();
+    FakeChannel second = cluster.connections.get(1);
+    assertEquals(900, cluster.calls.stream().filter(each -> each.channel == second).count());
+    time.pass(1_000);
+    puts.forEach(each -> within(0, each));
   }
 }
