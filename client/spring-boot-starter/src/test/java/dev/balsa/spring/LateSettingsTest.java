@@ -134,7 +134,11 @@ public class LateSettingsTest {
   /** Returns the stored stage of an application whose initializer sets properties. */
   private String stageWith(String location, String... later) {
     application.addInitializers(context -> TestPropertyValues.of(later).applyTo(context));
-    try (var app = application.run("--spring.config.import=" + location, "--" + at(staging))) {
+    try (var app =
+        application.run(
+            "--spring.config.import=" + location,
+            "--" + at(staging),
+            "--logging.level.root=warn")) {
       return app.getEnvironment().getProperty("stage");
     }
   }

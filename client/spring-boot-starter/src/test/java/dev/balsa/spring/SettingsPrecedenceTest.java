@@ -196,6 +196,28 @@ public class SettingsPrecedenceTest {
     }
   }
 
+  @Test
+  void aStoredImportUsesStoredSettings() throws IOException {
+    staging.client().kv().put("first/balsa/namespace", "shop/").await();
+    staging.client().kv().put("first/spring/config/import", "balsa:second/").await();
+    staging.client().kv().put("shop/second/limit", "7").await();
+    write("application", "spring.config.import=balsa:first/");
+    try (var app = run()) {
+      assertEquals("7", app.getEnvironment().getProperty("limit"));
+    }
+  }
+
+  @Test
+  void aStoredProfileMayReplaceOneWhoseFileIsMissing() throws IOException {
+    staging.client().kv().put("live/spring/profiles/active", "prod").await();
+    write("application", "spring.config.import=balsa:live/");
+    write("application-default", "spring.config.import=laptop.properties");
+    write("application-prod", "limit=7");
+    try (var app = run()) {
+      assertEquals("7", app.getEnvironment().getProperty("limit"));
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "a/, spring/profiles/active, prod, balsa.endpoints, application-prod.properties",
