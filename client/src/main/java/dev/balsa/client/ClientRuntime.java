@@ -144,17 +144,19 @@ final class ClientRuntime {
   Reply<StatusResponse> status(Endpoint target) {
     StatusRequest.Builder request = StatusRequest.newBuilder();
     WireExtension.BRIEF_STATUS.set(request, 1);
-    return new RetryingCall<>(
-            this,
-            MaintenanceGrpc.getStatusMethod(),
-            request.build(),
-            RetrySafety.READ,
-            Function.<StatusResponse>identity(),
-            settings.silenceLimit(),
-            target,
-            true)
-        .completeInline()
-        .begin();
+    return Probes.marked(
+        () ->
+            new RetryingCall<>(
+                    this,
+                    MaintenanceGrpc.getStatusMethod(),
+                    request.build(),
+                    RetrySafety.READ,
+                    Function.<StatusResponse>identity(),
+                    settings.silenceLimit(),
+                    target,
+                    true)
+                .completeInline()
+                .begin());
   }
 
   /** Asks for a ticket for writes. What depends on the reply must not block. */

@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.api.CallerContext;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.MaintenanceGrpc;
@@ -11,6 +12,7 @@ import dev.balsa.api.StatusRequest;
 import dev.balsa.client.env.Recovery;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -107,6 +109,17 @@ record Probes(ClientSettings settings, FailoverClock clock, Supplier<String> tok
         (status, response) -> then.accept(status));
   }
 
+  /** Creates a call that interceptors can tell from the application's own. */
+  static <T> T marked(Supplier<T> call) {
+    Context probe = Context.current().withValue(CallerContext.PROBE, true);
+    Context before = probe.attach();
+    try {
+      return call.get();
+    } finally {
+      probe.detach(before);
+    }
+  }
+
   private Metadata headers() {
     Metadata headers = new Metadata();
     String current = token.get();
@@ -127,9 +140,12 @@ record Probes(ClientSettings settings, FailoverClock clock, Supplier<String> tok
     try {
       long nanos = Math.max(settings.requestTimeout().toNanos(), settings.silenceLimit().toNanos());
       ClientCall<Q, A> call =
-          connection.newRequest(
-              method,
-              CallOptions.DEFAULT.withDeadline(settings.environment().deadlineAfter(nanos)));
+          marked(
+              () ->
+                  connection.newRequest(
+                      method,
+                      CallOptions.DEFAULT.withDeadline(
+                          settings.environment().deadlineAfter(nanos))));
       call.start(new ProbeListener<>(connection.health(), then), headers);
       call.request(2);
       call.sendMessage(request);

@@ -17,11 +17,11 @@ import java.util.Set;
  * out the client's probes, and its tickets, which etcd answers with an error.
  */
 final class ObservedCalls implements ClientInterceptor, CallerContext {
-  private static final Set<String> UNOBSERVED =
-      Set.of(
-          "etcdserverpb.Maintenance/Status",
-          "etcdserverpb.Cluster/MemberList",
-          "balsa.Writes/Ticket");
+  private static final String TICKET = "balsa.Writes/Ticket";
+
+  /** A request that is made when a probe ends inherits its context, so the method matters, too. */
+  private static final Set<String> PROBES =
+      Set.of("etcdserverpb.Maintenance/Status", "etcdserverpb.Cluster/MemberList");
 
   private final Context.Key<Observation> parents = Context.key("balsa-observation");
   private final ObservationRegistry registry;
@@ -41,7 +41,8 @@ final class ObservedCalls implements ClientInterceptor, CallerContext {
   @Override
   public <Q, A> ClientCall<Q, A> interceptCall(
       MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-    if (UNOBSERVED.contains(method.getFullMethodName())) {
+    String name = method.getFullMethodName();
+    if (name.equals(TICKET) || (PROBES.contains(name) && PROBE.get())) {
       return next.newCall(method, options);
     }
     Observation parent = parents.get();

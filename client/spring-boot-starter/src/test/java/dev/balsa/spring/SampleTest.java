@@ -2,7 +2,6 @@ package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -129,10 +128,20 @@ public class SampleTest {
       assertSame(checkout.getContextView(), call.getParentObservation().getContextView());
       MeterRegistry meters = app.getBean(MeterRegistry.class);
       assertEquals(2, meters.get("grpc.client").tag("rpc.method", "Put").timer().count());
+    }
+  }
 
-      BalsaClient client = app.getBean(BalsaClient.class);
-      client.maintenance().status(client.endpoints().get(0)).await();
-      assertNull(meters.find("grpc.client").tag("rpc.method", "Status").timer());
+  @Test
+  void theApplicationsOwnStatusCallsAreMeteredButNotTheClientsProbes() {
+    // With a zone, the client asks each member for its status.
+    try (ConfigurableApplicationContext app = run("--balsa.zone=north")) {
+      BalsaClient observed = app.getBean(BalsaClient.class);
+      observed.cluster().members().await();
+      observed.maintenance().status(observed.endpoints().get(0)).await();
+      for (String method : List.of("Status", "MemberList")) {
+        MeterRegistry meters = app.getBean(MeterRegistry.class);
+        assertEquals(1, meters.get("grpc.client").tag("rpc.method", method).timer().count());
+      }
     }
   }
 
