@@ -21,7 +21,10 @@ final class ObservedCalls implements ClientInterceptor, CallerContext {
 
   /** A request that is made when a probe ends inherits its context, so the method matters, too. */
   private static final Set<String> PROBES =
-      Set.of("etcdserverpb.Maintenance/Status", "etcdserverpb.Cluster/MemberList");
+      Set.of(
+          "etcdserverpb.Maintenance/Status",
+          "etcdserverpb.Cluster/MemberList",
+          "etcdserverpb.KV/Range");
 
   private final Context.Key<Observation> parents = Context.key("balsa-observation");
   private final ObservationRegistry registry;
