@@ -168,10 +168,16 @@ final class ConnectionFlags {
     }
   }
 
+  /** Refuses empty file names, unless no server needs the files. */
+  void checkFor(List<String> servers) {
+    if (servers.stream().map(this::url).anyMatch(url -> url.matches("(?i)(https|unixs):.*"))) {
+      requireName(certificate, "--cert");
+      requireName(key, "--key");
+      requireName(authorities, "--cacert");
+    }
+  }
+
   private Tls tls() {
-    requireName(certificate, "--cert");
-    requireName(key, "--key");
-    requireName(authorities, "--cacert");
     if ((certificate == null) != (key == null)) {
       throw new UserError(
           UserError.BAD_ARGS,

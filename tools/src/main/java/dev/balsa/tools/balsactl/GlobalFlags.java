@@ -275,6 +275,7 @@ final class GlobalFlags {
         DebugLog.begin(terminal, command);
       }
     }
+    connection.checkFor(servers);
     BalsaClient.Builder builder =
         BalsaClient.builder()
             .endpoints(servers.stream().map(connection::url).toArray(String[]::new))

@@ -190,7 +190,7 @@ final class LeaseCommand extends CtlCommand {
       on = terminal().pause(Duration.ofMillis(Math.max(1, ttl * 1_000 / RENEWALS_PER_TTL)));
       ttl = on ? renew(id) : ttl;
     }
-    if (ttl <= 0 && ctl().flags().format() == CommandOutput.Format.simple) {
+    if (ttl <= 0 && (!style().etcd() || ctl().flags().format() == CommandOutput.Format.simple)) {
       terminal().println(lease(id, "expired or revoked."));
     }
     return 0;

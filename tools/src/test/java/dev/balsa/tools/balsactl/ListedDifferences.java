@@ -25,7 +25,8 @@ final class ListedDifferences {
 
   /** Errors that cobra reports before the command runs. */
   private static final Pattern WRONG_USAGE =
-      Pattern.compile("Usage:|--help' for usage|strconv.ParseInt");
+      Pattern.compile(
+          "Usage:|--help' for usage|strconv.ParseInt|Error: (KeyFile and|open |empty string)");
 
   /** Lines that earlier releases accept, although etcdctl refuses them. */
   private static final Pattern STILL_ACCEPTED =
@@ -66,9 +67,14 @@ final class ListedDifferences {
             : line.command().equals("auth enable") && etcd.err().contains("already exists");
     return repeatedUrls
         || needsLess
-        || (line.command().matches("endpoint .*|defrag|move-leader") && hasIdleEndpoint(line))
-        || (etcd.err().contains("Error: open ") && line.words().get(0).contains("http://"))
-        || (line.command().matches("snapshot (status|restore)|hashkv") && isStricter(etcd, ours))
+        || (ours.exit() == 0 && line.toString().contains("$DOWN,"))
+        || (etcd.err().contains("flag: time: ") && repeatsADuration(line))
+        || (line.command().matches("endpoint .*|defrag|move-leader|snapshot save")
+            && hasIdleEndpoint(line))
+        || (etcd.err().matches("(?s).*Error: (open|empty string) .*")
+            && line.words().get(0).contains("http://"))
+        || (line.command().matches("snapshot (status|restore)|hashkv")
+            && isOfBalsautl(line, etcd, ours))
         || (line.command().startsWith("lease") && line.toString().contains("protobuf"))
         || namesAnotherMistake(etcd, ours)
         || (etcd.exit() != 0 && (STILL_ACCEPTED.matcher(etcd.err()).find() || inTransaction))
@@ -76,13 +82,24 @@ final class ListedDifferences {
         || (wrongUsage && etcd.exit() == 1 && WRONG_USAGE.matcher(etcd.err()).find());
   }
 
+  private static boolean repeatsADuration(GeneratedLine line) {
+    return line.toString().matches("(?s).*'(--[a-z-]*time(out)?)['=].*'\\1['=].*");
+  }
+
   /** Whether an endpoint is empty, repeated or padded, which etcdctl tries as it is. */
   private static boolean hasIdleEndpoint(GeneratedLine line) {
     return line.toString().matches("(?s).*\\$HERE(,['\\s]|.*\\$HERE).*");
   }
 
-  /** balsautl has one exit code for wrong usage, and takes no empty file for a store. */
-  private static boolean isStricter(Output etcd, Output ours) {
+  /** The differences in wrong usage, damaged files and the default cluster. */
+  private static boolean isOfBalsautl(GeneratedLine line, Output etcd, Output ours) {
+    boolean ownDefault =
+        ours.exit() == 0
+            && etcd.err().matches("(?s).*Error: .*initial.cluster.*")
+            && line.words().stream().noneMatch(word -> word.matches("--initial-cluster(=.*)?"));
+    if (ownDefault || (etcd.err().startsWith("panic: ") && ours.exit() == 1)) {
+      return true;
+    }
     boolean bothRefuse = etcd.exit() == 128 || etcd.exit() == 4;
     return (ours.exit() == 2 && (bothRefuse || ours.err().contains("'--write-out'")))
         || (etcd.exit() == 0 && ours.err().contains("the file has only 0 bytes"));
