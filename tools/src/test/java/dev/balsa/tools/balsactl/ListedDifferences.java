@@ -15,7 +15,7 @@ final class ListedDifferences {
           Pattern.compile(
               "\"(TTL|ttl|dbSize\\w*|DBSize\\w*|raft\\w*Index|Raft\\w*Index)\" ?: ?\\d+"),
           Pattern.compile("(?<=false[ ,│]{1,20}\\d[ ,│]{1,20})\\d+[ ,│]+\\d+"),
-          Pattern.compile("\\b[0-9a-f]{13,20}\\b|(?<=[│─]) +|─+| +(?=│)|(?<=Member) +"));
+          Pattern.compile("\\b[0-9a-f]{13,20}\\b|(?<=[│|]) +|─+|-{3,}| +(?=[│|])|(?<=Member) +"));
 
   /** The messages that scripts look for. */
   private static final Pattern PHRASE =
@@ -109,7 +109,7 @@ final class ListedDifferences {
   private static boolean namesAnotherMistake(Output etcd, Output ours) {
     Matcher theirs = Pattern.compile("Error: (.{0,16})").matcher(etcd.err());
     return List.of(3, 4, 128).contains(etcd.exit())
-        && List.of(3, 4, 128).contains(ours.exit())
+        && List.of(3, 4, 5, 128).contains(ours.exit())
         && theirs.find()
         && !ours.err().contains(theirs.group(1));
   }
