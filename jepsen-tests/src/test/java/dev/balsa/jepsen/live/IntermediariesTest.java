@@ -1,5 +1,6 @@
 package dev.balsa.jepsen.live;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -118,11 +119,10 @@ class IntermediariesTest {
 
       for (int i = 0; i < OF_EACH; i++) {
         assertSeesExactly(direct, prefix(i), watches.get(i), caches.get(i));
-        assertTrue(
-            leases.get(i).isAlive()
-                && locks.get(i).isHeld()
-                && !leaderships.get(i).lost().isDone());
-        assertTrue(!rivals.get(i).isDone(), "a second holder");
+        for (var lost : List.of(leases.get(i).lost(), locks.get(i).lost(), leaderships.get(i).lost())) {
+          assertFalse(lost.isDone(), () -> String.valueOf(lost.join()));
+        }
+        assertFalse(rivals.get(i).isDone(), "a second holder");
         locks.get(i).close();
         rivals.get(i).await(LONG_WAIT).close();
       }
@@ -171,6 +171,8 @@ class IntermediariesTest {
     Runnable writer =
         () -> {
           while (!stop.get()) {
+            // Leaves a restarted member the CPU time to catch up.
+            var pace = new CompletableFuture<Void>().completeOnTimeout(null, 50, TimeUnit.MILLISECONDS);
             int number = writes.incrementAndGet();
             String key = prefix(number) + number;
             Throwable failure = client.kv().put(key, "").handle((put, thrown) -> thrown).join();
@@ -182,6 +184,7 @@ class IntermediariesTest {
                 denied.add(key);
               }
             }
+            pace.join();
           }
         };
     return CompletableFuture.runAsync(writer, task -> new Thread(task).start());
