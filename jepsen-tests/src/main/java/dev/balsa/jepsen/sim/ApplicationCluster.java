@@ -64,6 +64,7 @@ public final class ApplicationCluster {
         new TraceFilter(
             trace, EnumSet.of(Kind.FAULT, Kind.MEMBER, Kind.CLIENT), -1, 0, Long.MAX_VALUE);
     world = new SimWorld(seed, settings, new InjectionPoints(), filter);
+    world.network.ordersProposals = true;
   }
 
   private static SimSettings settings(long seed, Needs needs) {
@@ -195,6 +196,7 @@ public final class ApplicationCluster {
     world =
         new SimWorld(SimRandom.mix(seed + earlierEvents), settings, new InjectionPoints(), filter);
     world.beforeStoreCloses = old.beforeStoreCloses;
+    world.network.ordersProposals = true;
     world.schedule.step(old.schedule.nowNanos());
     world.trace.mix(old.trace.hash());
     processes.clear();

@@ -53,6 +53,9 @@ final class SimNetwork {
   private final Map<Integer, PeerHost> hosts = new TreeMap<>();
   private final Wire[][] wires;
 
+  /** Whether proposals share one stream, as between real members. Raft does not need that. */
+  boolean ordersProposals;
+
   SimNetwork(SimWorld world, long seed, int capacity) {
     this.world = world;
     this.random = SimRandom.of(seed, "network");
@@ -181,7 +184,10 @@ final class SimNetwork {
     if (wire.cut || random.oneIn(wire.lossOneIn)) {
       return FOREVER;
     }
-    int lane = sizeBytes(message) >= world.settings.bulkBytes ? 1 : 0;
+    boolean bulk =
+        sizeBytes(message) >= world.settings.bulkBytes
+            || (ordersProposals && message.type() == MessageType.PROPOSE);
+    int lane = bulk ? 1 : 0;
     long earliest = world.schedule.nowNanos() + (lane == 1 ? 2 * delay : delay);
     if (quirks.mayOvertake()) {
       return earliest + random.between(0, MAX_REORDER_DELAY_NANOS);
