@@ -1,7 +1,7 @@
 package dev.balsa.jepsen.live;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
@@ -119,7 +119,8 @@ class IntermediariesTest {
 
       for (int i = 0; i < OF_EACH; i++) {
         assertSeesExactly(direct, prefix(i), watches.get(i), caches.get(i));
-        for (var lost : List.of(leases.get(i).lost(), locks.get(i).lost(), leaderships.get(i).lost())) {
+        for (var lost :
+            List.of(leases.get(i).lost(), locks.get(i).lost(), leaderships.get(i).lost())) {
           assertFalse(lost.isDone(), () -> String.valueOf(lost.join()));
         }
         assertFalse(rivals.get(i).isDone(), "a second holder");
@@ -172,7 +173,8 @@ class IntermediariesTest {
         () -> {
           while (!stop.get()) {
             // Leaves a restarted member the CPU time to catch up.
-            var pace = new CompletableFuture<Void>().completeOnTimeout(null, 50, TimeUnit.MILLISECONDS);
+            var pace =
+                new CompletableFuture<Void>().completeOnTimeout(null, 50, TimeUnit.MILLISECONDS);
             int number = writes.incrementAndGet();
             String key = prefix(number) + number;
             Throwable failure = client.kv().put(key, "").handle((put, thrown) -> thrown).join();
