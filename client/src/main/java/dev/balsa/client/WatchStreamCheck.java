@@ -7,6 +7,7 @@ import dev.balsa.api.WatchResponse;
 import dev.balsa.client.FailoverPolicy.Health;
 import dev.balsa.client.FailoverPolicy.Phase;
 import dev.balsa.client.FailoverPolicy.Work;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,6 +24,9 @@ final class WatchStreamCheck {
 
   private static final Pattern VERSION = Pattern.compile("3\\.([0-5])\\.(\\d{1,4}).*");
 
+  /** Behind a proxy that balances each call, it takes a few to reach the stream's member. */
+  private static final int MAX_VERSION_RETRIES = 20;
+
   private final ClientRuntime calls;
   private final FailoverClock clock;
   private final SharedWatchStream stream;
@@ -38,6 +42,7 @@ final class WatchStreamCheck {
 
   // Written by the threads that receive a status.
   private final AtomicLong expected = new AtomicLong();
+  private final AtomicInteger versionRetries = new AtomicInteger();
   private volatile String version;
   private volatile boolean statusRefused;
 
@@ -127,16 +132,22 @@ final class WatchStreamCheck {
   }
 
   private void askForStatus(Endpoint member) {
-    var unused = calls.status(member).whenComplete(this::learn);
+    var unused =
+        calls.status(member).whenComplete((status, failure) -> learn(member, status, failure));
   }
 
-  private void learn(StatusResponse status, Throwable failure) {
+  private void learn(Endpoint member, StatusResponse status, Throwable failure) {
     if (status == null) {
       statusRefused = failure instanceof NotAllowedException;
       return;
     }
     if (status.getHeader().getMemberId() == memberId) {
       version = status.getVersion();
+    } else if (version == null
+        && member == connection.endpoint()
+        && memberId != 0
+        && versionRetries.incrementAndGet() <= MAX_VERSION_RETRIES) {
+      askForStatus(member);
     }
     if (calls.settings().requireLeader()) {
       expected.accumulateAndGet(status.getHeader().getRevision(), Math::max);

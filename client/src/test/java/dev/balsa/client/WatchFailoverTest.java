@@ -9,6 +9,7 @@ import dev.balsa.client.FakeCluster.Fault;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,6 +142,17 @@ class WatchFailoverTest {
     cluster.revision = 100;
     time.pass(10_000);
     assertEquals(2, watcher.nextRevision());
+  }
+
+  @Test
+  void aQuietWatchBecomesCurrentSoonAlthoughFewCallsReachItsMember() {
+    AtomicInteger turn = new AtomicInteger();
+    cluster.routesCalls = true;
+    Watcher watcher = watch(cluster.client(URLS[0]));
+    cluster.route = url -> cluster.members.get(turn.incrementAndGet() % 6 == 0 ? 0 : 1);
+    cluster.revision = 100;
+    time.pass(4_000);
+    assertEquals(101, watcher.nextRevision());
   }
 
   @Test
