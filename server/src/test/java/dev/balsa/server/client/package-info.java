@@ -11,7 +11,8 @@
  * </pre>
  *
  * <p>With {@code -Dclient.via=nginx}, or {@code haproxy-tcp}, {@code haproxy-http}, {@code
- * grpc-proxy} or {@code gateway}, that program stands before each server.
+ * grpc-proxy} or {@code gateway}, that program stands before each server. Tests that compare a
+ * member's address, read its metrics or need write IDs can fail then.
  *
  * <p>What users of Java clients complain about, and the test that keeps it from happening here:
  *
