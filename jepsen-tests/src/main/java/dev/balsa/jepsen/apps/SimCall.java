@@ -173,6 +173,9 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
         .add(application.run.now());
     if (isUnary()) {
       request = message;
+      if (status != null) { // the connection had ended before the call began
+        application.attempts.failed(request);
+      }
     } else if (status == null) {
       send(() -> deliverToMember(message));
     }
