@@ -208,7 +208,9 @@ abstract class CallAttempt<Q, A> extends ClientCall.Listener<A>
   @Override
   public final void reportWaits() {
     int bytes = bytesOf(request);
-    connection.health().awaits(sentAt + FailoverPolicy.uploadTime(bytes, copies()), bytes);
+    ConnectionHealth health = connection.health();
+    long upload = FailoverPolicy.uploadTime(bytes, copies(), health.leadsToSeveralMembers());
+    health.awaits(sentAt + upload, bytes);
   }
 
   /**

@@ -43,6 +43,11 @@ record CallRouting(
     return safety != RetrySafety.READ && target == null;
   }
 
+  /** Whether a copy can reach another member, as that of a read can through a balancing proxy. */
+  boolean allowsCopy(Connection late) {
+    return target == null || (safety == RetrySafety.READ && late.health().leadsToSeveralMembers());
+  }
+
   /** How much longer the request may wait for a healthy connection. */
   long delayNanos(long timeoutNanos, long leftNanos) {
     long millis = FailoverPolicy.writeDelay(TimeUnit.NANOSECONDS.toMillis(timeoutNanos));

@@ -53,6 +53,10 @@ final class ConnectionHealth {
     return health;
   }
 
+  boolean leadsToSeveralMembers() {
+    return severalMembers;
+  }
+
   boolean isProbing() {
     return probing;
   }
@@ -222,6 +226,7 @@ final class ConnectionHealth {
     }
     return clock
         .policy()
-        .repeats(new Wait(work, waited, copies, disturbed, overtaken, answering, bytes));
+        .repeats(
+            new Wait(work, waited, copies, disturbed, severalMembers, overtaken, answering, bytes));
   }
 }

@@ -40,10 +40,10 @@ record FailoverPolicy(long silenceLimit, long latency) {
   /** A thread may have chosen a connection just before it was replaced. */
   private static final long LINGER = 1_000;
 
-  /** Nothing arrives during an upload, so it gets this rate before its connection is given up. */
+  /** Nothing arrives during an upload, so it gets the time that the slowest link needs. */
   private static final long SLOW_BYTES_PER_MILLI = 10;
 
-  /** Copies at worst double the time of an upload, so they are sent sooner. */
+  /** One copy of an upload at worst doubles its time, so that is sent sooner. */
   private static final long USUAL_BYTES_PER_MILLI = 500;
 
   enum Health {
@@ -118,6 +118,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
    * @param copies how often this work has been sent; at least 1
    * @param disturbed whether the connection is suspect, has seen an election since, or leads to
    *     several members; except for a write, also whether it has been suspect since
+   * @param balanced whether the connection leads to several members
    * @param overtaken whether a later write has been answered
    * @param answering whether the answer has begun to arrive
    */
@@ -126,6 +127,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
       long waited,
       int copies,
       boolean disturbed,
+      boolean balanced,
       boolean overtaken,
       boolean answering,
       long requestBytes) {}
@@ -231,9 +233,16 @@ record FailoverPolicy(long silenceLimit, long latency) {
     return facts.sincePing() >= silenceLimit ? Step.CLOSE : Step.KEEP;
   }
 
-  /** For how long no answer is due to a request that has been sent this often. */
-  static long uploadTime(long bytes, int copies) {
-    return bytes / USUAL_BYTES_PER_MILLI * rounds(copies);
+  /**
+   * For how long no answer is due to a request that has been sent this often. A copy goes to a
+   * member that has just answered, so if that is late too, the link is probably slow.
+   *
+   * @param balanced whether a proxy may have sent the copy to any member instead
+   */
+  static long uploadTime(long bytes, int copies, boolean balanced) {
+    return copies == 1 || balanced
+        ? bytes / USUAL_BYTES_PER_MILLI * rounds(copies)
+        : bytes / SLOW_BYTES_PER_MILLI;
   }
 
   /** Grows slowly, because a proxy may send the first copies to the same silent member. */
@@ -243,7 +252,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
 
   /** Whether waiting work is sent again, provided that some connection is healthy. */
   boolean repeats(Wait wait) {
-    long waited = wait.waited() - uploadTime(wait.requestBytes(), wait.copies());
+    long waited = wait.waited() - uploadTime(wait.requestBytes(), wait.copies(), wait.balanced());
     long limit = lateAfter() * rounds(wait.copies());
     boolean stranded = wait.disturbed() && waited >= (wait.answering() ? 8 * limit : limit);
     return switch (wait.work()) {
@@ -252,7 +261,7 @@ record FailoverPolicy(long silenceLimit, long latency) {
       case REPEATABLE_WRITE ->
           stranded
               || (wait.overtaken()
-                  && waited - wait.requestBytes() / SLOW_BYTES_PER_MILLI >= 8 * limit);
+                  && wait.waited() - wait.requestBytes() / SLOW_BYTES_PER_MILLI >= 8 * limit);
       case STREAM -> stranded || waited >= 8 * limit;
     };
   }

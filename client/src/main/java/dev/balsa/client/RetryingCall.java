@@ -456,7 +456,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
     @Override
     public void failOver() {
-      if (routing.target() == null
+      if (routing.allowsCopy(connection())
           && attempts.isLatest(this)
           && isStranded(safety().work(), copiedAt)) {
         Recovery.guard(RetryingCall::sendCopy, RetryingCall.this, this, onThrow);

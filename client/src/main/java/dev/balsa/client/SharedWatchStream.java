@@ -60,6 +60,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   private ByteString firstKey = ByteString.EMPTY;
   private long lastId = WatchIds.FIRST - 1;
   private boolean hasResponded;
+  private boolean hasHandled;
   private boolean ended;
 
   SharedWatchStream(
@@ -143,6 +144,11 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
 
   WatchStreamCheck check() {
     return check;
+  }
+
+  /** Whether the first response has arrived, and waits for the check for a restore. */
+  boolean isVerifying() {
+    return hasResponded && !hasHandled;
   }
 
   /** Whether the answer to a create request is due. */
@@ -290,6 +296,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     restores.observe(opened, ResponseFacts.of(response));
     Watcher reached = null;
     synchronized (streams) {
+      hasHandled = true;
       if (ended || epoch() != restores.epoch()) { // then the pool is about to replace this stream
         return;
       }

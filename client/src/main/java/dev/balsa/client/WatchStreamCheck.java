@@ -115,6 +115,9 @@ final class WatchStreamCheck {
 
   /** Whether the policy moves the stream, which is the last of this many in a row. */
   boolean isStranded(int copies) {
+    if (stream.isVerifying() && connection.health().leadsToSeveralMembers()) {
+      return false; // the reads of that check take other paths, and fail over by themselves
+    }
     return waitingSince != NEVER
         && (asked || stream.isCreating() || reached < expected.get() || isLeftBehind())
         && connection.health().strands(Work.STREAM, waitingSince, copies, false, 0);

@@ -151,11 +151,16 @@ class FailoverPolicyTest {
                   any.flag(),
                   any.flag(),
                   any.flag(),
+                  any.flag(),
                   any.of(SIZES));
           boolean repeats = POLICY.repeats(wait);
           boolean late =
               wait.work() != Work.PINNED && wait.waited() >= (wait.copies() == 9 ? 1_500 : 300);
           implies(repeats && wait.requestBytes() > 0, wait.waited() > 1_000L * wait.copies(), wait);
+          implies(
+              repeats && wait.copies() > 1 && wait.requestBytes() > 0 && !wait.balanced(),
+              wait.waited() > 5_000,
+              wait);
           boolean mayBeQueued =
               wait.work() == Work.REPEATABLE_WRITE && !wait.disturbed() && !wait.overtaken();
           implies(mayBeQueued, !repeats, wait);

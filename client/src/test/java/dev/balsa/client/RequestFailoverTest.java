@@ -149,6 +149,21 @@ class RequestFailoverTest {
   }
 
   @Test
+  void aReadForOneAddressGetsPastAFrozenMemberBehindIt() {
+    AtomicInteger turn = new AtomicInteger();
+    cluster.routesCalls = true;
+    cluster.route = url -> cluster.members.get(turn.incrementAndGet() % 3);
+    connect(cluster.client(URLS[0]));
+    for (int i = 0; i < 2; i++) {
+      within(100, client.kv().get("k"));
+    }
+    cluster.members.get(0).suffer(Fault.FROZEN);
+    for (int i = 0; i < 6; i++) {
+      assertEquals("3.6.0", within(1_100, client.maintenance().status(URLS[0])).version());
+    }
+  }
+
+  @Test
   void aWriteThatWasNotSentBeforeAGoAwayIsSentAfterIt() {
     connect(cluster.client(URLS[0]));
     for (int revision = 2; revision < 10; revision++) {
