@@ -115,6 +115,14 @@ class IntermediariesTest {
               .mapToObj(i -> client.locks().acquire("lock" + i, TTL))
               .toList();
 
+      try (WatchIterator queues =
+          direct.watches().iterate(Watch.prefix("lock").fromRevision(first))) {
+        // Without write IDs, a kill may rightly fail an acquisition whose key is still on its way.
+        for (int keys = 0; keys < 2 * OF_EACH; ) {
+          keys += queues.next().events().size();
+        }
+      }
+
       writeWhileMembersAreKilled(via, client);
 
       for (int i = 0; i < OF_EACH; i++) {
@@ -123,7 +131,7 @@ class IntermediariesTest {
             List.of(leases.get(i).lost(), locks.get(i).lost(), leaderships.get(i).lost())) {
           assertFalse(lost.isDone(), () -> String.valueOf(lost.join()));
         }
-        assertFalse(rivals.get(i).isDone(), "a second holder");
+        assertFalse(rivals.get(i).isDone(), "a rival no longer waits: " + rivals.get(i));
         locks.get(i).close();
         rivals.get(i).await(LONG_WAIT).close();
       }
