@@ -1,0 +1,40 @@
+package dev.balsa.api;
+
+import io.grpc.Status;
+import java.util.regex.Pattern;
+
+/**
+ * The failures of gRPC's libraries, in Java and in Go, that only their text reveals. For Balsa's
+ * own use; {@link ServerError} has the errors of the members.
+ */
+public enum GrpcError {
+  /**
+   * The request was not sent because the connection was closing. That a peer has refused a stream
+   * proves nothing: HAProxy does so also after a member has got the request.
+   */
+  UNSENT("Abrupt GOAWAY closed unsent stream"),
+  /** The status, among others, of calls that the channel can no longer begin to send. */
+  CHANNEL_CLOSING("Channel shutdown invoked$|GOAWAY closed buffered stream"),
+  /** The response of a TLS port to a plaintext connection. */
+  WITHOUT_TLS("(?s).*Client sent an HTTP request to an HTTPS server"),
+  /** An HTTP response that was not gRPC. */
+  PROXY_PAGE("HTTP status code"),
+  /** The server has executed the request, and only its response was too large. */
+  RESPONSE_TOO_LARGE("grpc: trying to send message|gRPC message exceeds maximum size"),
+  /** A member does not have the service or the method. */
+  NO_SUCH_METHOD(
+      "unknown (service|method) |Method (not found: |\\S+ is unimplemented)"
+          + "|method \\S+ not implemented");
+
+  private final Pattern beginning;
+
+  GrpcError(String beginning) {
+    this.beginning = Pattern.compile(beginning);
+  }
+
+  /** Whether the status stands for this failure. */
+  public boolean is(Status status) {
+    return (this != RESPONSE_TOO_LARGE || status.getCode() == Status.Code.RESOURCE_EXHAUSTED)
+        && beginning.matcher(String.valueOf(status.getDescription())).lookingAt();
+  }
+}
