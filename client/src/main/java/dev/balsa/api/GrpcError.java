@@ -21,7 +21,11 @@ public enum GrpcError {
   PROXY_PAGE("HTTP status code"),
   /** The server has executed the request, and only its response was too large. */
   RESPONSE_TOO_LARGE("grpc: trying to send message|gRPC message exceeds maximum size"),
-  /** A member does not have the service or the method. */
+  /** A member lacks the whole service. */
+  UNKNOWN_SERVICE("unknown service "),
+  /** A member has the service, but not this method. */
+  UNKNOWN_METHOD("unknown method "),
+  /** A member does not have the service or the method, in the words of any gRPC library. */
   NO_SUCH_METHOD(
       "unknown (service|method) |Method (not found: |\\S+ is unimplemented)"
           + "|method \\S+ not implemented");
@@ -36,5 +40,10 @@ public enum GrpcError {
   public boolean is(Status status) {
     return (this != RESPONSE_TOO_LARGE || status.getCode() == Status.Code.RESOURCE_EXHAUSTED)
         && beginning.matcher(String.valueOf(status.getDescription())).lookingAt();
+  }
+
+  /** Whether a status among the causes of a failure stands for this one. */
+  public boolean is(Throwable failure) {
+    return is(Status.fromThrowable(failure));
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.embedded;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.platform.env.HeapProbe;
+import java.net.BindException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -471,7 +472,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
           return balsa;
         } catch (RuntimeException | Error e) {
           balsa.close();
-          boolean portTaken = String.valueOf(e.getMessage()).startsWith("cannot listen");
+          boolean portTaken = e.getCause() instanceof BindException;
           if (!portTaken || !draft.choosesPorts() || attempt == PORT_ATTEMPTS) {
             throw e;
           }

@@ -250,6 +250,7 @@ public final class EmbeddedMember {
                 name(),
                 settings.startTimeout().orElseThrow().toMillis(),
                 reason.getMessage().replace(MemberLauncher.CANCELLED + ": ", "")),
+        StartException.Kind.TIMED_OUT,
         waiting);
   }
 

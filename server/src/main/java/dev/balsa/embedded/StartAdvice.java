@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.wal.Wal;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class StartAdvice {
     try {
       settings.startAll(List.of(member));
     } catch (UncheckedIOException e) {
-      if (String.valueOf(e.getMessage()).contains("within the start timeout")) {
+      if (StartException.isIn(e, StartException.Kind.TIMED_OUT)) {
         throw new UncheckedIOException(e.getMessage() + ". " + advice(member, async), e.getCause());
       }
       throw e;

@@ -1,10 +1,12 @@
 package dev.balsa.embedded;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Ports;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,7 +32,9 @@ class SocketFileTest {
               .directory(directory.resolve("data"))
               .flag("listen-client-urls", "unix://" + socket)
               .log(new Said());
-      String message = assertThrows(UncheckedIOException.class, builder::start).getMessage();
+      UncheckedIOException refusal = assertThrows(UncheckedIOException.class, builder::start);
+      assertInstanceOf(BindException.class, refusal.getCause());
+      String message = refusal.getMessage();
       assertTrue(message.startsWith("cannot listen on " + socket + ": "), message);
     }
   }

@@ -10,10 +10,12 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /**
  * Recognizes the errors with which a disk reports data that it can no longer read. They are damage,
- * unlike a failed write, a lack of permission or a lack of descriptors.
+ * unlike a failed write, a lack of permission or a lack of descriptors. No other class looks into
+ * the messages of RocksDB.
  */
 final class ReadFailures {
 
@@ -44,6 +46,18 @@ final class ReadFailures {
   /** Whether this message of RocksDB says that its lock is taken, not that the disk has failed. */
   static boolean isLocked(String message) {
     return message.contains("/LOCK") && !NOT_A_LOCK.matcher(message).find();
+  }
+
+  /** Whether this message of RocksDB names a table and an offset in it. */
+  static boolean hasLocation(String message) {
+    return message.contains(".sst") && message.contains("offset ");
+  }
+
+  /** Whether the file system has refused a hard link. */
+  static boolean isRefusedLink(RocksDBException e) {
+    return e.getStatus() != null
+        && e.getStatus().getCode() == Status.Code.IOError
+        && e.getMessage().contains("while link");
   }
 
   /** The message of RocksDB, with the cause in words where it has only a number or a guess. */

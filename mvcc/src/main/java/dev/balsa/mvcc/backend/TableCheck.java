@@ -27,7 +27,7 @@ final class TableCheck {
    * properties of all SST files, no records.
    */
   static MvccException blame(Path directory, MvccException refused) {
-    if (refused.kind() != Kind.CORRUPT || hasLocation(refused.getMessage())) {
+    if (refused.kind() != Kind.CORRUPT || ReadFailures.hasLocation(refused.getMessage())) {
       return refused;
     }
     try (Stream<Path> files = Files.list(directory)) {
@@ -48,10 +48,6 @@ final class TableCheck {
       refused.addSuppressed(unreadable);
     }
     return refused;
-  }
-
-  private static boolean hasLocation(String message) {
-    return message.contains(SUFFIX) && message.contains("offset ");
   }
 
   /** The error when opening an SST file; null if there is none. */

@@ -17,7 +17,6 @@ import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
-import org.rocksdb.Status;
 
 /**
  * Collects ascending records of the history in buffers, each of which a worker turns into a table
@@ -150,9 +149,7 @@ final class TableLoader {
       try {
         rocks.db.ingestExternalFile(rocks.family(Space.KEY), List.of(file), how.setMoveFiles(true));
       } catch (RocksDBException e) {
-        if (e.getStatus() == null
-            || e.getStatus().getCode() != Status.Code.IOError
-            || !e.getMessage().contains("while link")) {
+        if (!ReadFailures.isRefusedLink(e)) {
           throw e;
         }
         // RocksDB moves a file with a hard link, which some file systems refuse.

@@ -197,8 +197,11 @@ public final class Lifecycle implements AutoCloseable {
     } else if (failure instanceof WalDamagedException log) { // callers may catch this type
       throw new WalDamagedException(
           log.file(), log.offset(), log.reason() + "; " + StartProblem.REBUILD);
-    } else if (!String.valueOf(failure.getMessage()).contains("member rebuild")) {
-      throw new StartException(failure.getMessage() + "; " + StartProblem.REBUILD, failure);
+    } else if (!StartException.isIn(failure, StartException.Kind.NEEDS_REBUILD)) {
+      throw new StartException(
+          failure.getMessage() + "; " + StartProblem.REBUILD,
+          StartException.Kind.NEEDS_REBUILD,
+          failure);
     }
   }
 

@@ -9,6 +9,7 @@ import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.env.SocketFiles;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -147,6 +148,7 @@ final class ListenAddresses {
     }
   }
 
+  /** Returns a {@link BindException}, after which an embedded member may try other ports. */
   static IOException cannotListen(SocketAddress address, IOException cause) {
     // gRPC only says "Failed to bind"; the system's reason is the innermost cause.
     String reason = cause.toString();
@@ -155,7 +157,9 @@ final class ListenAddresses {
         reason = each instanceof IOException io ? FileErrors.say(io) : each.getMessage();
       }
     }
-    return new IOException("cannot listen on " + format(address) + ": " + reason, cause);
+    var failure = new BindException("cannot listen on " + format(address) + ": " + reason);
+    failure.initCause(cause);
+    return failure;
   }
 
   /** Formats an address as operators write it. */

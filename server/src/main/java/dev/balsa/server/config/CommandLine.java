@@ -112,13 +112,7 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
       if (!dataDir.isBlank()) {
         reader.give(MemberSettings.DATA_DIR.name(), dataDir, DEFAULT_DATA_DIR);
       }
-      try {
-        new FlagReader(this::isKnown, this::isSwitch).read(args, this::flag);
-      } catch (ConfigException e) {
-        throw e.getMessage().startsWith("unknown flag --")
-            ? reader.withSuggestion(e.getMessage())
-            : e;
-      }
+      new FlagReader(this::isKnown, this::isSwitch, reader::unknownFlag).read(args, this::flag);
       if (help || version) {
         return new CommandLine(
             help ? Request.HELP : Request.VERSION, BalsaConfig.defaults(), List.of());

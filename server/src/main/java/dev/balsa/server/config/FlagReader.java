@@ -1,14 +1,20 @@
 package dev.balsa.server.config;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * Splits a command line into flags by the rules of Go's flag package: one or two dashes, {@code
  * --name=value} or {@code --name value}. A boolean flag without a value is {@code true} and never
  * takes the next argument.
+ *
+ * @param unknownFlag creates the error for a name that is not known
  */
-record FlagReader(Predicate<String> isKnown, Predicate<String> isSwitch) {
+record FlagReader(
+    Predicate<String> isKnown,
+    Predicate<String> isSwitch,
+    Function<String, ConfigException> unknownFlag) {
 
   /** Receives the flags. */
   interface Sink {
@@ -36,7 +42,7 @@ record FlagReader(Predicate<String> isKnown, Predicate<String> isSwitch) {
         throw new ConfigException("bad flag syntax: " + arg);
       }
       if (!isKnown.test(name)) {
-        throw new ConfigException("unknown flag --" + name);
+        throw unknownFlag.apply(name);
       }
       if (equals >= 0) {
         sink.flag(name, body.substring(equals + 1));

@@ -193,8 +193,9 @@ final class SettingsReader {
   }
 
   /** Adds the name that the operator probably meant to the message. */
-  ConfigException withSuggestion(String message) {
-    return similar(message.substring(message.lastIndexOf("--") + 2))
+  ConfigException unknownFlag(String unknown) {
+    String message = "unknown flag --" + unknown;
+    return similar(unknown)
         .map(name -> new ConfigException(message + "; did you mean --" + name + "?"))
         .orElseGet(() -> new ConfigException(message + "; --help lists all flags"));
   }

@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import com.google.gson.JsonObject;
+import dev.balsa.api.GrpcError;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
@@ -64,7 +65,8 @@ final class MomentResolver {
       throw new UserError(UserError.BAD_ARGS, flag + " " + e.getMessage());
     }
     if (moment instanceof Moment.Time time) {
-      long then = reading(() -> client().history().revisionAt(time.instant()).await());
+      // The server's refusal of this request says itself how far the history goes back.
+      long then = reading(() -> client().history().revisionAt(time.instant()).await(), () -> "");
       if (then <= FIRST_REVISION) {
         command
             .terminal()
@@ -99,15 +101,16 @@ final class MomentResolver {
    * back.
    */
   <T> T reading(Supplier<T> read) {
+    return reading(read, this::oldestRevisionHint);
+  }
+
+  private <T> T reading(Supplier<T> read, Supplier<String> extent) {
     try {
       return read.get();
     } catch (CompactedException e) {
-      // If the server's message has the time, it is complete.
-      String oldestRevisionHint =
-          e.getMessage().contains("reaches back") ? "" : oldestRevisionHint();
-      throw new UserError(UserError.FAILED, e.getMessage() + oldestRevisionHint + BACKUP_HINT);
+      throw new UserError(UserError.FAILED, e.getMessage() + extent.get() + BACKUP_HINT);
     } catch (InvalidRequestException e) {
-      throw e.getMessage().contains("unknown service")
+      throw GrpcError.UNKNOWN_SERVICE.is(e)
           ? new UserError(
               UserError.FAILED,
               "this server does not record the times of changes (etcd never does):"

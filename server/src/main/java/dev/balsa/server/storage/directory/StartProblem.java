@@ -3,6 +3,7 @@ package dev.balsa.server.storage.directory;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.errors.StartException.Kind;
 import dev.balsa.server.state.apply.ClusterFormat;
 
 /** Why {@link StartPolicy} does not let a member run, with the remedy. */
@@ -102,10 +103,16 @@ public enum StartProblem {
     String text = text(files, found);
     return switch (this) {
       case CONTRADICTING_FLAGS, NOTHING_TO_FORCE -> throw new ConfigException(text);
-      case RECORDED_DAMAGE -> new StartException(text, new DataDamagedException(found.damage()));
-      case LOG_LOST -> new StartException(text, new DataDamagedException("its log is missing"));
+      case RECORDED_DAMAGE ->
+          new StartException(text, Kind.NEEDS_REBUILD, new DataDamagedException(found.damage()));
+      case LOG_LOST ->
+          new StartException(
+              text, Kind.NEEDS_REBUILD, new DataDamagedException("its log is missing"));
       case PART_LOST ->
-          new StartException(text, new DataDamagedException("a part of its log or store is lost"));
+          new StartException(
+              text,
+              Kind.NEEDS_REBUILD,
+              new DataDamagedException("a part of its log or store is lost"));
       default -> new StartException(text);
     };
   }
