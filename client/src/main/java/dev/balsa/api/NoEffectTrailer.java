@@ -10,7 +10,7 @@ import io.grpc.Status;
 public final class NoEffectTrailer {
 
   /** The description of the status. */
-  public static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
+  public static final String NO_SPACE = ServerError.NO_SPACE.text();
 
   private static final Metadata.Key<String> KEY =
       Metadata.Key.of("balsa-no-effect", Metadata.ASCII_STRING_MARSHALLER);
@@ -20,7 +20,7 @@ public final class NoEffectTrailer {
   /** Returns the trailers with which a member of Balsa ends a unary call. */
   public static Metadata trailersFor(Status status) {
     Metadata trailers = new Metadata();
-    if (NO_SPACE.equals(status.getDescription())) {
+    if (ServerError.NO_SPACE.is(status)) {
       trailers.put(KEY, "true");
     }
     return trailers;
@@ -28,6 +28,6 @@ public final class NoEffectTrailer {
 
   /** Whether a call was refused for lack of space, and may have been executed nevertheless. */
   public static boolean isMissing(Status status, Metadata trailers) {
-    return NO_SPACE.equals(status.getDescription()) && !trailers.containsKey(KEY);
+    return ServerError.NO_SPACE.is(status) && !trailers.containsKey(KEY);
   }
 }

@@ -164,11 +164,12 @@ public enum ServerError {
       Code.UNAVAILABLE,
       "balsa: the audit log cannot be written; requests are rejected until it recovers"),
   /** A write was executed, but a compaction has removed what its response would contain. */
-  RESPONSE_COMPACTED(
-      Code.UNKNOWN,
-      "balsa: the request was executed, but its response was dropped: " + COMPACTED.text);
+  RESPONSE_COMPACTED(Code.UNKNOWN, ServerError.RESPONSE_DROPPED + COMPACTED.text);
 
   private static final String PREFIX = "etcdserver: ";
+
+  private static final String RESPONSE_DROPPED =
+      "balsa: the request was executed, but its response was dropped: ";
 
   private static final List<ServerError> ALL = List.of(values());
 
@@ -345,6 +346,11 @@ public enum ServerError {
   /** The text of a refusal that has details, with the prefix by which clients know its sender. */
   public static String prefixed(String reason) {
     return PREFIX + reason;
+  }
+
+  /** The status of an executed request whose response cannot be sent. */
+  public static Status responseDropped(String reason) {
+    return Status.UNKNOWN.withDescription(RESPONSE_DROPPED + reason);
   }
 
   /** The text without the prefix of etcd's errors. */

@@ -28,8 +28,7 @@ public final class WriteMethods {
   public static final String SERVICE_NAME = "balsa.Writes";
 
   /** The refusal of an attempt that might repeat a write which the cluster has forgotten. */
-  public static final String EXPIRED =
-      "etcdserver: the cluster cannot tell whether it has executed this write before";
+  public static final String EXPIRED = ServerError.WRITE_ID_EXPIRED.text();
 
   private static final MethodDescriptor<Empty, BytesValue> TICKET =
       MethodDescriptor.newBuilder(

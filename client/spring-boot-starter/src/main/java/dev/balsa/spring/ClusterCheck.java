@@ -1,5 +1,6 @@
 package dev.balsa.spring;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Get;
@@ -83,7 +84,7 @@ record ClusterCheck(Map<String, Object> details, Exception failure) {
       return new ClusterCheck(Map.of("endpoints", client.endpoints(), "revision", revision), null);
     } catch (NotAllowedException e) {
       // "Permission denied" is also an answer that needs a quorum.
-      boolean responded = String.valueOf(e.getMessage()).contains("permission denied");
+      boolean responded = ServerError.PERMISSION_DENIED.is(e);
       return new ClusterCheck(endpoints, responded ? null : e);
     } catch (BalsaException e) {
       return new ClusterCheck(endpoints, e);

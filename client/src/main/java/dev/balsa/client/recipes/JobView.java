@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
@@ -112,7 +113,7 @@ final class JobView implements AutoCloseable {
     try {
       return done.join();
     } catch (CompletionException e) {
-      if ("etcdserver: requested lease not found".equals(e.getCause().getMessage())) {
+      if (ServerError.LEASE_NOT_FOUND.is(e.getCause())) {
         lease.detach();
       }
       throw e;

@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Bytes;
@@ -250,7 +251,7 @@ public final class KeyRangeCache implements AutoCloseable {
 
   /** Whether the revision of the first page no longer exists, because of a restore. */
   private static boolean isFuture(Throwable failure) {
-    return "etcdserver: mvcc: required revision is a future revision".equals(failure.getMessage());
+    return ServerError.FUTURE_REV.is(failure);
   }
 
   /** Whether what was loaded may be from before a restore, which a new watch cannot notice. */

@@ -7,6 +7,7 @@ import dev.balsa.api.AuthEnableResponse;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.AuthStatusRequest;
 import dev.balsa.api.AuthStatusResponse;
+import dev.balsa.api.ServerError;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.server.api.wire.AuthWarning;
 import java.util.List;
@@ -23,7 +24,7 @@ final class AuthCommand extends CtlCommand {
     try {
       return enableOnce();
     } catch (InvalidRequestException e) {
-      if (!e.getMessage().equals("etcdserver: root user does not have root role")) {
+      if (!ServerError.ROOT_ROLE_NOT_EXIST.is(e)) {
         throw e;
       }
     }
@@ -37,7 +38,7 @@ final class AuthCommand extends CtlCommand {
     try {
       client().auth().addRole("root").await();
     } catch (InvalidRequestException e) {
-      if (!e.getMessage().equals("etcdserver: role name already exists")) {
+      if (!ServerError.ROLE_ALREADY_EXIST.is(e)) {
         throw e;
       }
     }

@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.UnavailableException;
@@ -154,8 +155,7 @@ final class BalsaCtl implements AutoCloseable {
   }
 
   static boolean isFailedLogin(Exception failure) {
-    return failure instanceof NotAllowedException
-        && failure.getMessage().startsWith("etcdserver: authentication failed");
+    return failure instanceof NotAllowedException && ServerError.AUTH_FAILED.is(failure);
   }
 
   /** One line about a failure, with the words of etcdctl that scripts search for. */

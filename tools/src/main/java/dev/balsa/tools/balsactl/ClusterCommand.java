@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import com.google.protobuf.Empty;
+import dev.balsa.api.GrpcError;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import dev.balsa.server.state.apply.AutopilotState;
@@ -101,11 +102,11 @@ final class ClusterCommand extends CtlCommand {
     try {
       return request.get();
     } catch (InvalidRequestException e) {
-      if (e.getMessage().contains("unknown method")) {
+      if (GrpcError.UNKNOWN_METHOD.is(e)) {
         throw new UserError(
             UserError.FAILED, "this endpoint runs an older release of Balsa: upgrade it first");
       }
-      throw e.getMessage().contains("unknown service")
+      throw GrpcError.UNKNOWN_SERVICE.is(e)
           ? new UserError(
               UserError.FAILED,
               "this endpoint runs etcd or an older release of Balsa: use balsactl member list and"

@@ -2,6 +2,7 @@ package dev.balsa.tools.balsactl;
 
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Empty;
+import dev.balsa.api.GrpcError;
 import dev.balsa.api.MoveMethods;
 import dev.balsa.client.InvalidRequestException;
 import java.util.Locale;
@@ -49,7 +50,7 @@ final class FinishMoveCommand extends CtlCommand {
     try {
       return read(MoveMethods.getCheckMoveMethod(), Empty.getDefaultInstance());
     } catch (InvalidRequestException e) {
-      throw e.getMessage().contains("unknown service")
+      throw GrpcError.UNKNOWN_SERVICE.is(e)
           ? new UserError(
               UserError.FAILED,
               "cannot finish the move from etcd: this endpoint runs etcd or an older release of"

@@ -16,6 +16,7 @@ import dev.balsa.api.LeaseStatus;
 import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.LeaseTimeToLiveResponse;
 import dev.balsa.api.ResponseHeader;
+import dev.balsa.api.ServerError;
 import dev.balsa.client.BalsaException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,7 +184,7 @@ final class LeaseCommand extends CtlCommand {
     long id = id(arguments, "lease keep-alive command needs lease ID as argument");
     long ttl = renew(id);
     if (once && ttl <= 0) {
-      throw new UserError(UserError.BAD_CONNECTION, "etcdserver: requested lease not found");
+      throw new UserError(UserError.BAD_CONNECTION, ServerError.LEASE_NOT_FOUND.text());
     }
     boolean on = !once;
     while (on && ttl > 0) {

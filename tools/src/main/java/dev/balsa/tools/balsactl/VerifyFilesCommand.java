@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import com.google.protobuf.Empty;
+import dev.balsa.api.GrpcError;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.client.BalsaException;
@@ -43,7 +44,7 @@ final class VerifyFilesCommand extends CtlCommand {
               .getValue();
     } catch (BalsaException e) {
       String reason =
-          e.getMessage().contains("unknown service") || e.getMessage().contains("unknown method")
+          GrpcError.UNKNOWN_SERVICE.is(e) || GrpcError.UNKNOWN_METHOD.is(e)
               ? "it runs etcd or an older release of Balsa"
               : FailureText.of(e);
       terminal().printError("Failed to verify " + target.endpoint() + " (" + reason + ")");

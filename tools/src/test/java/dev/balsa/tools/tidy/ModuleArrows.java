@@ -45,6 +45,8 @@ final class ModuleArrows implements Rule {
                   "dev.balsa.embedded",
                   // For the interceptor that observes calls.
                   "dev.balsa.api.CallerContext",
+                  // For the health check, to which a refusal is an answer.
+                  "dev.balsa.api.ServerError",
                   "io.grpc.",
                   "org.springframework.",
                   "io.prometheus.metrics.model.",

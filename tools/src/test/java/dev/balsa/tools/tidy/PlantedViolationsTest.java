@@ -45,6 +45,13 @@ class PlantedViolationsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"server, 1", "jepsen-tests, 0"})
+  void detectsAnErrorTextOutsideTheTable(String module, int violations) {
+    SourceFile file = inMethod(module, "dev.balsa.any", "fail(\"etcdserver: no leader\");");
+    assertEquals(violations, new ErrorTexts().check(file).size());
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "long t = System.currentTimeMillis();",

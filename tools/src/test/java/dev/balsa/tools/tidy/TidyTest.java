@@ -73,6 +73,11 @@ class TidyTest {
   }
 
   @Test
+  void errorTextsComeFromOneTable() {
+    check(new ErrorTexts());
+  }
+
+  @Test
   void noStaticIsMutable() {
     check(PlainRules::noMutableStatics);
   }

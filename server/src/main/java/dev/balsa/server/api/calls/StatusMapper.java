@@ -1,5 +1,6 @@
 package dev.balsa.server.api.calls;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
@@ -16,9 +17,7 @@ public final class StatusMapper {
    * For a request that must be audited while the audit log cannot be written; another member may
    * serve it.
    */
-  public static final Status NOT_LOGGABLE =
-      Status.UNAVAILABLE.withDescription(
-          "balsa: the audit log cannot be written; requests are rejected until it recovers");
+  public static final Status NOT_LOGGABLE = ServerError.AUDIT_LOG_UNAVAILABLE.status();
 
   /** With this code, a client that wakes up repeats its read or resumes its watchers. */
   static final Status STALLED =
@@ -130,7 +129,6 @@ public final class StatusMapper {
    * unknown outcome, not for a refusal, and do not repeat the request.
    */
   static Status responseDropped(String reason) {
-    return Status.UNKNOWN.withDescription(
-        "balsa: the request was executed, but its response was dropped: " + reason);
+    return ServerError.responseDropped(reason);
   }
 }

@@ -373,7 +373,7 @@ public final class QueueAcquisition {
   }
 
   private static boolean is(EtcdError error, Throwable failure) {
-    return error.text().equals(Status.fromThrowable(failure).getDescription());
+    return error.is(Status.fromThrowable(failure));
   }
 
   /**

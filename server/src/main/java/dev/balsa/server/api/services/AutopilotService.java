@@ -2,6 +2,7 @@ package dev.balsa.server.api.services;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.StringValue;
+import dev.balsa.api.ServerError;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.MethodBinder;
@@ -66,7 +67,8 @@ record AutopilotService(ApiContext context) {
     if (voters < 1 || voters > AutopilotState.MAX_VOTERS) {
       call.fail(
           Status.INVALID_ARGUMENT.withDescription(
-              "etcdserver: the number of voters must be from 1 to " + AutopilotState.MAX_VOTERS));
+              ServerError.prefixed(
+                  "the number of voters must be from 1 to " + AutopilotState.MAX_VOTERS)));
     } else {
       change(call, reply -> context.membership().setVoters(voters, reply));
     }
@@ -90,7 +92,7 @@ record AutopilotService(ApiContext context) {
               obstacles ->
                   call.fail(
                       Status.FAILED_PRECONDITION.withDescription(
-                          "etcdserver: cannot finish the upgrade: " + obstacles)),
+                          ServerError.prefixed("cannot finish the upgrade: " + obstacles))),
               outcome -> answer(call, outcome));
         };
     // The member list has to be current, also without users.
@@ -108,8 +110,9 @@ record AutopilotService(ApiContext context) {
           } else {
             call.fail(
                 Status.FAILED_PRECONDITION.withDescription(
-                    "etcdserver: the cluster does not manage its own membership: run all voters"
-                        + " with --balsa-join, and see balsactl cluster status"));
+                    ServerError.prefixed(
+                        "the cluster does not manage its own membership: run all voters"
+                            + " with --balsa-join, and see balsactl cluster status")));
           }
         };
     context.authorizer().authorizeAfterCatchUp(call, CallAuthorizer.ROOT, permitted);

@@ -2,6 +2,7 @@ package dev.balsa.server.api.services;
 
 import dev.balsa.api.DowngradeRequest;
 import dev.balsa.api.DowngradeResponse;
+import dev.balsa.api.ServerError;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.UnaryCall;
@@ -55,7 +56,7 @@ record DowngradeCalls(ApiContext context) {
       case VALIDATE -> answer(call);
       case ENABLE -> propose(true, target, call);
       case CANCEL -> propose(false, "", call);
-      default -> call.fail(io.grpc.Status.UNKNOWN.withDescription("etcdserver: unknown method"));
+      default -> call.fail(ServerError.UNKNOWN_METHOD.status());
     }
   }
 

@@ -3,6 +3,7 @@ package dev.balsa.server.api.services;
 import com.google.protobuf.Int64Value;
 import com.google.protobuf.Timestamp;
 import dev.balsa.api.HistoryMethods;
+import dev.balsa.api.ServerError;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.MethodBinder;
@@ -91,7 +92,8 @@ final class HistoryService {
     } catch (StatusRuntimeException refusal) {
       call.fail(refusal.getStatus());
     } catch (DateTimeException e) {
-      call.fail(io.grpc.Status.INVALID_ARGUMENT.withDescription("etcdserver: no such moment"));
+      call.fail(
+          io.grpc.Status.INVALID_ARGUMENT.withDescription(ServerError.prefixed("no such moment")));
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.server.api.services;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Empty;
 import dev.balsa.api.MoveMethods;
+import dev.balsa.api.ServerError;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.MethodBinder;
@@ -84,7 +85,7 @@ record MoveService(ApiContext context) {
     } else {
       call.fail(
           Status.FAILED_PRECONDITION.withDescription(
-              "etcdserver: cannot finish the move from etcd: " + obstacles));
+              ServerError.prefixed("cannot finish the move from etcd: " + obstacles)));
     }
   }
 

@@ -139,10 +139,7 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
         revision,
         HashReply.of(
             hash -> reply.accept(Page.json(json(hash))),
-            error -> {
-              String text = error.text().replace("etcdserver: ", "");
-              reply.accept(Page.error(HttpResponseStatus.BAD_REQUEST, text));
-            }));
+            error -> reply.accept(Page.error(HttpResponseStatus.BAD_REQUEST, error.reason()))));
   }
 
   private static String json(HashKv hash) {

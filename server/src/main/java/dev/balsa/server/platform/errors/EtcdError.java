@@ -1,178 +1,123 @@
 package dev.balsa.server.platform.errors;
 
-import dev.balsa.api.WriteMethods;
+import dev.balsa.api.ServerError;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 
 /**
- * All errors of etcd's API, with their gRPC code and their exact text.
- *
- * <p>Clients distinguish errors by their text, so a text is part of the wire contract and never
- * carries details. The names follow those in etcd's own client library.
+ * The errors that a member passes as values through its log and its replies. Each has the name of a
+ * {@link ServerError}, which defines its meaning, its code and its text.
  */
 public enum EtcdError {
-  EMPTY_KEY(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
-  /** A put asked to keep the value or lease of a key that does not exist. */
-  KEY_NOT_FOUND(Code.INVALID_ARGUMENT, "etcdserver: key not found"),
-  VALUE_PROVIDED(Code.INVALID_ARGUMENT, "etcdserver: value is provided"),
-  LEASE_PROVIDED(Code.INVALID_ARGUMENT, "etcdserver: lease is provided"),
-  TOO_MANY_OPS(Code.INVALID_ARGUMENT, "etcdserver: too many operations in txn request"),
-  DUPLICATE_KEY(Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request"),
-  INVALID_CLIENT_API_VERSION(Code.INVALID_ARGUMENT, "etcdserver: invalid client api version"),
-  INVALID_SORT_OPTION(Code.INVALID_ARGUMENT, "etcdserver: invalid sort option"),
-  MEMBER_BAD_URLS(Code.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid"),
-  REQUEST_TOO_LARGE(Code.INVALID_ARGUMENT, "etcdserver: request is too large"),
-  USER_EMPTY(Code.INVALID_ARGUMENT, "etcdserver: user name is empty"),
-  ROLE_EMPTY(Code.INVALID_ARGUMENT, "etcdserver: role name is empty"),
-  AUTH_FAILED(
-      Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
-  PERMISSION_NOT_GIVEN(Code.INVALID_ARGUMENT, "etcdserver: permission not given"),
-  INVALID_AUTH_MGMT(Code.INVALID_ARGUMENT, "etcdserver: invalid auth management"),
-  AUTH_OLD_REVISION(Code.INVALID_ARGUMENT, "etcdserver: revision of auth store is old"),
-  WRONG_DOWNGRADE_VERSION_FORMAT(
-      Code.INVALID_ARGUMENT, "etcdserver: wrong downgrade target version format"),
-  INVALID_DOWNGRADE_TARGET_VERSION(
-      Code.INVALID_ARGUMENT, "etcdserver: invalid downgrade target version"),
-  /** The requested revision has been compacted. */
-  COMPACTED(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"),
-  /** The requested revision does not exist yet. */
-  FUTURE_REV(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision"),
-  LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
-  /** The quota of the store is exhausted; only requests that free space are accepted. */
-  NO_SPACE(Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
-  /** Too many commands are waiting to be applied. The code is Unknown, as in etcd. */
-  REQUEST_TOO_MANY_REQUESTS(Code.UNKNOWN, "etcdserver: too many requests"),
-  LEASE_NOT_FOUND(Code.NOT_FOUND, "etcdserver: requested lease not found"),
-  /** No member has this ID, or it was removed. */
-  MEMBER_NOT_FOUND(Code.NOT_FOUND, "etcdserver: member not found"),
-  LEASE_EXIST(Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
-  MEMBER_EXIST(Code.FAILED_PRECONDITION, "etcdserver: member ID already exist"),
-  PEER_URL_EXIST(Code.FAILED_PRECONDITION, "etcdserver: Peer URLs already exists"),
-  /** Removing this member would leave too few started ones. The code is Unknown, as in etcd. */
-  MEMBER_NOT_ENOUGH_STARTED(
-      Code.UNKNOWN, "etcdserver: re-configuration failed due to not enough started members"),
-  MEMBER_NOT_LEARNER(Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"),
-  LEARNER_NOT_READY(
-      Code.FAILED_PRECONDITION,
-      "etcdserver: can only promote a learner member which is in sync with leader"),
-  TOO_MANY_LEARNERS(Code.FAILED_PRECONDITION, "etcdserver: too many learner members in cluster"),
-  CLUSTER_ID_MISMATCH(Code.FAILED_PRECONDITION, "etcdserver: cluster ID mismatch"),
-  ROOT_USER_NOT_EXIST(Code.FAILED_PRECONDITION, "etcdserver: root user does not exist"),
-  ROOT_ROLE_NOT_EXIST(Code.FAILED_PRECONDITION, "etcdserver: root user does not have root role"),
-  USER_ALREADY_EXIST(Code.FAILED_PRECONDITION, "etcdserver: user name already exists"),
-  USER_NOT_FOUND(Code.FAILED_PRECONDITION, "etcdserver: user name not found"),
-  ROLE_ALREADY_EXIST(Code.FAILED_PRECONDITION, "etcdserver: role name already exists"),
-  ROLE_NOT_FOUND(Code.FAILED_PRECONDITION, "etcdserver: role name not found"),
-  ROLE_NOT_GRANTED(Code.FAILED_PRECONDITION, "etcdserver: role is not granted to the user"),
-  PERMISSION_NOT_GRANTED(
-      Code.FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"),
-  AUTH_NOT_ENABLED(Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
-  /** Only the leader can handle this request. */
-  NOT_LEADER(Code.FAILED_PRECONDITION, "etcdserver: not leader"),
-  /** The cluster version does not support this request yet. */
-  NOT_CAPABLE(Code.FAILED_PRECONDITION, "etcdserver: not capable"),
-  NOT_SUPPORTED_FOR_LEARNER(Code.FAILED_PRECONDITION, "etcdserver: rpc not supported for learner"),
-  BAD_LEADER_TRANSFEREE(Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee"),
-  CLUSTER_VERSION_UNAVAILABLE(
-      Code.FAILED_PRECONDITION, "etcdserver: cluster version not found during downgrade"),
-  DOWNGRADE_IN_PROCESS(
-      Code.FAILED_PRECONDITION, "etcdserver: cluster has a downgrade job in progress"),
-  NO_INFLIGHT_DOWNGRADE(Code.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"),
-  PERMISSION_DENIED(Code.PERMISSION_DENIED, "etcdserver: permission denied"),
-  INVALID_AUTH_TOKEN(Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),
-  /** No leader is known at the moment. */
-  NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
-  /** Leadership changed while the request was waiting; a read can be repeated. */
-  LEADER_CHANGED(Code.UNAVAILABLE, "etcdserver: leader changed"),
-  /** This member is stopping or stopped. */
-  STOPPED(Code.UNAVAILABLE, "etcdserver: server stopped"),
-  /** There was no result in time; the request may still take effect. */
-  TIMEOUT(Code.UNAVAILABLE, "etcdserver: request timed out"),
-  TIMEOUT_DUE_TO_LEADER_FAIL(
-      Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to previous leader failure"),
-  TIMEOUT_DUE_TO_CONNECTION_LOST(
-      Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to connection lost"),
-  TIMEOUT_WAIT_APPLIED_INDEX(
-      Code.UNAVAILABLE,
-      "etcdserver: request timed out, waiting for the applied index took too long"),
-  UNHEALTHY(Code.UNAVAILABLE, "etcdserver: unhealthy cluster"),
-  /**
-   * Members of the cluster have different data; requests are refused until the alarm is disarmed.
-   */
-  CORRUPT(Code.DATA_LOSS, "etcdserver: corrupt cluster"),
-  WATCH_CANCELED(Code.CANCELLED, "etcdserver: watch canceled"),
-  /** The request was cancelled. */
-  CANCELED(Code.CANCELLED, "etcdserver: request canceled"),
-  /**
-   * The text of the constant in client libraries; a deadline that passes inside the server is
-   * CONTEXT_DEADLINE_EXCEEDED.
-   */
-  DEADLINE_EXCEEDED(Code.DEADLINE_EXCEEDED, "etcdserver: context deadline exceeded"),
+  EMPTY_KEY,
+  KEY_NOT_FOUND,
+  VALUE_PROVIDED,
+  LEASE_PROVIDED,
+  TOO_MANY_OPS,
+  DUPLICATE_KEY,
+  INVALID_CLIENT_API_VERSION,
+  INVALID_SORT_OPTION,
+  MEMBER_BAD_URLS,
+  REQUEST_TOO_LARGE,
+  USER_EMPTY,
+  ROLE_EMPTY,
+  AUTH_FAILED,
+  PERMISSION_NOT_GIVEN,
+  INVALID_AUTH_MGMT,
+  AUTH_OLD_REVISION,
+  WRONG_DOWNGRADE_VERSION_FORMAT,
+  INVALID_DOWNGRADE_TARGET_VERSION,
+  COMPACTED,
+  FUTURE_REV,
+  LEASE_TTL_TOO_LARGE,
+  NO_SPACE,
+  REQUEST_TOO_MANY_REQUESTS,
+  LEASE_NOT_FOUND,
+  MEMBER_NOT_FOUND,
+  LEASE_EXIST,
+  MEMBER_EXIST,
+  PEER_URL_EXIST,
+  MEMBER_NOT_ENOUGH_STARTED,
+  MEMBER_NOT_LEARNER,
+  LEARNER_NOT_READY,
+  TOO_MANY_LEARNERS,
+  CLUSTER_ID_MISMATCH,
+  ROOT_USER_NOT_EXIST,
+  ROOT_ROLE_NOT_EXIST,
+  USER_ALREADY_EXIST,
+  USER_NOT_FOUND,
+  ROLE_ALREADY_EXIST,
+  ROLE_NOT_FOUND,
+  ROLE_NOT_GRANTED,
+  PERMISSION_NOT_GRANTED,
+  AUTH_NOT_ENABLED,
+  NOT_LEADER,
+  NOT_CAPABLE,
+  NOT_SUPPORTED_FOR_LEARNER,
+  BAD_LEADER_TRANSFEREE,
+  CLUSTER_VERSION_UNAVAILABLE,
+  DOWNGRADE_IN_PROCESS,
+  NO_INFLIGHT_DOWNGRADE,
+  PERMISSION_DENIED,
+  INVALID_AUTH_TOKEN,
+  NO_LEADER,
+  LEADER_CHANGED,
+  STOPPED,
+  TIMEOUT,
+  TIMEOUT_DUE_TO_LEADER_FAIL,
+  TIMEOUT_DUE_TO_CONNECTION_LOST,
+  TIMEOUT_WAIT_APPLIED_INDEX,
+  UNHEALTHY,
+  CORRUPT,
+  WATCH_CANCELED,
+  CANCELED,
+  DEADLINE_EXCEEDED,
+  NO_PASSWORD_USER,
+  NOT_PRIMARY_LESSOR,
+  PROPOSAL_DROPPED,
+  TIMEOUT_LEADER_TRANSFER,
+  UNKNOWN_METHOD,
+  MISSING_LEADER_KEY,
+  ELECTION_NO_LEADER,
+  ELECTION_NOT_LEADER,
+  SESSION_EXPIRED,
+  CONTEXT_CANCELED,
+  CONTEXT_DEADLINE_EXCEEDED,
+  RANGE_STREAM_SORT_ORDER,
+  RANGE_STREAM_REVISION_FILTER,
+  HEAP_SHARE_EXCEEDED,
+  TOO_MANY_WATCHERS,
+  DELETION_TOO_LARGE,
+  KEPT_VALUES_TOO_LARGE,
+  WRITE_ID_EXPIRED,
+  LEASE_TOO_LARGE;
 
-  // Errors that etcd sends without its usual prefix.
-
-  NO_PASSWORD_USER(
-      Code.UNKNOWN, "auth: authentication failed, password was given for no password user"),
-  NOT_PRIMARY_LESSOR(Code.UNKNOWN, "not a primary lessor"),
-  PROPOSAL_DROPPED(Code.UNKNOWN, "raft proposal dropped"),
-  TIMEOUT_LEADER_TRANSFER(
-      Code.UNKNOWN, "etcdserver: request timed out, leader transfer took too long"),
-  UNKNOWN_METHOD(Code.UNKNOWN, "etcdserver: unknown method"),
-  MISSING_LEADER_KEY(Code.UNKNOWN, "\"leader\" field must be provided"),
-  ELECTION_NO_LEADER(Code.UNKNOWN, "election: no leader"),
-  ELECTION_NOT_LEADER(Code.UNKNOWN, "election: not leader"),
-  SESSION_EXPIRED(Code.UNKNOWN, "mutex: session is expired"),
-  CONTEXT_CANCELED(Code.CANCELLED, "context canceled"),
-  CONTEXT_DEADLINE_EXCEEDED(Code.DEADLINE_EXCEEDED, "context deadline exceeded"),
-  RANGE_STREAM_SORT_ORDER(Code.UNIMPLEMENTED, "RangeStream does not support custom sort orders"),
-  RANGE_STREAM_REVISION_FILTER(Code.UNIMPLEMENTED, "RangeStream does not support revision filters"),
-
-  // Balsa's own errors. Their prefix tells clients that the server itself has refused the request.
-
-  HEAP_SHARE_EXCEEDED(
-      Code.RESOURCE_EXHAUSTED,
-      "etcdserver: heap share exceeded: keys, versions, leases and watchers fill a member's share"
-          + " of its Java heap; delete keys and compact the history, or raise -Xmx"),
-  TOO_MANY_WATCHERS(
-      Code.RESOURCE_EXHAUSTED,
-      "etcdserver: heap share exceeded: the member's Java heap has no room for more watchers;"
-          + " cancel some, or raise -Xmx"),
-  DELETION_TOO_LARGE(
-      Code.INVALID_ARGUMENT,
-      "etcdserver: too many keys to delete at once with a member's Java heap; delete smaller"
-          + " ranges"),
-  KEPT_VALUES_TOO_LARGE(
-      Code.INVALID_ARGUMENT,
-      "etcdserver: too many values to rewrite at once with a member's Java heap; use fewer puts"
-          + " with ignore_value in a transaction"),
-  WRITE_ID_EXPIRED(Code.FAILED_PRECONDITION, WriteMethods.EXPIRED),
-  LEASE_TOO_LARGE(
-      Code.FAILED_PRECONDITION,
-      "etcdserver: the lease has as many keys as a member's Java heap can delete at once; use"
-          + " another lease");
-
-  private final Code code;
-  private final String text;
-
-  EtcdError(Code code, String text) {
-    this.code = code;
-    this.text = text;
-  }
+  private final ServerError wire = ServerError.valueOf(name());
 
   /** The gRPC status code. */
   public Code code() {
-    return code;
+    return wire.code();
   }
 
   /** The gRPC status message. */
   public String text() {
-    return text;
+    return wire.text();
   }
 
   /** The gRPC status. */
   public Status status() {
-    return code.toStatus().withDescription(text);
+    return wire.status();
+  }
+
+  /** The text without the prefix of etcd's errors. */
+  public String reason() {
+    return wire.reason();
+  }
+
+  /** Whether the status stands for this error. */
+  public boolean is(Status status) {
+    return wire.is(status);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.balsa.server.state.history;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.mvcc.View;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -47,8 +48,9 @@ public record RevisionByTime(RevisionTimes times) {
     if (revision < view.compactRevision()) {
       throw refusal(
           Status.OUT_OF_RANGE,
-          "mvcc: required revision has been compacted: at %s it was %d, and the history reaches back to %d%s"
+          "%s: at %s it was %d, and the history reaches back to %d%s"
               .formatted(
+                  ServerError.COMPACTED.reason(),
                   text(moment),
                   revision,
                   view.compactRevision(),
@@ -61,7 +63,7 @@ public record RevisionByTime(RevisionTimes times) {
   }
 
   private static StatusRuntimeException refusal(Status status, String text) {
-    return status.withDescription("etcdserver: " + text).asRuntimeException();
+    return status.withDescription(ServerError.prefixed(text)).asRuntimeException();
   }
 
   private static String text(Instant moment) {
