@@ -70,9 +70,9 @@ class ClientCommonNamesTest {
   @Test
   void aRestrictionThatCannotBeHonouredStopsTheStart() {
     Map.of(
-            "{allowed-cn: [a], allowed-hostname: [b]}", "mutually exclusive",
-            "{allowed-cn: ['Shop, Inc.']}", "contain a comma",
-            "{allowed-cn: ['']}", "must not be empty")
+            "{auto-tls: true, allowed-cn: [a], allowed-hostname: [b]}", "mutually exclusive",
+            "{auto-tls: true, allowed-cn: ['Shop, Inc.']}", "contain a comma",
+            "{auto-tls: true, allowed-cn: ['']}", "must not be empty")
         .forEach(
             (section, cause) -> {
               String file = "client-transport-security: " + section;

@@ -75,27 +75,15 @@ final class ConfigFile {
           "discovery-max-request-bytes",
           "discovery-max-recv-bytes");
 
-  /**
-   * Keys that etcd honours and Balsa cannot, with what to use instead. They stop the start, because
-   * most of them restrict access. Those without dashes are fields of etcd's Go structures.
-   */
+  /** Restrictions of TLS by the names of etcd's Go fields, with what to use instead. */
   private static final Map<String, String> UNSUPPORTED =
-      Map.ofEntries(
-          Map.entry("discovery-config.server-name", "that name in the discovery endpoints"),
-          Map.entry("discovery-config.auth.token", "username and password"),
-          Map.entry("hostwhitelist", "host-whitelist"),
-          Map.entry("listenclienturls", "listen-client-urls"),
-          Map.entry("listenclienthttpurls", "listen-client-http-urls"),
-          Map.entry("listenpeerurls", "listen-peer-urls"),
-          Map.entry("listenmetricsurls", "listen-metrics-urls"),
-          Map.entry("advertiseclienturls", "advertise-client-urls"),
-          Map.entry("advertisepeerurls", "initial-advertise-peer-urls"),
-          Map.entry("clienttlsinfo.allowedcn", "client-transport-security.allowed-cn"),
-          Map.entry("clienttlsinfo.allowedhostname", "client-transport-security.allowed-hostname"),
-          Map.entry("clienttlsinfo.ciphersuites", "cipher-suites"),
-          Map.entry("peertlsinfo.allowedcn", "peer-transport-security.allowed-cn"),
-          Map.entry("peertlsinfo.allowedhostname", "peer-transport-security.allowed-hostname"),
-          Map.entry("peertlsinfo.ciphersuites", "cipher-suites"));
+      Map.of(
+          "clienttlsinfo.allowedcn", "client-transport-security.allowed-cn",
+          "clienttlsinfo.allowedhostname", "client-transport-security.allowed-hostname",
+          "clienttlsinfo.ciphersuites", "cipher-suites",
+          "peertlsinfo.allowedcn", "peer-transport-security.allowed-cn",
+          "peertlsinfo.allowedhostname", "peer-transport-security.allowed-hostname",
+          "peertlsinfo.ciphersuites", "cipher-suites");
 
   /**
    * A value.
@@ -112,6 +100,9 @@ final class ConfigFile {
 
   private final Map<String, Entry> entries = new LinkedHashMap<>();
 
+  /** Why a restriction of TLS cannot be applied, by its key. */
+  private final Map<String, String> unusable = new LinkedHashMap<>();
+
   private final SettingsReader settings = new SettingsReader();
 
   private ConfigFile() {}
@@ -123,16 +114,36 @@ final class ConfigFile {
    */
   static Map<String, Entry> read(Path file) {
     ConfigFile read = new ConfigFile();
-    root(file)
-        .forEach(
-            (key, value) -> {
-              if (MAPS.containsKey(key)) {
-                read.addMap(key, key, value);
-              } else {
-                read.add(key, key, value);
-              }
-            });
+    Map<String, Node> keys = root(file);
+    keys.forEach(
+        (key, value) -> {
+          if (MAPS.containsKey(key)) {
+            read.addMap(key, key, value);
+          } else if (!key.equals("hostwhitelist")) {
+            read.add(key, key, value);
+          }
+        });
+    if (keys.get("hostwhitelist") instanceof MappingNode hosts && !read.isOn("host-whitelist")) {
+      String names = String.join(",", fields(hosts).keySet());
+      read.entries.put("host-whitelist", new Entry(names, lineOf(hosts)));
+    }
+    read.unusable.forEach(read::refuseWithTls);
     return read.entries;
+  }
+
+  /** Ignoring a restriction would admit too much, but only on a port that has TLS. */
+  private void refuseWithTls(String path, String reason) {
+    String side = path.startsWith("peer") ? "peer-" : "";
+    if (isOn(side + "cert-file") || isOn(side + "auto-tls")) {
+      throw new ConfigException("error parsing --config-file: " + reason);
+    }
+  }
+
+  private boolean isOn(String flag) {
+    Entry entry = entries.get(flag);
+    return entry != null
+        && !List.of("", "false")
+            .contains(YamlValueNormalizer.asFlag(settings.find(flag), entry.text()));
   }
 
   private static Map<String, Node> root(Path file) {
@@ -204,7 +215,7 @@ final class ConfigFile {
               if (key.equals("discovery-config") && inner instanceof MappingNode) {
                 addMap(key, name, inner); // client, with secure and auth inside
               } else if (parent.equals("auth") && name.equals("token")) {
-                requireSupported(key + ".auth.token", inner);
+                add(key + ".auth.token", key + ".auth.token", inner); // not the cluster's token
               } else {
                 String path = key + "." + name;
                 add(NAMES.getOrDefault(path, MAPS.get(key) + name), path, inner);
@@ -212,22 +223,23 @@ final class ConfigFile {
             });
   }
 
-  private static void requireSupported(String path, Node value) {
+  private void checkSupported(String path, Node value) {
     boolean isEmpty =
         value instanceof ScalarNode scalar
             ? scalar.getValue().isEmpty() || isNull(value)
             : value instanceof CollectionNode<?> several && several.getValue().isEmpty();
     if (UNSUPPORTED.containsKey(path) && !isEmpty) {
-      throw new ConfigException(
-          "error parsing --config-file: %s is not supported; use %s%s"
+      unusable.put(
+          path,
+          "%s is not supported; use %s%s"
               .formatted(path, UNSUPPORTED.get(path), at(lineOf(value))));
     }
   }
 
   private void add(String flag, String path, Node value) {
-    requireSupported(path, value);
+    checkSupported(path, value);
     if (flag.equals(ClientTlsSettings.CLIENT_CERT_ALLOWED_CN.name())) {
-      requireWholeNames(path, value);
+      checkWholeNames(path, value);
     }
     if (!isNull(value)) {
       // An unknown key only causes a warning, whatever it holds: files keep their anchors there.
@@ -237,13 +249,14 @@ final class ConfigFile {
   }
 
   /** A list becomes text with commas, in which such a name would admit other certificates. */
-  private static void requireWholeNames(String path, Node value) {
+  private void checkWholeNames(String path, Node value) {
     if (value instanceof SequenceNode list) {
       for (Node each : list.getValue()) {
         String name = text(path, each);
         if (name.isBlank() || name.contains(",")) {
-          throw new ConfigException(
-              "error parsing --config-file: a name in %s must not be empty or contain a comma%s"
+          unusable.put(
+              path,
+              "a name in %s must not be empty or contain a comma%s"
                   .formatted(path, at(lineOf(each))));
         }
       }

@@ -28,8 +28,10 @@ final class TlsRules {
     TlsRules rules = new TlsRules(config);
     rules.checkVersions();
     rules.checkPairs();
-    rules.checkAllowed(
-        ClientTlsSettings.CLIENT_CERT_ALLOWED_CN, ClientTlsSettings.CLIENT_CERT_ALLOWED_HOSTNAME);
+    if (rules.has(ClientTlsSettings.CERT_FILE, ClientTlsSettings.AUTO_TLS)) {
+      rules.checkAllowed(
+          ClientTlsSettings.CLIENT_CERT_ALLOWED_CN, ClientTlsSettings.CLIENT_CERT_ALLOWED_HOSTNAME);
+    }
     rules.checkAllowed(
         PeerTlsSettings.PEER_CERT_ALLOWED_CN, PeerTlsSettings.PEER_CERT_ALLOWED_HOSTNAME);
     rules.checkClientUrls();

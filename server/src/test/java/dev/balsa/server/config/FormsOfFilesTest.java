@@ -137,19 +137,33 @@ class FormsOfFilesTest {
   }
 
   @Test
-  void aKeyThatEtcdHonoursIsHonouredOrStopsTheStart() throws IOException {
+  void aRestrictionThatEtcdHonoursIsHonouredOrStopsTheStart() throws IOException {
     assertEquals(
         "r.crl", config("ClientTLSInfo: {CRLFile: r.crl}").get(ClientTlsSettings.CLIENT_CRL_FILE));
+    String hosts = "HostWhitelist: {a.test: {}}\nhost-whitelist: ";
+    assertEquals(List.of("a.test"), config(hosts + "''").words(HttpSettings.HOST_WHITELIST));
+    assertEquals(List.of("b.test"), config(hosts + "b.test").words(HttpSettings.HOST_WHITELIST));
     for (String text :
         List.of(
-            "HostWhitelist: {a.test: {}}",
-            "PeerTLSInfo: {AllowedCN: member}",
-            "discovery-config: {client: {secure: {server-name: a.test}}}",
-            "discovery-config: {token: t, client: {auth: {token: secret}}}")) {
+            "PeerTLSInfo: {AllowedCN: member}\npeer-transport-security: {auto-tls: yes}",
+            "ClientTLSInfo: {CipherSuites: [49199]}\nclient-transport-security: {cert-file: c}")) {
       assertTrue(refusal(text).contains(" is not supported; use "), text);
     }
-    String empty = "discovery-config: {token: t, client: {endpoints: [a], auth: {token: ''}}}";
-    assertEquals("t", config(empty).get(DiscoverySettings.DISCOVERY_TOKEN));
+  }
+
+  @Test
+  void aKeyThatRestrictsNothingDoesNotStopTheStart() throws IOException {
+    for (String text :
+        List.of(
+            "ListenClientUrls: [{Scheme: http, Host: '127.0.0.1:2379'}]",
+            "PeerTLSInfo: {AllowedCN: member}",
+            "client-transport-security: {auto-tls: false, cert-file: '', allowed-cn: ['']}",
+            "client-transport-security: {allowed-cn: [a], allowed-hostname: [b]}",
+            "discovery-config: {client: {secure: {server-name: a.test}}}")) {
+      assertEquals("m1", config(text + "\nname: m1").get(MemberSettings.NAME), text);
+    }
+    String login = "discovery-config: {token: t, client: {endpoints: [a], auth: {token: secret}}}";
+    assertEquals("t", config(login).get(DiscoverySettings.DISCOVERY_TOKEN));
   }
 
   @Test
