@@ -1,6 +1,5 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.api.KeyValue;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.mvcc.bolt.BoltCursor;
 import dev.balsa.mvcc.bolt.BoltFile;
@@ -12,10 +11,8 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.zip.CRC32C;
-import org.agrona.collections.LongHashSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -33,9 +30,6 @@ final class StatusCommand implements Callable<Integer> {
   private static final byte[] STORAGE_VERSION =
       "storageVersion".getBytes(StandardCharsets.US_ASCII);
 
-  /** The length of a revision with the mark of a deletion. */
-  private static final int TOMBSTONE_BYTES = 18;
-
   @Parameters(paramLabel = "FILE", description = "The snapshot.")
   private Path file;
 
@@ -43,10 +37,7 @@ final class StatusCommand implements Callable<Integer> {
   @Mixin private OutputFlags output;
 
   private final CRC32C hash = new CRC32C();
-
-  /** The keys that are not deleted, as digests, because long keys could fill the heap. */
-  private final LongHashSet keys = new LongHashSet();
-
+  private long versions;
   private long revision;
   private long records;
 
@@ -55,13 +46,14 @@ final class StatusCommand implements Callable<Integer> {
     try (BackupFile backup = BackupFile.open(file, identity.identities())) {
       BoltFile bolt = backup.bolt();
       readAll(backup);
+      long keys = LiveKeyCounter.count(bolt, versions, Runtime.getRuntime().maxMemory() / 2);
       byte[] version = new BoltBackend(bolt).get(Space.META, STORAGE_VERSION);
       String versionText = version == null ? "" : new String(version, StandardCharsets.UTF_8);
       output.print(
           new OutputFlags.Row()
               .put("HASH", "hash", hash.getValue(), Long.toHexString(hash.getValue()))
               .put("REVISION", "revision", revision)
-              .put("TOTAL KEYS", "totalKey", keys.size())
+              .put("TOTAL KEYS", "totalKey", keys)
               .put("TOTAL SIZE", "totalSize", bolt.sizeBytes(), Sizes.text(bolt.sizeBytes()))
               .put("VERSION", "version", versionText)
               .field("hash", "Hash")
@@ -95,13 +87,7 @@ final class StatusCommand implements Callable<Integer> {
       progress.accept(++records);
       if (bucket.equals("key") && cursor.key().length >= Long.BYTES) {
         revision = ByteBuffer.wrap(cursor.key()).getLong();
-        byte[] name = KeyValue.parseFrom(cursor.value()).getKey().toByteArray();
-        long key = UUID.nameUUIDFromBytes(name).getLeastSignificantBits();
-        if (cursor.key().length == TOMBSTONE_BYTES) {
-          keys.remove(key);
-        } else {
-          keys.add(key);
-        }
+        versions++;
       }
     }
   }

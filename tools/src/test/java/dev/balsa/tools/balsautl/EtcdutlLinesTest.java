@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.server.storage.restore.BackupFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +48,15 @@ class EtcdutlLinesTest {
         fields.contains("\"Revision\" : 6\n\"Keys\" : 2\n".replace("\n", System.lineSeparator())),
         fields);
     assertTrue(UtlRun.ok("--etcd-output hashkv -wtable", snapshot).startsWith("┌─"));
+  }
+
+  @Test
+  void keysThatDoNotFitIntoMemoryAreCountedInShares() throws IOException {
+    try (BackupFile backup = BackupFile.open(snapshot)) {
+      for (long bytes : List.of(1L, 70L, 1L << 30)) {
+        assertEquals(2, LiveKeyCounter.count(backup.bolt(), 5, bytes));
+      }
+    }
   }
 
   @Test
