@@ -19,6 +19,7 @@ import dev.balsa.api.ObserverMethods;
 import dev.balsa.api.ResponseHeader;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.UrlList;
 import dev.balsa.tools.output.Table;
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -124,10 +125,9 @@ final class MemberCommand extends CtlCommand {
       throw new UserError(UserError.BAD_ARGS, "member name not provided");
     }
     exactly(1, arguments, "too many arguments");
-    needUrls(urls);
     MemberAddRequest request =
         MemberAddRequest.newBuilder()
-            .addAllPeerURLs(urls.stream().distinct().toList())
+            .addAllPeerURLs(checked(urls))
             .setIsLearner(learner || observer)
             .build();
     MemberAddResponse response =
@@ -147,10 +147,19 @@ final class MemberCommand extends CtlCommand {
     }
   }
 
-  private static void needUrls(List<String> urls) {
+  /** etcd leaves this check to its clients: it stores any text as the URL of a member. */
+  private static List<String> checked(List<String> urls) {
     if (orEmpty(urls).stream().allMatch(String::isEmpty)) {
       throw new UserError(UserError.BAD_ARGS, "member peer urls not provided");
     }
+    for (String url : urls) {
+      try {
+        var unused = UrlList.parseOne(url.strip());
+      } catch (IllegalArgumentException e) {
+        throw new UserError(UserError.FAILED, "given member URLs are invalid: " + e.getMessage());
+      }
+    }
+    return urls.stream().distinct().toList();
   }
 
   private List<String> added(
@@ -204,14 +213,10 @@ final class MemberCommand extends CtlCommand {
       @Parameters(paramLabel = "ID", arity = "0..*") List<String> arguments,
       @Option(names = "--peer-urls", paramLabel = "URLS", split = ",") List<String> urls) {
     long id = id(arguments);
-    needUrls(urls);
     MemberUpdateResponse response =
         write(
             ClusterGrpc.getMemberUpdateMethod(),
-            MemberUpdateRequest.newBuilder()
-                .setID(id)
-                .addAllPeerURLs(urls.stream().distinct().toList())
-                .build());
+            MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(checked(urls)).build());
     return print(output(response).simple(changed(id, "updated in", response.getHeader())));
   }
 

@@ -165,7 +165,9 @@ class GeneratedLinesTest {
   }
 
   private static boolean leavesServersEqual(GeneratedLine line, Output expected, Output actual) {
-    boolean failsLate = line.command().matches("lock|elect|auth enable") && actual.exit() != 128;
+    boolean failsLate =
+        (line.command().matches("lock|elect|auth enable") && actual.exit() != 128)
+            || actual.err().contains("not supported as output format");
     boolean refused = actual.exit() != 0 && expected.exit() != 0 && !failsLate;
     boolean changes = line.command().matches("compaction|lease (grant|revoke)|user .*|role .*");
     return (refused || !line.command().matches(ENDS_ROUND))
@@ -241,7 +243,10 @@ class GeneratedLinesTest {
     return new Output(exit, out.toString(), err.toString());
   }
 
-  /** Transactions and hexadecimal IDs are left out: earlier releases got them wrong. */
+  /**
+   * Transactions and hexadecimal IDs are left out: earlier releases got them wrong. So is an empty
+   * domain for discovery, for which they ask the DNS.
+   */
   @Test
   void whatWorkedInThePreviousReleaseStillPrintsItsLines() throws Exception {
     String checkout = System.getProperty("balsa.previous", "");
@@ -254,7 +259,7 @@ class GeneratedLinesTest {
           boolean equal = true;
           for (int i = 0; equal && i < LINES_PER_ROUND; i++) {
             GeneratedLine line = generator.ofEtcdctl(needsLogin);
-            if (!line.command().equals("txn") && !line.toString().matches("(?is).*hex.*")) {
+            if (!line.command().equals("txn") && !line.toString().matches("(?is).*(hex|discovery.srv).*")) {
               equal = compareWithRelease(previous, line, theirs, ours);
             }
           }

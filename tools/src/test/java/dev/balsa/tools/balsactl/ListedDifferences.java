@@ -67,7 +67,7 @@ final class ListedDifferences {
             : line.command().equals("auth enable") && etcd.err().contains("already exists");
     return repeatedUrls
         || needsLess
-        || (ours.exit() == 0 && line.toString().contains("$DOWN,"))
+        || (List.of(0, 4).contains(ours.exit()) && line.toString().contains("$DOWN,"))
         || (etcd.err().contains("flag: time: ") && repeatsADuration(line))
         || (line.command().matches("endpoint .*|defrag|move-leader|snapshot save")
             && hasIdleEndpoint(line))

@@ -31,6 +31,9 @@ final class ScratchEtcd implements AutoCloseable {
           "role grant-permission readers read dir/ --prefix",
           "user grant-role alice readers");
 
+  /** The test's own requests must not fail on a busy machine. */
+  private static final String TIMEOUTS = " --command-timeout=1m --dial-timeout=1m";
+
   private final Path directory;
   private final String down;
   private final ServerProcess etcd;
@@ -88,7 +91,7 @@ final class ScratchEtcd implements AutoCloseable {
   }
 
   String require(String line) {
-    Output output = ctl.balsactl("", line.split(" ", -1));
+    Output output = ctl.balsactl("", (line + TIMEOUTS).split(" ", -1));
     if (output.exit() != 0) {
       throw new AssertionError(line + ": " + output);
     }
@@ -128,7 +131,7 @@ final class ScratchEtcd implements AutoCloseable {
           default -> Stream.of();
         };
     return queries
-        .map(query -> ctl.balsactl(login, "", query.split(" ", -1)).out())
+        .map(query -> ctl.balsactl(login, "", (query + TIMEOUTS).split(" ", -1)).out())
         .reduce("", String::concat);
   }
 
