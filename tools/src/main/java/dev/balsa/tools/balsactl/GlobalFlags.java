@@ -68,7 +68,8 @@ final class GlobalFlags {
   @Option(
       names = "--hex",
       scope = ScopeType.INHERIT,
-      description = "Print keys and values as hexadecimal numbers.")
+      description =
+          "Print keys and values, and IDs in fields and of members, as hexadecimal numbers.")
   private boolean hex;
 
   @Option(names = EtcdOutput.FLAG, scope = ScopeType.INHERIT, description = EtcdOutput.HELP)

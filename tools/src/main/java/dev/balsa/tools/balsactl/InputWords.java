@@ -23,42 +23,57 @@ final class InputWords {
   private InputWords() {}
 
   /**
-   * The words in the form of a program's arguments. As in etcdctl, double quotes hold Go's escapes,
-   * single quotes hold none, and a quote that is never closed is dropped.
+   * A word in the form of a program's argument.
+   *
+   * @param quoted whether it stood in quotes
    */
-  static List<String> of(String line) {
-    List<String> words = new ArrayList<>();
+  record Word(String text, boolean quoted) {}
+
+  /** The texts of the {@linkplain #split words}. */
+  static List<String> of(String line, OutputStyle style) {
+    return split(line, style).stream().map(Word::text).toList();
+  }
+
+  /**
+   * As in etcdctl, double quotes around a word hold Go's escapes, and single quotes hold none.
+   * Unlike there, only a space ends a word, so that {@code "{"a":"b"}"} and {@code 'a','b'} stay
+   * whole.
+   */
+  static List<Word> split(String line, OutputStyle style) {
+    List<Word> words = new ArrayList<>();
     for (int at = 0; at < line.length(); at++) {
       char first = line.charAt(at);
-      if (first == '"' || first == '\'') {
-        int end = first == '"' ? closingQuote(line, at) : line.indexOf('\'', at + 1);
-        if (end >= 0) {
-          String inner = line.substring(at + 1, end);
-          words.add(argument(first == '"' ? unescaped(inner) : bytes(inner)));
-          at = end;
-        }
+      int close = first == '\'' ? line.indexOf('\'', at + 1) : -1;
+      if (close >= 0 && (close + 1 == line.length() || isSpace(line.charAt(close + 1)))) {
+        words.add(new Word(argument(bytes(line.substring(at + 1, close))), true));
+        at = close;
+      } else if (first == '"' && closingQuote(line, at) < 0) {
+        throw new UserError(
+            UserError.BAD_INPUT, "invalid syntax: a quote is not closed: " + shown(line));
       } else if (!isSpace(first)) {
-        int end = endOfBareWord(line, at);
-        words.add(argument(bytes(line.substring(at, end))));
-        at = end;
+        String word = line.substring(at, endOfWord(line, at, style));
+        boolean quoted = first == '"' && word.endsWith("\"");
+        ByteString text = quoted ? unescaped(word.substring(1, word.length() - 1)) : bytes(word);
+        words.add(new Word(argument(text), quoted));
+        at += word.length();
       }
     }
     return words;
   }
 
-  /** Quotes inside a word stay in it and protect spaces, so that {"a":"b c"} is not cut. */
-  private static int endOfBareWord(String line, int begin) {
-    int firstSpace = begin;
-    while (firstSpace < line.length() && !isSpace(line.charAt(firstSpace))) {
-      firstSpace++;
-    }
+  /**
+   * Double quotes protect spaces inside a word, too, so that {"a":"b c"} is not cut. One that is
+   * never closed protects the rest of the line, except in etcd's form.
+   */
+  private static int endOfWord(String line, int begin, OutputStyle style) {
     int at = begin;
     for (; at < line.length() && !isSpace(line.charAt(at)); at++) {
       if (line.charAt(at) == '"') {
-        at = closingQuote(line, at);
-        if (at < 0) {
-          return firstSpace;
+        int close = closingQuote(line, at);
+        if (close < 0 && !style.etcd()) {
+          return line.length();
         }
+        at = Math.max(at, close);
       }
     }
     return at;

@@ -7,6 +7,7 @@ import dev.balsa.api.TxnRequest;
 import dev.balsa.api.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -14,7 +15,7 @@ import picocli.CommandLine.Option;
     name = "txn",
     description =
         "Reads a transaction from standard input: comparisons, requests on success, and"
-            + " requests on failure. An empty line ends each of the three parts. The requests are"
+            + " requests on failure. An empty line ends each part. The requests are"
             + " written like the commands put, get and del.",
     footer = {
       "",
@@ -32,6 +33,8 @@ final class TxnCommand extends CtlCommand {
       names = {"-i", "--interactive"},
       description = "Prompt for each part.")
   private boolean interactive;
+
+  private boolean hasInput;
 
   @Override
   public Integer call() {
@@ -51,21 +54,24 @@ final class TxnCommand extends CtlCommand {
             .json(() -> GoJson.of(response, style().etcd())));
   }
 
-  /** Reads lines up to an empty one. */
-  private void section(String title, java.util.function.Consumer<String> take) {
+  /**
+   * Reads lines up to an empty one. The end of the input ends all parts, as in earlier releases,
+   * except in etcd's form.
+   */
+  private void section(String title, Consumer<String> take) {
     if (interactive) {
       terminal().println(title);
     }
-    for (String line = terminal().readLine(); ; line = terminal().readLine()) {
-      if (line == null) {
-        throw new UserError(
-            UserError.BAD_INPUT,
-            "EOF: the input ended early, so nothing was done; end the comparisons, the success"
-                + " requests and the failure requests with an empty line each");
-      } else if (line.isBlank()) {
-        return;
-      }
+    String line = terminal().readLine();
+    hasInput |= line != null;
+    for (; line != null && !line.isBlank(); line = terminal().readLine()) {
       take.accept(line.strip());
+    }
+    if (line == null && (!hasInput || style().etcd())) {
+      throw new UserError(
+          UserError.BAD_INPUT,
+          "EOF: the input ended early, so nothing was done; end the comparisons, the success"
+              + " requests and the failure requests with an empty line each");
     }
   }
 

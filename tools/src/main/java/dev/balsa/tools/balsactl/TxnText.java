@@ -3,9 +3,11 @@ package dev.balsa.tools.balsactl;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.Compare;
 import dev.balsa.api.RequestOp;
+import dev.balsa.tools.balsactl.InputWords.Word;
 import dev.balsa.tools.grammar.CommandGrammar;
 import dev.balsa.tools.grammar.ParsedLine;
 import dev.balsa.tools.output.FailureText;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -93,10 +95,23 @@ final class TxnText {
 
   /** Parses a line as the command {@code put}, {@code get} or {@code del}, with all its flags. */
   RequestOp request(String line) {
-    List<String> words = InputWords.of(line);
+    OutputStyle style = ctl.flags().style();
+    List<Word> words = InputWords.split(line, style);
     if (words.size() < 2) {
       throw invalid("invalid txn compare request", line, "expected put, get or del, and a key");
     }
+    try {
+      return request(line, words.stream().map(Word::text).toList());
+    } catch (UserError refusal) {
+      List<String> literal = style.etcd() ? List.of() : withDashesAsText(words);
+      if (literal.isEmpty()) {
+        throw refusal;
+      }
+      return request(line, literal);
+    }
+  }
+
+  private RequestOp request(String line, List<String> words) {
     try {
       ParsedLine parsed = CommandGrammar.PLAIN.parse(requests, words);
       if (parsed.path().isEmpty()) {
@@ -109,6 +124,29 @@ final class TxnText {
     } catch (ParameterException e) {
       throw invalid("invalid txn request", line, FailureText.plain(e.getMessage()));
     }
+  }
+
+  /**
+   * The line with {@code --} before its key and value, because earlier releases stored {@code put
+   * options -Xmx1g}. Empty if a misspelled flag could become a key, a value or a bound of a range.
+   */
+  private static List<String> withDashesAsText(List<Word> words) {
+    String command = words.get(0).text();
+    List<String> line = new ArrayList<>(List.of(command));
+    List<String> arguments = new ArrayList<>();
+    for (Word word : words.subList(1, words.size())) {
+      if (word.text().matches("--(prefix|from-key|prev-kv|lease=.*)")) {
+        line.add(word.text());
+      } else if (!word.quoted() && word.text().matches("--\\p{Alpha}.*")) {
+        return List.of();
+      } else {
+        arguments.add(word.text());
+      }
+    }
+    line.add("--");
+    line.addAll(arguments);
+    boolean lacksArgument = arguments.indexOf("--") == 0;
+    return !lacksArgument && arguments.size() == (command.equals("put") ? 2 : 1) ? line : List.of();
   }
 
   private static UserError invalid(String what, String line, String why) {

@@ -26,7 +26,7 @@ final class WatchPrinter implements WatchListener {
   private final CompletableFuture<Integer> failed;
 
   /**
-   * @param failed is completed with an exit code if the command fails
+   * @param failed is completed with an exit code if the watch must end
    */
   WatchPrinter(BalsaCtl ctl, List<String> command, CompletableFuture<Integer> failed) {
     this.ctl = ctl;
@@ -159,20 +159,22 @@ final class WatchPrinter implements WatchListener {
     try {
       int exitCode = builder.start().waitFor();
       if (exitCode != 0) {
-        fail("exit status " + exitCode);
+        report("exit status " + exitCode);
+        if (ctl.flags().style().etcd()) { // by default, the next change gets another attempt
+          failed.complete(UserError.FAILED);
+        }
       }
     } catch (IOException e) {
-      fail(e.getMessage());
+      report(e.getMessage());
+      failed.complete(UserError.FAILED);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Ends the watch: going on would skip the change that the command has failed to handle. */
-  private void fail(String reason) {
+  private void report(String reason) {
     List<String> quoted = command.stream().map(word -> quoted(RawArguments.bytes(word))).toList();
     ctl.terminal().printError("command [" + String.join(" ", quoted) + "] error (" + reason + ")");
-    failed.complete(UserError.FAILED);
   }
 
   /** Converts quoted octets to text for an environment variable. */

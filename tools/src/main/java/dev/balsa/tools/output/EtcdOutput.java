@@ -1,6 +1,6 @@
 package dev.balsa.tools.output;
 
-/** The switch from the columns and names that Balsa's tools have always printed to etcd 3.7's. */
+/** The switch from what Balsa's tools have always printed and accepted to etcd 3.7's form. */
 public final class EtcdOutput {
 
   /** The flag of balsactl and balsautl. */
@@ -11,7 +11,7 @@ public final class EtcdOutput {
 
   /** The flag's help. */
   public static final String HELP =
-      "Print the columns, names and table borders of etcd 3.7's tools (or set "
+      "Print and fail as etcd 3.7's tools do where the default differs (or set "
           + VARIABLE
           + "=true).";
 

@@ -141,7 +141,33 @@ class BalsaCtlTest {
 
   @Test
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
-  void aWatchEndsIfItsCommandFails() {
+  void aWatchGoesOnIfItsCommandFails(@TempDir Path directory) throws Exception {
+    ok("put", "run/again", "1");
+    ok("put", "run/again", "2");
+    String script = "echo $ETCD_WATCH_VALUE >> \"$0\"; exit 7";
+    Path seen = Files.createFile(directory.resolve("seen"));
+    Running watch =
+        ctl.start(
+            Map.of(),
+            "",
+            "watch",
+            "run/again",
+            "--rev=1",
+            "--",
+            "sh",
+            "-c",
+            script,
+            seen.toString());
+    await("both changes", () -> watch.exit().isDone() || seen.toFile().length() == 8);
+    Output output = watch.interrupt();
+    assertEquals(List.of("\"1\"", "\"2\""), Files.readAllLines(seen));
+    assertEquals(0, output.exit());
+    assertTrue(output.err().contains("error (exit status 7)"), output.err());
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
+  void inEtcdsFormAWatchEndsIfItsCommandFails() {
     ok("put", "run/fails", "v");
     Output output =
         ctl.balsactl(

@@ -58,7 +58,8 @@ class TxnLinesTest {
 
   @Test
   void anUnknownFlagIsNeitherAKeyNorAValue() {
-    for (String line : List.of("del --prefx old/", "put k --nonsense", "del -p z", "put k -h")) {
+    for (String line :
+        List.of("del --prefx old/", "put k --nonsense", "del -p z", "del \"--prefx\" z")) {
       Output output = requests(line);
       assertEquals(3, output.exit(), line);
       assertTrue(output.err().startsWith("Error: invalid txn request: " + line), output.err());
@@ -94,13 +95,52 @@ class TxnLinesTest {
   }
 
   @Test
-  void inputThatIsCutShortIsNotCommitted() {
+  void textThatEarlierReleasesStoredIsStillStored() {
+    Map.of(
+            "-Xmx1g", "-Xmx1g",
+            "\"--verbose\" --lease=0", "--verbose",
+            "\"-----BEGIN X-----\\n\"", "-----BEGIN X-----\n",
+            "---", "---",
+            "--", "--",
+            "\"{\"a\":\"b\"}\"", "{\"a\":\"b\"}",
+            "\"a\".b", "\"a\".b",
+            "'a','b'", "'a','b'",
+            "'90s", "'90s",
+            "5\" disk", "5\" disk")
+        .forEach(
+            (words, value) ->
+                assertEquals(
+                    new Output(0, "SUCCESS\n\nOK\n\nk\n" + value + "\n", ""),
+                    requests("put k " + words + "\nget k")));
+    assertEquals("SUCCESS\n\nOK\n\n-a\n1\n", requests("put -a 1\nget -a --prefix").out());
+    assertEquals(3, ctl.balsactl("\nput k -Xmx1g\n\n\n", "txn", "--etcd-output").exit());
+  }
+
+  @Test
+  void theEndOfTheInputEndsTheRemainingParts() {
+    for (String end : List.of("", "\n", "\n\n", "\n\nput k failed\n")) {
+      Output output = ctl.balsactl("mod(\"old/1\") > \"0\"\n\nput k v" + end, "txn");
+      assertEquals(new Output(0, "SUCCESS\n\nOK\n", ""), output);
+    }
+    assertEquals(new Output(0, "FAILURE\n", ""), ctl.balsactl("mod(\"k\") = \"0\"\n", "txn"));
+  }
+
+  @Test
+  void inputThatIsEmptyOrEndsInsideQuotesIsNotCommitted() {
+    for (String input : List.of("", "\ndel old/1\nput k \"some te", "\ndel old/1\nput k \"a\\\"")) {
+      assertEquals(3, ctl.balsactl(input, "txn").exit(), input);
+    }
+    assertEquals(ALL, stored());
+  }
+
+  @Test
+  void etcdsFormNeedsTheEmptyLineAfterEachPart() {
     String whole = "mod(\"old/1\") > \"0\"\n\ndel old/1\n\nput k v\n\n";
     for (int length = 0; length < whole.length(); length++) {
-      Output output = ctl.balsactl(whole.substring(0, length), "txn");
+      Output output = ctl.balsactl(whole.substring(0, length), "txn", "--etcd-output");
       assertTrue(output.exit() != 0 && output.out().isEmpty(), length + ": " + output);
     }
     assertEquals(ALL, stored());
-    assertEquals("SUCCESS\n\n1\n", ctl.balsactl(whole, "txn").out());
+    assertEquals("SUCCESS\n\n1\n", ctl.balsactl(whole, "txn", "--etcd-output").out());
   }
 }
