@@ -31,15 +31,17 @@ final class PreviousValueRead {
 
   private final WatchHistory history;
   private final WatchConfig config;
+  private final long maxRevisionBytes;
   private final IdentityHashMap<Event, KeyValue> values = new IdentityHashMap<>();
   private final Map<Part, EventBatch> parts = new HashMap<>();
 
   /** What has been read for all streams. Beyond a limit, the others wait for the next round. */
   private long readBytes;
 
-  PreviousValueRead(WatchHistory history, WatchConfig config) {
+  PreviousValueRead(WatchHistory history, WatchConfig config, long maxRevisionBytes) {
     this.history = history;
     this.config = config;
+    this.maxRevisionBytes = maxRevisionBytes;
   }
 
   Result complete(Request request) {
@@ -111,7 +113,7 @@ final class PreviousValueRead {
       }
       prevKvs.add(previous);
       bytes += EventWire.fieldBytes(event, previous);
-      if (bytes - bytesBefore > config.maxRevisionBytes() && prevKvs.size() - revisionStart > 1) {
+      if (bytes - bytesBefore > maxRevisionBytes && prevKvs.size() - revisionStart > 1) {
         events.subList(revisionStart, prevKvs.size()).forEach(values::remove);
         prevKvs.subList(revisionStart, prevKvs.size()).clear();
         break;

@@ -34,6 +34,9 @@ final class PreviousValueReader {
   /** The messages of all queues. */
   private long queuedBytes;
 
+  /** From this size on, the events of one revision are not kept in memory. */
+  final long maxRevisionBytes;
+
   /** Shares the memory of the queues. */
   final ChunkCache chunks;
 
@@ -43,9 +46,14 @@ final class PreviousValueReader {
   private Round round;
 
   PreviousValueReader(
-      WatchHistory history, WatchConfig config, Predicate<Runnable> background, Runnable wake) {
+      WatchHistory history,
+      WatchConfig config,
+      long maxRevisionBytes,
+      Predicate<Runnable> background,
+      Runnable wake) {
     this.history = history;
     this.config = config;
+    this.maxRevisionBytes = maxRevisionBytes;
     this.background = background;
     this.wake = wake;
     this.chunks = new ChunkCache(config.recentBytes() / 2);
@@ -144,7 +152,8 @@ final class PreviousValueReader {
       if (queue.isStarved(toleratedLag)) {
         Request request = queue.nextRequest();
         waiting.remove(queue); // the others go first next time
-        queue.accept(request, new PreviousValueRead(history, config).complete(request));
+        queue.accept(
+            request, new PreviousValueRead(history, config, maxRevisionBytes).complete(request));
         return 1;
       }
     }
@@ -191,7 +200,9 @@ final class PreviousValueReader {
     }
 
     private List<Result> read() {
-      return requests.stream().map(new PreviousValueRead(history, config)::complete).toList();
+      return requests.stream()
+          .map(new PreviousValueRead(history, config, maxRevisionBytes)::complete)
+          .toList();
     }
 
     boolean isDone() {

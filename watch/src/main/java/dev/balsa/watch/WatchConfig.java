@@ -69,7 +69,7 @@ public record WatchConfig(
         DEFAULT.recentBytes);
   }
 
-  /** From this size on, the events of one revision are not kept in memory. */
+  /** The default size from which on the events of one revision are not kept in memory. */
   long maxRevisionBytes() {
     return recentBytes / 4;
   }

@@ -92,10 +92,20 @@ public final class WatchHub {
    * @throws IllegalStateException if a stream is open
    */
   public void readInBackground(Predicate<Runnable> background, Runnable wake) {
+    readInBackground(background, wake, config.maxRevisionBytes());
+  }
+
+  /**
+   * The same with another limit for revisions.
+   *
+   * @param maxRevisionBytes a larger revision goes to {@link WatchSink#sendLarge}
+   */
+  public void readInBackground(
+      Predicate<Runnable> background, Runnable wake, long maxRevisionBytes) {
     if (!streams.isEmpty()) {
       throw new IllegalStateException("background reads must be set up before a stream is opened");
     }
-    reader = new PreviousValueReader(history, config, background, wake);
+    reader = new PreviousValueReader(history, config, maxRevisionBytes, background, wake);
   }
 
   /**
@@ -313,7 +323,7 @@ public final class WatchHub {
 
   /** A watcher gets more of one revision as a {@link LargeRevision}. */
   private long maxRevisionBytes() {
-    return reader == null ? Long.MAX_VALUE : config.maxRevisionBytes();
+    return reader == null ? Long.MAX_VALUE : reader.maxRevisionBytes;
   }
 
   /** Returns the bytes of the Java heap that the recent events take. */

@@ -179,6 +179,26 @@ class PreviousValuesTest {
   }
 
   @Test
+  void aRevisionWithinTheGivenLimitIsOneMessageAlthoughItExceedsTheRecentEvents() {
+    WatchConfig tiny = new WatchConfig(0, 1024, 2 << 20, 600_000, 1000, 1 << 20, 1 << 17, 8, 4_000);
+    try (StoreSource small = new StoreSource(tiny)) {
+      small.hub.readInBackground(task -> false, () -> {}, 100_000);
+      RecordingSink paused = new RecordingSink();
+      paused.takesBursts = true;
+      small.hub.open(paused).create(ALL);
+      paused.messages.clear();
+      for (int i = 0; i < 2; i++) {
+        small.write(new Write("a", "v".repeat(10_000)), new Write("b", "v".repeat(10_000)));
+        small.publishAll();
+        while (small.hub.doWork() > 0) {
+          assertTrue(paused.messages.size() <= 2);
+        }
+      }
+      assertEquals(List.of(2, 2), paused.messages.stream().map(m -> m.batch().size()).toList());
+    }
+  }
+
+  @Test
   void aLargeRevisionStaysReadableWhileItsClientIsSlowAndTheStoreIsCompacted() {
     List<LargeRevision> large = new ArrayList<>();
     stream.close();

@@ -28,7 +28,8 @@ record SpaceFlags(long shareBytes, SpaceCompaction mode) implements UnaryOperato
         apply(config.node()),
         config.membership(),
         config.auth(),
-        new HeapShare(shareBytes, 64 * shareBytes));
+        new HeapShare(shareBytes, 64 * shareBytes),
+        config.wholeRevisionBytes());
   }
 
   private NodeConfig apply(NodeConfig node) {

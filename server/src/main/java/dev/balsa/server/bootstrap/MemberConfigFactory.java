@@ -102,7 +102,8 @@ final class MemberConfigFactory {
             .observing(config.get(ClusterSettings.OBSERVER))
             .managing(autopilot(config).withLeaderPriority(MemberSettings.leaderPriority(config))),
         auth(config),
-        HeapShare.of(config));
+        HeapShare.of(config),
+        MemorySettings.plan(config).wholeRevisionBytes());
   }
 
   private static AutopilotConfig autopilot(BalsaConfig config) {

@@ -18,9 +18,15 @@ record LocalWatches(RaftNode<?, ?> node, WatchHub hub, HeapMeter heap) implement
 
   /** Also gives the hub a thread for previous values. To be called before the node starts. */
   static LocalWatches of(
-      RaftNode<?, ?> node, WatchHub hub, HeapMeter heap, Environment environment) {
+      RaftNode<?, ?> node,
+      WatchHub hub,
+      HeapMeter heap,
+      long wholeRevisionBytes,
+      Environment environment) {
     hub.readInBackground(
-        read -> environment.maintain(BackgroundTask.WATCHING, read), () -> node.execute(now -> {}));
+        read -> environment.maintain(BackgroundTask.WATCHING, read),
+        () -> node.execute(now -> {}),
+        wholeRevisionBytes);
     return new LocalWatches(node, hub, heap);
   }
 

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param membership settings for membership changes
  * @param auth settings for authentication tokens
  * @param heap its share of the Java heap
+ * @param wholeRevisionBytes the largest revision that a watcher gets in one piece
  */
 public record MemberConfig(
     String name,
@@ -34,7 +35,8 @@ public record MemberConfig(
     NodeConfig node,
     Membership membership,
     AuthConfig auth,
-    HeapShare heap) {
+    HeapShare heap,
+    long wholeRevisionBytes) {
 
   /** A member without a limit for its heap. */
   public MemberConfig(
@@ -61,7 +63,8 @@ public record MemberConfig(
         node,
         membership,
         auth,
-        HeapShare.UNLIMITED);
+        HeapShare.UNLIMITED,
+        watch.recentBytes() / 4);
   }
 
   /**
@@ -226,6 +229,7 @@ public record MemberConfig(
         node,
         other,
         auth,
-        heap);
+        heap,
+        wholeRevisionBytes);
   }
 }

@@ -106,7 +106,8 @@ final class SimulatedMember {
             nodeConfig,
             membership,
             AuthConfig.DEFAULT,
-            heap);
+            heap,
+            watchConfig.recentBytes() / 4);
     member = Member.start(config, environment, home, new Metrics(), network, this::tasks);
     store = member.store();
   }

@@ -255,6 +255,14 @@ public record MemoryPlan(
     return Math.min(32 * MIB, limitScaleBytes() / 8 / Math.max(4, cores));
   }
 
+  /**
+   * The largest revision that a watcher gets in one piece. For a larger one, a watcher that pauses
+   * loses its stream.
+   */
+  public long wholeRevisionBytes() {
+    return strict ? eventBytes / 8 : Math.min(4 * MIB, heapBytes / 64);
+  }
+
   /** What one read may gather: keys to sort, or the console's changes of a revision. */
   public long readBufferBytes() {
     return limitScaleBytes() / 64;

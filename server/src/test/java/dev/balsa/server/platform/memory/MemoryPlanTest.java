@@ -71,6 +71,14 @@ class MemoryPlanTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 3, 5})
+  void aPausedWatcherKeepsRevisionsOfTheSameSizeHoweverTheHeapIsDivided(int guests) {
+    assertEquals(2 * MIB, plan(128 * MIB, guests, 0, 0).wholeRevisionBytes());
+    assertEquals(4 * MIB, plan(256 * MIB, guests, 0, 0).wholeRevisionBytes());
+    assertEquals(4 * MIB, plan(4_096 * MIB, guests, 0, 0).wholeRevisionBytes());
+  }
+
   @Test
   void aLargerShareEnlargesTheDefaultBudgetOfAnEmbeddedMember() {
     assertEquals(164 * MIB, plan(256 * MIB, 1, 0, 100 * MIB).budgetBytes());
