@@ -197,7 +197,9 @@ public record MemoryPlan(
       return 0;
     }
     long ofMember = baseBytes + cacheBytes + logBytes + eventBytes + heldBytes;
-    long forWork = Math.min(maxWork(heapBytes), heapBytes - heapBytes / 16 - members * ofMember);
+    long left = heapBytes - heapBytes / 16 - members * ofMember;
+    // Buffers and store are rarely full at once, and applications rely on this third.
+    long forWork = clamp(left, (heapBytes - 48 * MIB) / 3, maxWork(heapBytes));
     long forOneKind = Math.max(heapBytes / 4, (heapBytes - 48 * MIB) / 8 * 3);
     return Math.min(forOneKind, forWork - otherWorkBytes);
   }

@@ -116,10 +116,12 @@ class MemoryAccountTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 3, 5})
-  void aFullShareLeavesRequestsTheirEarlierRoomInAHeapOf256Mebibytes(int guests) {
-    MemoryPlan plan = MemoryPlan.of(new MemoryPlan.Input(256 * MIB, guests, 0, 0, 1_572_864));
-    MemoryAccount account = new MemoryAccount(plan, () -> plan.shareBytes() / 8 * 7);
-    assertTrue(account.requests().maxBytes() >= (256 - 48) * MIB / 3, plan::toString);
+  void aFullShareLeavesRequestsTheirEarlierRoom(int guests) {
+    for (long heap = 256 * MIB; heap < 1L << 36; heap += heap / 16) {
+      MemoryPlan plan = MemoryPlan.of(new MemoryPlan.Input(heap, guests, 0, 0, 1_572_864));
+      MemoryAccount account = new MemoryAccount(plan, () -> plan.shareBytes() / 8 * 7);
+      assertTrue(account.requests().maxBytes() >= (heap - 48 * MIB) / 3, plan::toString);
+    }
   }
 
   @Test
