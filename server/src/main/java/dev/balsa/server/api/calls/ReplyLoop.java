@@ -78,7 +78,7 @@ public final class ReplyLoop {
     throw new RejectedExecutionException("no event loop to schedule on");
   }
 
-  static ReplyLoop of(Attributes connection) {
+  public static ReplyLoop of(Attributes connection) {
     ReplyLoop loop = connection.get(ATTRIBUTE);
     return loop == null ? NONE : loop;
   }
@@ -131,6 +131,11 @@ public final class ReplyLoop {
       }
     }
     return known;
+  }
+
+  /** Whether the current thread is the event loop. */
+  public boolean isHere() {
+    return isHere.getAsBoolean();
   }
 
   /** Runs a step on the event loop; at once if this is that thread or if the loop has ended. */

@@ -1,6 +1,6 @@
 package dev.balsa.server.api.calls;
 
-import dev.balsa.server.api.wire.PieceSink;
+import dev.balsa.server.api.wire.ResponseSink;
 import io.grpc.ServerCall;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 
@@ -86,7 +86,7 @@ final class ResponseRoom {
 
   /** The call is closed. What its transport still has is given up if the client stalls. */
   void closed(ServerCall<?, ?> call) {
-    if (bytes > 0 && call instanceof PieceSink sink) {
+    if (bytes > 0 && call instanceof ResponseSink sink) {
       unwatch =
           limit.watch(
               sink::progress, SocketProgress.of(call.getAttributes()), () -> giveUp(call, sink));
@@ -96,7 +96,7 @@ final class ResponseRoom {
     }
   }
 
-  private void giveUp(ServerCall<?, ?> call, PieceSink sink) {
+  private void giveUp(ServerCall<?, ?> call, ResponseSink sink) {
     PiecewiseSender.logStall(call, bytes);
     sink.reset();
     release(); // grpc-java does not notice that its stream was reset

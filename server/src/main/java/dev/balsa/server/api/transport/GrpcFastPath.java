@@ -49,7 +49,7 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
   private final Attributes known;
   private final Http2Connection.PropertyKey key;
 
-  /** Leads from a stream to its {@link GrpcJavaCall}. */
+  /** Leads from a stream to its {@link ResettableCall}. */
   private final Http2Connection.PropertyKey handedOver;
 
   /** Created with the first call. */
@@ -230,7 +230,7 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
     Http2Stream stream = connection.connection().stream(streamId);
     if (stream.<Object>getProperty(key) instanceof FastUnaryCall<?, ?> call) {
       call.progressed();
-    } else if (stream.<Object>getProperty(handedOver) instanceof GrpcJavaCall<?, ?> call) {
+    } else if (stream.<Object>getProperty(handedOver) instanceof ResettableCall<?, ?> call) {
       call.progressed();
     }
     super.onWindowUpdateRead(ctx, streamId, increment);

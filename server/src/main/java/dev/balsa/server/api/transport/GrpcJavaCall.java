@@ -2,10 +2,10 @@ package dev.balsa.server.api.transport;
 
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.WriteMethods;
+import dev.balsa.server.api.calls.ReplyLoop;
 import dev.balsa.server.api.wire.PieceSink;
 import dev.balsa.server.api.wire.WireMessage;
 import io.grpc.Attributes;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -26,7 +26,7 @@ import java.util.List;
  * @param <Q> the type of the request
  * @param <A> the type of the response
  */
-final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implements PieceSink {
+final class GrpcJavaCall<Q, A> extends ResettableCall<Q, A> implements PieceSink {
 
   /**
    * The stream whose headers grpc-java is reading. It starts the call meanwhile, but does not tell
@@ -39,33 +39,39 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
     PieceWriter current;
 
     /** The unary call that has been started for that stream; otherwise null. */
-    GrpcJavaCall<?, ?> started;
+    ResettableCall<?, ?> started;
 
     /** Null until the connection's handlers are in place. */
     StreamAdmission admission;
   }
 
-  private final PieceWriter writer;
   private volatile boolean hasPieces;
-  private volatile int progress;
 
   /** Steps that wait until grpc-java has written the headers. For the event loop. */
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>(0);
 
   private GrpcJavaCall(ServerCall<Q, A> call, PieceWriter writer) {
-    super(call);
-    this.writer = writer;
+    super(call, writer);
   }
 
   /** A service as grpc-java serves it. */
   static ServerServiceDefinition adapt(ServerServiceDefinition service) {
+    return adapt(service, /* gated= */ false);
+  }
+
+  /**
+   * @param gated whether the test kit may hold up handlers and run them on another thread. Their
+   *     responses are sent whole, so that a jump of its clock ends none that is being read.
+   */
+  static ServerServiceDefinition adapt(ServerServiceDefinition service, boolean gated) {
     ServerServiceDefinition.Builder adapted =
         ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
-    service.getMethods().forEach(method -> adapted.addMethod(adapt(method)));
+    service.getMethods().forEach(method -> adapted.addMethod(adapt(method, gated)));
     return adapted.build();
   }
 
-  private static <Q, A> ServerMethodDefinition<Q, A> adapt(ServerMethodDefinition<Q, A> method) {
+  private static <Q, A> ServerMethodDefinition<Q, A> adapt(
+      ServerMethodDefinition<Q, A> method, boolean gated) {
     MethodDescriptor<Q, A> descriptor = method.getMethodDescriptor();
     if (!descriptor.getType().clientSendsOneMessage()) {
       return method;
@@ -81,9 +87,17 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
         inPieces ? descriptor.toBuilder().setType(MethodType.SERVER_STREAMING).build() : descriptor,
         (call, headers) -> {
           Handover handover = call.getAttributes().get(Handover.ATTRIBUTE);
-          PieceWriter writer = handover == null ? null : handover.current;
+          boolean onLoop = handover != null && ReplyLoop.of(call.getAttributes()).isHere();
+          PieceWriter writer = onLoop ? handover.current : null;
           if (writer == null) {
             return handler.startCall(call, headers);
+          } else if (gated) {
+            ResettableCall<Q, A> whole =
+                descriptor.getType() == MethodType.UNARY
+                    ? new ResettableCall<>(call, writer)
+                    : null;
+            handover.started = whole;
+            return handler.startCall(whole != null ? whole : call, headers);
           }
           GrpcJavaCall<Q, A> unary =
               descriptor.getType() == MethodType.UNARY ? new GrpcJavaCall<>(call, writer) : null;
@@ -109,21 +123,6 @@ final class GrpcJavaCall<Q, A> extends SimpleForwardingServerCall<Q, A> implemen
     } else {
       super.close(status, trailers);
     }
-  }
-
-  @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes it
-  void progressed() {
-    progress++;
-  }
-
-  @Override
-  public long progress() {
-    return progress;
-  }
-
-  @Override
-  public void reset() {
-    writer.reset();
   }
 
   private void afterHeaders(List<ByteBuf> chunks, Runnable step) {

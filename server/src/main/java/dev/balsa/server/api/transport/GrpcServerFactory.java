@@ -77,10 +77,10 @@ final class GrpcServerFactory {
         new SpareBuffers(DirectMemory.isScarce() ? 0 : api.memory().plan().spareBufferBytes());
     this.connections = connections;
     this.shortMethods =
-        calls.isPresent()
-            ? null
-            : new FastMethodRegistry(
-                api.services(), api.metadataRead(), api.settings().maxReceiveBytes());
+        new FastMethodRegistry(
+            calls.isPresent() ? List.of() : api.services(),
+            api.metadataRead(),
+            api.settings().maxReceiveBytes());
     this.http =
         pages == null ? null : Http1Settings.of(HttpPolicy.of(settings.config()), api, pages);
   }
@@ -103,7 +103,10 @@ final class GrpcServerFactory {
     return limited(builder)
         .withOption(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
         .withChildOption(ChannelOption.WRITE_SPIN_COUNT, WRITES_PER_TURN)
-        .addServices(api.services().stream().map(GrpcJavaCall::adapt).toList())
+        .addServices(
+            api.services().stream()
+                .map(each -> GrpcJavaCall.adapt(each, calls.isPresent()))
+                .toList())
         .fallbackHandlerRegistry(api.unknownMethods())
         .build();
   }

@@ -1,7 +1,7 @@
 package dev.balsa.server.api.wire;
 
 /** A call whose transport can send one message in pieces. Any thread, one at a time. */
-public interface PieceSink {
+public interface PieceSink extends ResponseSink {
 
   /**
    * Sends the next bytes of a message. The call's headers have been sent, and no other message is
@@ -12,11 +12,6 @@ public interface PieceSink {
    * @param sent runs when the socket has taken the piece, or never will
    */
   void sendPiece(WireMessage piece, long offset, long size, Runnable sent);
-
-  /** A number that changes whenever the client has taken another part of the response. */
-  default long progress() {
-    return 0;
-  }
 
   /**
    * Announces the next message of a stream, before it is measured.
@@ -31,7 +26,4 @@ public interface PieceSink {
   default boolean prefersPieces() {
     return false;
   }
-
-  /** Ends the call without a status, which would have to wait behind the unsent pieces. */
-  void reset();
 }
