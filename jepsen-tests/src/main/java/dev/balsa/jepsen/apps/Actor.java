@@ -161,6 +161,8 @@ final class Actor {
   private void closeUnlessFaultsHaveEnded() {
     if (run.hasFaults()) {
       application.close();
+    } else {
+      run.cluster.count("closes called off");
     }
   }
 

@@ -270,23 +270,27 @@ final class AppNemesis {
   }
 
   private void backUp(long restoreAfterNanos) {
+    Runnable restore = backUp();
+    clusterSoundFrom = Math.max(clusterSoundFrom, run.now() + restoreAfterNanos + RECONNECT_NANOS);
+    run.after(restoreAfterNanos, restore);
+  }
+
+  /** Takes the run's one backup, and returns an action that restores it. */
+  Runnable backUp() {
     run.cluster.note("fault: backup");
     Runnable rewindMirror = run.store.save();
     run.cluster.backUp();
-    clusterSoundFrom = Math.max(clusterSoundFrom, run.now() + restoreAfterNanos + RECONNECT_NANOS);
-    run.after(
-        restoreAfterNanos,
-        () -> {
-          run.cluster.note("fault: restore");
-          run.cluster.count("fault " + AppFault.RESTORE);
-          run.cluster.restore();
-          rewindMirror.run();
-          restoredNanos = run.now();
-          deleted.clear();
-          if (run.settings.has(AppFault.CLUSTER) && !clusterFaultsEnded) {
-            run.cluster.startFaults();
-          }
-        });
+    return () -> {
+      run.cluster.note("fault: restore");
+      run.cluster.count("fault " + AppFault.RESTORE);
+      run.cluster.restore();
+      rewindMirror.run();
+      restoredNanos = run.now();
+      deleted.clear();
+      if (run.settings.has(AppFault.CLUSTER) && !clusterFaultsEnded) {
+        run.cluster.startFaults();
+      }
+    };
   }
 
   private void changed(Stored before, Stored after) {

@@ -6,6 +6,7 @@ import dev.balsa.jepsen.sim.SimRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The process of an application, with its clocks. It may be paused, short of memory, or killed. */
 final class AppProcess {
@@ -28,6 +29,7 @@ final class AppProcess {
   private long setBackNanos = Long.MIN_VALUE / 2;
   private int pauses;
   private long errorOneIn;
+  private Predicate<String> mayFail = any -> true;
   private long disturbedNanos = Long.MIN_VALUE / 2;
   private boolean ended;
 
@@ -117,13 +119,19 @@ final class AppProcess {
 
   /** Makes one in this many allocations fail; 0 for none. */
   void failAllocations(long oneIn) {
+    failAllocations(oneIn, any -> true);
+  }
+
+  /** Lets only some allocations fail, which are known by their purpose, such as "a timer". */
+  void failAllocations(long oneIn, Predicate<String> purposes) {
+    mayFail = purposes;
     errorOneIn = oneIn;
     disturbedNanos = run.now();
   }
 
   /** Called where the client's real environment would allocate memory. */
   void allocate(String what) {
-    if (!ended && random.oneIn(errorOneIn)) {
+    if (!ended && random.oneIn(errorOneIn) && mayFail.test(what)) {
       run.cluster.count("errors injected");
       InjectedError error = new InjectedError(what);
       note("has no memory for " + what);

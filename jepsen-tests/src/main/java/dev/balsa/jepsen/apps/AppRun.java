@@ -69,6 +69,10 @@ final class AppRun {
   private final List<Application> applications = new ArrayList<>();
   private Phase phase = Phase.FAULTS;
   private Set<String> ignored = Set.of();
+
+  /** Null if the seed draws the faults. */
+  private Runnable script;
+
   private int started;
   private BrokenPromiseException broken;
   private SeedResult result;
@@ -108,6 +112,12 @@ final class AppRun {
     return this;
   }
 
+  /** Replaces the faults from outside the applications with a script, which lets the time pass. */
+  AppRun scripted(Runnable script) {
+    this.script = script;
+    return this;
+  }
+
   boolean ignores(String check) {
     return ignored.contains(check);
   }
@@ -138,6 +148,10 @@ final class AppRun {
       for (long i = random.between(2, 4); i > 0; i--) {
         startApplication(0);
       }
+    }
+    if (script != null) {
+      script.run();
+      return;
     }
     long nanos = random.between(10, 30) * SECOND;
     nemesis.start(nanos);

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A process with a real client, which is remote or has an embedded member, and its threads. */
@@ -37,6 +38,9 @@ final class Application {
 
   /** Runs the callbacks of gRPC. */
   final AppProcess.Lane eventLoop;
+
+  /** Selects unary requests that get lost with their connection. */
+  Predicate<Object> losesRequest = any -> false;
 
   private final List<Actor> actors = new ArrayList<>();
   private final SimRandom random;
@@ -144,8 +148,17 @@ final class Application {
   }
 
   private Optional<SimConnection> anyConnection() {
-    List<SimConnection> open = connections.stream().filter(each -> !each.isClosed()).toList();
+    List<SimConnection> open = openConnections();
     return open.isEmpty() ? Optional.empty() : Optional.of(random.pick(open));
+  }
+
+  List<SimConnection> openConnections() {
+    return connections.stream().filter(each -> !each.isClosed()).toList();
+  }
+
+  /** The client URL of the member in this process; empty if the client is remote. */
+  Optional<String> ownMember() {
+    return Optional.ofNullable(home).map(own -> own.url);
   }
 
   /** Starts a thread. */

@@ -10,6 +10,7 @@ import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.jepsen.apps.StoreMirror.Stored;
 import dev.balsa.jepsen.sim.SimRandom;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import java.util.function.IntSupplier;
 final class PartitionWorkload implements Workload {
 
   private static final String NAME = "partitions";
-  private static final String KEYS = NAME + "/#group/";
+  static final String KEYS = NAME + "/#group/";
 
   /** The time in which the function for a lost partition must be told, whatever other calls do. */
   private static final long TOLD_NANOS = 1_500 * MILLI;
@@ -99,8 +100,11 @@ final class PartitionWorkload implements Workload {
     private final Actor actor;
     private final Map<Integer, Partition> running = new TreeMap<>();
 
-    /** A partition that starts again under the same key continues its belief. */
-    private final Map<String, Holders.Belief> beliefs = new TreeMap<>();
+    /**
+     * A partition that starts again under the same key continues its belief, unless a restore may
+     * have brought the key back after its release. Only accessed by key.
+     */
+    private final Map<List<Number>, Holders.Belief> beliefs = new HashMap<>();
 
     private final Map<Integer, Holders.Belief> current = new TreeMap<>();
 
@@ -192,7 +196,11 @@ final class PartitionWorkload implements Workload {
       current.put(
           number,
           beliefs.computeIfAbsent(
-              number + " " + partition.fence() + " " + actor.client.restoresDetected(),
+              List.of(
+                  number,
+                  partition.fence(),
+                  actor.client.restoresDetected(),
+                  run.nemesis.restoredNanos()),
               any -> holders.get(number).granted(actor.application, partition.fence(), false)));
       starting.add(number);
       try {
@@ -233,7 +241,7 @@ final class PartitionWorkload implements Workload {
     private void behave(Partition partition) throws InterruptedException {
       if (blocks) {
         confirm(partition);
-        actor.sleep(actor.shortTime().toNanos());
+        actor.sleep(run.plant.listenerNanos(run, actor.shortTime().toNanos()));
         confirm(partition);
       }
       actor.application.mayThrow("the listener of a group");
@@ -350,13 +358,17 @@ final class PartitionWorkload implements Workload {
 
   /** A small group may look balanced before its last move has begun, or during a slow call. */
   private void awaitSettled(Actor actor) throws InterruptedException {
-    int before;
-    do {
-      before = writes + endedCalls; // the write that follows a call may still be under way
+    while (true) {
+      int before = writes + endedCalls; // the write that follows a call may still be under way
       actor.sleep(SECOND);
-    } while (writes + endedCalls != before
-        || unmet().isPresent()
-        || live().stream().anyMatch(each -> !each.starting.isEmpty() || !each.stopping.isEmpty()));
+      if (writes + endedCalls == before && unmet().isEmpty()) {
+        if (live().stream().anyMatch(each -> !each.starting.isEmpty())) {
+          run.cluster.count("slow starts in a balanced group");
+        } else if (live().stream().allMatch(each -> each.stopping.isEmpty())) {
+          return;
+        }
+      }
+    }
   }
 
   private void awaitMoves(Actor actor, int startsBefore, IntSupplier share)

@@ -29,6 +29,11 @@ class Plant {
     return false;
   }
 
+  /** How long a call of a partition's listener blocks. */
+  long listenerNanos(AppRun run, long drawn) {
+    return drawn;
+  }
+
   /** A fencing token on its way from the application to the protected resource. */
   long token(long real) {
     return real;

@@ -151,6 +151,10 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
     cancelAtMember();
   }
 
+  boolean isOf(MethodDescriptor<?, ?> other) {
+    return method.getFullMethodName().equals(other.getFullMethodName());
+  }
+
   boolean isAccepted() {
     return accepted;
   }
@@ -221,6 +225,9 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
       inline = false;
       deliver();
     } else {
+      if (application.losesRequest.test(request)) {
+        connection.reset();
+      }
       begin(this::serve);
       tracers.forEach(tracer -> tracer.outboundMessageSent(0, sizeOf(request), sizeOf(request)));
     }

@@ -2,6 +2,7 @@ package dev.balsa.jepsen.apps;
 
 import dev.balsa.jepsen.sim.MemberProcess;
 import io.grpc.Attributes;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,11 @@ final class SimConnection {
     if (calls.isEmpty()) {
       close(Status.UNAVAILABLE);
     }
+  }
+
+  /** Whether the server has accepted a call of this method that is still open. */
+  boolean carries(MethodDescriptor<?, ?> method) {
+    return calls.stream().anyMatch(call -> call.isOf(method) && call.isAccepted());
   }
 
   boolean isClosed() {
@@ -190,7 +196,8 @@ final class SimConnection {
     }
   }
 
-  private void reset() {
+  /** Breaks the connection, so that no further response arrives. */
+  void reset() {
     if (!broken) {
       broken = true;
       application.connectionEndedByServer();

@@ -141,6 +141,16 @@ public final class ApplicationCluster {
     world.nemesis.end();
   }
 
+  /** Whether those faults have started and not ended. */
+  public boolean hasFaults() {
+    return world.nemesis.isActive();
+  }
+
+  /** Whether a running member has received a snapshot that has not replaced its store yet. */
+  public boolean isInstallingSnapshot() {
+    return world.machines.stream().anyMatch(each -> each.isUp() && each.location().isReplaced());
+  }
+
   /** Whether all members run and follow one leader, and no replacement is under way. */
   public boolean isHealthy() {
     return world.operator.isSettled() && followOneLeader(world.members());

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -101,6 +102,24 @@ public final class MemberProcess {
   /** Kills the process, and returns an action that starts its successor. */
   public Runnable kill() {
     machine.kill();
+    return machine::boot;
+  }
+
+  /** Stops the process in order, and returns an action that starts its successor. */
+  public Runnable stop() {
+    machine.stop();
+    return machine::boot;
+  }
+
+  /** Cuts the machine's power, and returns an action that starts the next process. */
+  public Runnable losePower() {
+    machine.losePower("its cable is pulled");
+    return machine::boot;
+  }
+
+  /** Ends the process as after an error of its disk, and returns an action that starts the next. */
+  public Runnable failDisk() {
+    machine.memberFailed(new IOException("Input/output error"));
     return machine::boot;
   }
 

@@ -43,10 +43,18 @@ final class SimStoreLocation extends MemoryStoreLocation {
     try {
       SimStoreLocation copy = new SimStoreLocation(owner, read(bytes(backend())));
       copyReceivedTo(copy);
+      if (copy.isReplaced()) {
+        machine.world.count("received snapshots copied");
+      }
       return copy;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Whether a received snapshot is about to replace the store; only for an open location. */
+  boolean isReplaced() {
+    return isDone();
   }
 
   /** Changes stored records durably, without the store's knowledge. */
