@@ -590,6 +590,7 @@
               <!-- Generated code, and the packages that are not part of the public API. -->
               <excludePackageNames>
                 dev.balsa.api:dev.balsa.raft.quorum:dev.balsa.mvcc.bolt:
+                dev.balsa.client.engine:dev.balsa.client.engine.*:
                 dev.balsa.client.env:dev.balsa.client.pem:dev.balsa.client.tls:dev.balsa.client.x509:
                 dev.balsa.server.api:dev.balsa.server.api.*:
                 dev.balsa.server.cluster:dev.balsa.server.cluster.*:

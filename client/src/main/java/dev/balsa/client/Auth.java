@@ -22,6 +22,7 @@ import dev.balsa.api.AuthUserListResponse;
 import dev.balsa.api.AuthUserRevokeRoleRequest;
 import dev.balsa.api.Permission;
 import dev.balsa.api.UserAddOptions;
+import dev.balsa.client.engine.call.RetrySafety;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Auth {
 
-  private final ClientRuntime calls;
+  private final Calls calls;
 
-  Auth(ClientRuntime calls) {
+  Auth(Calls calls) {
     this.calls = calls;
   }
 

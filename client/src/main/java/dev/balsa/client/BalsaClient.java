@@ -1,5 +1,9 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.Engine;
+import dev.balsa.client.engine.settings.Backoff;
+import dev.balsa.client.engine.settings.ClientSettings;
+import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.EnvironmentHolder;
 import dev.balsa.client.env.ReadFailures;
@@ -27,7 +31,7 @@ import java.util.concurrent.Executor;
  */
 public final class BalsaClient extends EnvironmentHolder implements AutoCloseable {
 
-  private final ClientRuntime calls;
+  private final Engine engine;
   private final WatchStreamPool watchStreams;
   private final LeaseRenewer leaseRenewer;
   private final Kv kv;
@@ -44,37 +48,37 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
   private final MemberSync memberSync;
   private final Optional<LocalFailover> failover;
 
-  private BalsaClient(ClientSettings settings) {
+  private BalsaClient(ClientSettings settings, Optional<LocalChannelFactory> local) {
     super(settings.environment());
-    calls = new ClientRuntime(settings);
-    ReadFailures failures = calls::isTemporary;
+    engine = new Engine(settings, Reply::isAwaited);
+    Calls calls = new Calls(engine);
+    ReadFailures failures = failure -> Failures.isTemporary(failure, engine);
     failures.applyTo(this);
-    KeyPrefix keys = new KeyPrefix(settings.namespace());
-    watchStreams = new WatchStreamPool(calls);
-    leaseRenewer = new LeaseRenewer(calls);
-    calls.restores().onRestore(leaseRenewer::restored);
-    calls.restores().onRestore(watchStreams::restored);
-    calls.endpoints().onTransportFailure(watchStreams::recover);
-    calls.endpoints().onTransportFailure(leaseRenewer::recover);
-    calls.endpoints().supervise(watchStreams);
-    calls.endpoints().supervise(leaseRenewer);
+    KeyPrefix keys = new KeyPrefix(Bytes.from(settings.namespace()));
+    watchStreams = new WatchStreamPool(engine);
+    leaseRenewer = new LeaseRenewer(engine);
+    engine.restores().onRestore(leaseRenewer::restored);
+    engine.restores().onRestore(watchStreams::restored);
+    engine.endpoints().onTransportFailure(watchStreams::recover);
+    engine.endpoints().onTransportFailure(leaseRenewer::recover);
+    engine.endpoints().supervise(watchStreams);
+    engine.endpoints().supervise(leaseRenewer);
     watches = new Watches(watchStreams, keys);
     kv = new Kv(calls, keys, watches);
     leases = new Leases(calls, keys, kv, leaseRenewer);
-    sessions = new SessionPool(calls, leases);
-    QueueWatches queues = new QueueWatches(calls, kv, watches);
-    locks = new Locks(calls, kv, watches, queues, sessions);
-    elections = new Elections(calls, kv, watches, queues);
+    sessions = new SessionPool(engine, leases);
+    QueueWatches queues = new QueueWatches(engine, kv, watches);
+    locks = new Locks(engine, kv, watches, queues, sessions);
+    elections = new Elections(engine, kv, watches, queues);
     cluster = new Cluster(calls);
-    maintenance = new Maintenance(calls);
+    maintenance = new Maintenance(calls, engine);
     history = new History(calls);
     auth = new Auth(calls);
     raw = new RawCalls(calls);
-    memberSync = new MemberSync(calls, cluster);
+    memberSync = new MemberSync(engine, cluster);
     memberSync.begin();
-    new ZonePreference(calls, watchStreams).begin();
-    failover =
-        settings.local().map(local -> new LocalFailover(local, calls, watchStreams, memberSync));
+    new ZonePreference(engine, watchStreams).begin();
+    failover = local.map(member -> new LocalFailover(member, engine, watchStreams, memberSync));
     failover.ifPresent(LocalFailover::begin);
   }
 
@@ -159,12 +163,12 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
    * revision when it reconnects.
    */
   public long restoresDetected() {
-    return calls.restores().epoch();
+    return engine.restores().epoch();
   }
 
   /** Returns the current endpoints. */
   public List<String> endpoints() {
-    return calls.endpoints().names();
+    return engine.endpoints().names();
   }
 
   /**
@@ -172,12 +176,12 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
    * closed after the request timeout, and their watches and renewals move then at the latest.
    */
   public void setEndpoints(List<String> endpoints) {
-    calls.endpoints().replace(endpoints);
+    engine.endpoints().replace(endpoints);
   }
 
   /** Whether {@link #close} has been called. */
   public boolean isClosed() {
-    return calls.isClosed();
+    return engine.isClosed();
   }
 
   /**
@@ -192,7 +196,7 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     failover.ifPresent(LocalFailover::close);
     watchStreams.close();
     leaseRenewer.close();
-    calls.close();
+    engine.close();
   }
 
   /** Builds a client. */
@@ -385,14 +389,19 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
 
     /** Creates the client. It connects in the background. */
     public BalsaClient build() {
+      Optional<LocalChannelFactory> local =
+          channels
+              .filter(LocalChannelFactory.class::isInstance)
+              .map(LocalChannelFactory.class::cast);
+      Tls how = tls;
       return new BalsaClient(
           new ClientSettings(
               endpoints,
-              tls,
+              odd -> odd.isPresent() ? how.credentials(odd.get()) : how.credentials(),
               authority,
               user,
               password,
-              namespace,
+              namespace.toByteString(),
               requestTimeout,
               connectTimeout,
               silenceLimit,
@@ -400,11 +409,13 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
               syncInterval,
               requireLeader,
               executor,
-              channels,
+              channels.map(factory -> factory::builderFor),
+              local.map(FactoryMember::new),
               interceptors,
               zone,
               refuseWhenBusy,
-              ClientEnvironment.of(this)));
+              ClientEnvironment.of(this)),
+          local);
     }
 
     private static Duration positive(Duration duration) {

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -22,14 +23,14 @@ public final class Barrier {
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private final ClientRuntime calls;
+  private final ClientContext engine;
   private final Kv kv;
   private final Watches watches;
   private final NamedLock holding;
   private final String name;
 
-  Barrier(ClientRuntime calls, Kv kv, Watches watches, NamedLock holding, String name) {
-    this.calls = calls;
+  Barrier(ClientContext engine, Kv kv, Watches watches, NamedLock holding, String name) {
+    this.engine = engine;
     this.kv = kv;
     this.watches = watches;
     this.holding = holding;
@@ -72,7 +73,7 @@ public final class Barrier {
             await(holder.whileInContact(contactLosses), open);
           }
         },
-        thrown -> open.completeExceptionally(Reply.failureOf(thrown)));
+        thrown -> open.completeExceptionally(Failures.toException(thrown)));
   }
 
   /** A wait that has begun outlasts an outage. */
@@ -80,8 +81,8 @@ public final class Barrier {
     check(
         open,
         failure -> {
-          if (calls.isTemporary(failure)) {
-            calls.pause(RETRY_NANOS, () -> calls.execute(1, open, () -> checkAgain(open)));
+          if (Failures.isTemporary(failure, engine)) {
+            engine.pause(RETRY_NANOS, () -> engine.execute(1, open, () -> checkAgain(open)));
           } else {
             open.completeExceptionally(failure);
           }
@@ -122,6 +123,6 @@ public final class Barrier {
             open.completeExceptionally(failure);
           }
         },
-        thrown -> open.completeExceptionally(Reply.failureOf(thrown)));
+        thrown -> open.completeExceptionally(Failures.toException(thrown)));
   }
 }

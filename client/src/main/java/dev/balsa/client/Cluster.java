@@ -9,6 +9,7 @@ import dev.balsa.api.MemberPromoteRequest;
 import dev.balsa.api.MemberRemoveRequest;
 import dev.balsa.api.MemberUpdateRequest;
 import dev.balsa.api.ObserverMethods;
+import dev.balsa.client.engine.call.RetrySafety;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.List;
@@ -17,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 /** Manages the members of the cluster. Thread-safe. */
 public final class Cluster {
 
-  private final ClientRuntime calls;
+  private final Calls calls;
 
-  Cluster(ClientRuntime calls) {
+  Cluster(Calls calls) {
     this.calls = calls;
   }
 

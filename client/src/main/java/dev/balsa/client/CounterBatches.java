@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.threads.CallbackExecutor;
+import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
 import java.util.ArrayList;
@@ -48,7 +50,7 @@ final class CounterBatches {
       long sinceNanos,
       Context context) {}
 
-  private final ClientRuntime calls;
+  private final Calls calls;
   private final Kv kv;
 
   /** The additions that wait, for each counter with a request in flight. Guarded by this. */
@@ -57,7 +59,7 @@ final class CounterBatches {
   /** For counters without a request in flight, oldest first. Guarded by this. */
   private final Map<Bytes, LastWrite> lastWrites = new LinkedHashMap<>();
 
-  CounterBatches(ClientRuntime calls, Kv kv) {
+  CounterBatches(Calls calls, Kv kv) {
     this.calls = calls;
     this.kv = kv;
   }
@@ -79,7 +81,7 @@ final class CounterBatches {
             ttlSeconds,
             reply,
             CallbackExecutor.depthHere(),
-            calls.nanoTime(),
+            calls.context().nanoTime(),
             Context.current());
     Batch batch = new Batch(prefix);
     boolean idle;
@@ -175,7 +177,7 @@ final class CounterBatches {
   }
 
   private int anyCell(int count) {
-    return calls.environment().random().nextInt(Math.max(1, Math.min(MAX_CELLS, count)));
+    return calls.context().environment().random().nextInt(Math.max(1, Math.min(MAX_CELLS, count)));
   }
 
   private void write(Batch batch, List<KeyValue> cells, int cell) {
@@ -230,7 +232,8 @@ final class CounterBatches {
           () -> {
             var unused = kv.commitInline(end);
           };
-      ClientTimer.Alarm ignored = calls.timer().after(TimeUnit.SECONDS.toNanos(ttlSeconds), send);
+      ClientTimer.Alarm ignored =
+          calls.context().timer().after(TimeUnit.SECONDS.toNanos(ttlSeconds), send);
     }
   }
 
@@ -309,14 +312,15 @@ final class CounterBatches {
       long result = value;
       Runnable completion = () -> each.reply().complete(result);
       if (!each.reply().handOver(completion)) {
-        calls.execute(each.depth(), each.reply(), completion);
+        calls.context().execute(each.depth(), each.reply(), completion);
       }
     }
     return true;
   }
 
   private void failLate(Batch batch) {
-    long oldest = calls.nanoTime() - calls.settings().requestTimeout().toNanos();
+    long oldest =
+        calls.context().nanoTime() - calls.context().settings().requestTimeout().toNanos();
     Predicate<Addition> isLate = each -> each.sinceNanos() - oldest < 0;
     List<Addition> late = batch.additions.stream().filter(isLate).toList();
     if (!late.isEmpty()) {
@@ -328,7 +332,9 @@ final class CounterBatches {
 
   private void fail(List<Addition> batch, Throwable failure) {
     for (Addition each : batch) {
-      calls.execute(each.depth(), each.reply(), () -> each.reply().completeExceptionally(failure));
+      calls
+          .context()
+          .execute(each.depth(), each.reply(), () -> each.reply().completeExceptionally(failure));
     }
   }
 

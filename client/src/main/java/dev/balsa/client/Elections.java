@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,14 +19,14 @@ import java.util.function.Consumer;
  */
 public final class Elections {
 
-  private final ClientRuntime calls;
+  private final ClientContext engine;
   private final Kv kv;
   private final Watches watches;
   private final QueueWatches queues;
 
-  Elections(ClientRuntime calls, Kv kv, Watches watches, QueueWatches queues) {
+  Elections(ClientContext engine, Kv kv, Watches watches, QueueWatches queues) {
     this.queues = queues;
-    this.calls = calls;
+    this.engine = engine;
     this.kv = kv;
     this.watches = watches;
   }
@@ -62,7 +63,7 @@ public final class Elections {
       String election, Lease lease, String proposal, Duration timeout) {
     return ticket(election, lease, Bytes.of(proposal))
         .acquire(
-            WaitLimit.of(timeout, calls),
+            WaitLimit.of(timeout, engine),
             first -> Optional.ofNullable(first).map(it -> new Leadership(kv, it)));
   }
 
@@ -77,6 +78,6 @@ public final class Elections {
    * changes; empty while there is no leader. Changes in quick succession may be reported as one.
    */
   public Observation observe(String election, Consumer<Optional<KeyValue>> observer) {
-    return new Observation(calls, this, watches, election, observer).begin();
+    return new Observation(engine, this, watches, election, observer).begin();
   }
 }

@@ -1,6 +1,10 @@
 package dev.balsa.client;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.client.ExpiryLeasePool.SharedLease;
+import dev.balsa.client.engine.call.Reservation;
+import dev.balsa.client.engine.failure.Failure;
+import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
 import java.util.ArrayList;
@@ -17,7 +21,7 @@ import java.util.function.Function;
  *
  * @param <T> the type of the result
  */
-final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
+final class ExpiringWrite<T> implements Reservation.Holder {
 
   /** A key of the write, and its time to live. */
   record ExpiringKey(Bytes key, long ttlSeconds) {}
@@ -31,10 +35,10 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
    */
   private static final int WEIGHT = 32;
 
-  private final ClientRuntime calls;
+  private final Calls calls;
   private final ExpiryLeasePool pool;
   private final List<ExpiringKey> keys;
-  private final int bytes;
+  private final Reservation room;
   private final Function<List<Long>, Reply<T>> request;
   private final Context context = Context.current().fork();
   private final ReplyChain<T> chain = new ReplyChain<>();
@@ -46,11 +50,11 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
   private long extraSeconds;
 
   /**
-   * @param request gets the lease of each key, and must bypass the request queue, in which this
-   *     write holds a place until it has ended
+   * @param request gets the lease of each key, and must not wait for room, which this write holds
+   *     until it has ended
    */
   ExpiringWrite(
-      ClientRuntime calls,
+      Calls calls,
       ExpiryLeasePool pool,
       List<ExpiringKey> keys,
       int bytes,
@@ -58,36 +62,30 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
     this.calls = calls;
     this.pool = pool;
     this.keys = keys;
-    this.bytes = bytes;
+    room = new Reservation(bytes, WEIGHT, this);
     this.request = request;
   }
 
   Reply<T> begin() {
-    if (!calls.requestQueue().enter(this)) {
-      chain.fail(new RetryLaterException("too many queued requests", null));
-    }
+    calls.reserve(room);
     return chain.reply();
   }
 
   @Override
-  public int bytes() {
-    return bytes;
+  public void failed(Throwable cause) {
+    chain.abort(cause instanceof Failure refusal ? Failures.toException(refusal) : cause);
   }
 
   @Override
-  public long inFlightBytes() {
-    return Math.max(bytes, Math.min((long) WEIGHT * bytes, RequestQueue.MAX_IN_FLIGHT_BYTES / 8));
-  }
-
-  @Override
-  public void send(long sinceNanos) {
+  public void admitted(long sinceNanos) {
     inFlight.set(true);
     Recovery.whenDone(chain.reply(), (result, failure) -> leave(false), abort);
     guarded(() -> begin(sinceNanos));
   }
 
   private void begin(long sinceNanos) {
-    if (calls.nanoTime() - sinceNanos >= calls.settings().requestTimeout().toNanos()) {
+    if (calls.context().nanoTime() - sinceNanos
+        >= calls.context().settings().requestTimeout().toNanos()) {
       fail(new UnavailableException("request timed out; no server answered while it waited", null));
     } else {
       attempt();
@@ -95,7 +93,7 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
   }
 
   private void guarded(Runnable step) {
-    Recovery.guard(RequestQueue::runDelivery, step, abort); // the other writes have to go on
+    Recovery.guard(Deliveries::run, step, abort); // the other writes have to go on
   }
 
   private void attempt() {
@@ -103,7 +101,7 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
       return;
     }
     attempts++;
-    long beganNanos = calls.nanoTime();
+    long beganNanos = calls.context().nanoTime();
     List<SharedLease> leases = new ArrayList<>(keys.size());
     keys.forEach(each -> leases.add(pool.take(each.key(), each.ttlSeconds() + extraSeconds)));
     afterGrants(leases.stream().distinct().toList(), () -> sendWith(leases, beganNanos));
@@ -124,7 +122,8 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
     }
     if (notGranted != null) {
       leases.stream().filter(lease -> lease.failure() == null).forEach(pool::refused);
-      if (is(notGranted, Leases.EXISTS) && attempts < MAX_ATTEMPTS) { // the server's ID was taken
+      if (is(notGranted, ServerError.LEASE_EXIST)
+          && attempts < MAX_ATTEMPTS) { // the server's ID was taken
         attempt();
       } else {
         fail(withoutEffect(notGranted));
@@ -140,7 +139,7 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
                   leave(true);
                   chain.complete(result);
                 },
-                failure -> failed(leases, beganNanos, failure)));
+                failure -> refused(leases, beganNanos, failure)));
   }
 
   /** A grant with an unknown outcome has written no key. */
@@ -150,7 +149,7 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
         : grantFailure;
   }
 
-  private void failed(List<SharedLease> leases, long beganNanos, Throwable failure) {
+  private void refused(List<SharedLease> leases, long beganNanos, Throwable failure) {
     boolean shared = false;
     if (failure instanceof InvalidRequestException
         || failure instanceof NotAllowedException
@@ -159,14 +158,14 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
         shared |= pool.refused(lease);
       }
     }
-    boolean ended = is(failure, Leases.NOT_FOUND);
+    boolean ended = is(failure, ServerError.LEASE_NOT_FOUND);
     // A put needs the permission for the lease's other keys too, which may have been withdrawn.
     boolean forbidden = shared && failure instanceof NotAllowedException;
     if (ended || forbidden) {
       leases.forEach(pool::distrust);
     }
     if (ended ? attempts < MAX_ATTEMPTS : forbidden && attempts == 1) {
-      long tookSeconds = TimeUnit.NANOSECONDS.toSeconds(calls.nanoTime() - beganNanos);
+      long tookSeconds = TimeUnit.NANOSECONDS.toSeconds(calls.context().nanoTime() - beganNanos);
       extraSeconds = attempts > 1 ? tookSeconds : 0;
       attempt();
     } else {
@@ -174,8 +173,8 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
     }
   }
 
-  private static boolean is(Throwable failure, String message) {
-    return failure instanceof InvalidRequestException && message.equals(failure.getMessage());
+  private static boolean is(Throwable failure, ServerError error) {
+    return failure instanceof InvalidRequestException && error.is(failure);
   }
 
   private void fail(Throwable failure) {
@@ -186,7 +185,7 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
   /** Precedes the reply, whose callbacks may wait for requests that need this place. */
   private void leave(boolean responded) {
     if (inFlight.compareAndSet(true, false)) {
-      calls.requestQueue().leave(this, responded);
+      calls.release(room, responded);
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
+import dev.balsa.client.engine.connection.GrpcCalls;
 import dev.balsa.client.env.Recovery;
 import dev.balsa.client.env.ScheduleOffset;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class ExpiryLeasePool {
   /** The part of the slack that is left for a write's way to the server. */
   private static final long TRANSIT_MILLIS = 500;
 
-  private final ClientRuntime calls;
+  private final Calls calls;
   private final boolean claims;
 
   /** The leases that may take more keys, by their time to live in seconds. Guarded by this. */
@@ -93,7 +94,7 @@ final class ExpiryLeasePool {
   /**
    * @param claims whether a lease is used only once for each key, and so identifies that write
    */
-  ExpiryLeasePool(ClientRuntime calls, boolean claims) {
+  ExpiryLeasePool(Calls calls, boolean claims) {
     this.calls = calls;
     this.claims = claims;
   }
@@ -152,7 +153,7 @@ final class ExpiryLeasePool {
   }
 
   private SharedLease find(long ttlSeconds) {
-    long nanos = calls.environment().nanoTime();
+    long nanos = calls.context().environment().nanoTime();
     long millis = wallMillis();
     for (SharedLease each :
         open.subMap(ttlSeconds, false, longestLease(ttlSeconds), true).values()) {
@@ -166,7 +167,7 @@ final class ExpiryLeasePool {
   }
 
   private SharedLease add(long seconds) {
-    long nanos = calls.environment().nanoTime();
+    long nanos = calls.context().environment().nanoTime();
     long millis = wallMillis();
     open.values()
         .removeIf(
@@ -175,14 +176,15 @@ final class ExpiryLeasePool {
       open.pollFirstEntry();
     }
     SharedLease lease = new SharedLease(seconds, nanos, millis);
-    lease.fail = thrown -> granted(lease, null, Reply.failureOf(thrown));
+    lease.fail = thrown -> granted(lease, null, Failures.toException(thrown));
     open.put(seconds, lease);
     return lease;
   }
 
   /** A test that advances the servers' clock ages the leases, too. */
   private long wallMillis() {
-    return calls.environment().wallMillis() + ScheduleOffset.millisIn(calls.environment());
+    return calls.context().environment().wallMillis()
+        + ScheduleOffset.millisIn(calls.context().environment());
   }
 
   private void grant(SharedLease lease) {
@@ -190,7 +192,7 @@ final class ExpiryLeasePool {
   }
 
   private void request(SharedLease lease) {
-    Reply<Long> granted = ClientRuntime.detached(() -> Leases.grantPooled(calls, lease.seconds));
+    Reply<Long> granted = GrpcCalls.detached(() -> Leases.grantPooled(calls, lease.seconds));
     granted.markAwaited(); // callbacks may be blocked on the writes that wait for it
     Recovery.whenDone(granted, (id, failure) -> granted(lease, id, failure), lease.fail);
   }

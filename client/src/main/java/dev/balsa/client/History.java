@@ -3,6 +3,7 @@ package dev.balsa.client;
 import com.google.protobuf.Int64Value;
 import com.google.protobuf.Timestamp;
 import dev.balsa.api.HistoryMethods;
+import dev.balsa.client.engine.call.RetrySafety;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -20,9 +21,9 @@ import java.util.Optional;
  */
 public final class History {
 
-  private final ClientRuntime calls;
+  private final Calls calls;
 
-  History(ClientRuntime calls) {
+  History(Calls calls) {
     this.calls = calls;
   }
 

@@ -1,5 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
+import java.util.concurrent.CompletableFuture;
+
 /**
  * Limits how many replies in a row a thread gets already completed without waiting for one. A
  * callback on a completed reply runs at once, so a loop of callbacks that each send the next read
@@ -14,10 +17,10 @@ final class ImmediateReplies {
   @SuppressWarnings("ThreadLocalUsage") // one for each client
   private final ThreadLocal<int[]> inARow = ThreadLocal.withInitial(() -> new int[1]);
 
-  private final ClientRuntime calls;
+  private final ClientContext engine;
 
-  ImmediateReplies(ClientRuntime calls) {
-    this.calls = calls;
+  ImmediateReplies(ClientContext engine) {
+    this.engine = engine;
   }
 
   /** Counts a reply; false if it has to be {@linkplain #defer deferred} instead. */
@@ -31,15 +34,15 @@ final class ImmediateReplies {
    * Completes a reply on the callback executor. That may get to run before the caller has added its
    * callback, and then gives it a moment.
    */
-  void defer(int depth, Reply<?> reply, Runnable completion) {
-    calls.execute(
+  void defer(int depth, CompletableFuture<?> reply, Runnable completion) {
+    engine.execute(
         depth,
         reply,
         () -> {
           if (reply.getNumberOfDependents() > 0) {
             completion.run();
           } else {
-            calls.pause(GRACE_NANOS, () -> calls.execute(depth, reply, completion));
+            engine.pause(GRACE_NANOS, () -> engine.execute(depth, reply, completion));
           }
         });
   }

@@ -4,6 +4,12 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseKeepAliveRequest;
 import dev.balsa.api.LeaseKeepAliveResponse;
+import dev.balsa.client.engine.connection.Connection;
+import dev.balsa.client.engine.connection.FailoverClock;
+import dev.balsa.client.engine.connection.FailoverPolicy;
+import dev.balsa.client.engine.connection.GrpcCalls;
+import dev.balsa.client.engine.failure.RetryDecision;
+import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.env.Recovery;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -39,15 +45,13 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     this.renewer = renewer;
     this.connection = connection;
     this.token = token;
-    clock = renewer.calls.endpoints().clock();
-    opened = renewer.calls.restores().position();
+    clock = renewer.engine.endpoints().clock();
+    opened = renewer.engine.restores().position();
   }
 
   void open() {
     call = connection.newStream(LeaseGrpc.getLeaseKeepAliveMethod());
-    Metadata headers = new Metadata();
-    TokenCache.addToken(headers, token);
-    call.start(this, headers);
+    call.start(this, GrpcCalls.headers(token, false));
     call.request(1);
   }
 
@@ -62,7 +66,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
   /** Whether a response has been due for at least this long. */
   boolean isOverdue(long nanos) {
     Asked first = pending.peek();
-    return first != null && renewer.calls.nanoTime() - first.time().nanos() >= nanos;
+    return first != null && renewer.engine.nanoTime() - first.time().nanos() >= nanos;
   }
 
   void reportWait() {
@@ -100,7 +104,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
 
   void abandon(String reason) {
     ended = true;
-    StreamOpener.cancel(call, reason);
+    GrpcCalls.cancel(call, reason);
   }
 
   @Override
@@ -138,11 +142,13 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
   /** Renewals do not wait for the check, so that a lagging member costs no lease. */
   private void checkForRestore(LeaseKeepAliveResponse response) {
     if (checked.compareAndSet(false, true)) {
-      ByteString anyKey = renewer.calls.settings().namespace().plus("/").toByteString();
-      RestoreDetector restores = renewer.calls.restores();
+      ByteString anyKey = renewer.engine.settings().anyKey();
+      RestoreDetector restores = renewer.engine.restores();
       var verified = restores.verify(connection.endpoint(), opened, response.getHeader(), anyKey);
       for (Lease each : renewer.allLeases()) {
-        verified = verified.thenCompose(done -> restores.verifyKeys(connection.endpoint(), each));
+        verified =
+            verified.thenCompose(
+                done -> new ReturnedKeys(restores, connection.endpoint(), each).verify());
       }
       var unused = verified.whenComplete((done, failure) -> checked.set(failure == null));
     }

@@ -1,7 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
-import dev.balsa.client.RestoreDetector.Position;
+import dev.balsa.client.engine.restore.RestoreDetector.Position;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +24,12 @@ final class KeyClaims {
   /** If the client dies before it has detached a lasting key, the key stays all the same. */
   private static final Duration LASTING = Duration.ofDays(36_500);
 
-  private final ClientRuntime calls;
+  private final Calls calls;
   private final Kv kv;
   private final Watches watches;
   private final ExpiryLeasePool leases;
 
-  KeyClaims(ClientRuntime calls, Kv kv, Watches watches) {
+  KeyClaims(Calls calls, Kv kv, Watches watches) {
     this.calls = calls;
     this.kv = kv;
     this.watches = watches;
@@ -120,7 +121,7 @@ final class KeyClaims {
         () -> Leases.revoke(calls, lease),
         revoked -> done.run(),
         failure -> {
-          if (Leases.NOT_FOUND.equals(failure.getMessage())) {
+          if (ServerError.LEASE_NOT_FOUND.is(failure)) {
             done.run();
           } else {
             chain.fail(unknown(failure));
@@ -145,7 +146,7 @@ final class KeyClaims {
     Txn create =
         Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0))
             .then(Put.of(key, value).withLease(lease));
-    Position before = calls.restores().position();
+    Position before = calls.context().position();
     ReplyChain<Boolean> chain = new ReplyChain<>();
     chain.step(
         () -> commit.apply(create),
@@ -175,7 +176,7 @@ final class KeyClaims {
           Optional<KeyValue> found = result.succeeded() ? Optional.empty() : result.get(0).first();
           if (found.isEmpty() || found.get().lease() == lease) {
             chain.complete(true);
-          } else if (calls.restores().epoch() != before.epoch()) { // revisions prove nothing then
+          } else if (calls.context().epoch() != before.epoch()) { // revisions prove nothing then
             chain.fail(
                 new OutcomeUnknownException(
                     "a response was lost, and the cluster was restored or replaced", null));
@@ -227,11 +228,15 @@ final class KeyClaims {
     // On a callback thread, because the caller's callbacks may block.
     Recovery.whenDone(
         answer,
-        (result, failure) -> calls.execute(1, had, report),
-        thrown -> calls.execute(1, had, report));
-    calls.pause(
-        calls.settings().requestTimeout().toNanos(),
-        () -> fail.accept(new UnavailableException("no server sent the history of the key", null)));
+        (result, failure) -> calls.context().execute(1, had, report),
+        thrown -> calls.context().execute(1, had, report));
+    calls
+        .context()
+        .pause(
+            calls.context().settings().requestTimeout().toNanos(),
+            () ->
+                fail.accept(
+                    new UnavailableException("no server sent the history of the key", null)));
     watches.start(watcher);
     return had;
   }

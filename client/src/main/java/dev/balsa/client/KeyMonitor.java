@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.connection.GrpcCalls;
 import dev.balsa.client.env.Recovery;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -45,7 +46,7 @@ final class KeyMonitor {
   }
 
   private void read(Run run) {
-    Reply<GetResult> reading = ClientRuntime.detached(() -> kv.get(Get.key(key)));
+    Reply<GetResult> reading = GrpcCalls.detached(() -> kv.get(Get.key(key)));
     reading.markAwaited();
     Recovery.whenDone(reading, run::found, run.stop);
   }

@@ -4,6 +4,7 @@ import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
+import dev.balsa.client.engine.call.RetrySafety;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,14 +35,14 @@ public final class Kv {
 
   private static final int PAGE_SIZE = 500;
 
-  private final ClientRuntime calls;
+  private final Calls calls;
   private final KeyPrefix keys;
   private final ProtoConverter wire;
   private final ExpiryLeasePool expiring;
   private final KeyClaims claims;
   private final CounterBatches counters;
 
-  Kv(ClientRuntime calls, KeyPrefix keys, Watches watches) {
+  Kv(Calls calls, KeyPrefix keys, Watches watches) {
     this.calls = calls;
     this.keys = keys;
     wire = new ProtoConverter(keys);
@@ -227,13 +228,13 @@ public final class Kv {
             leases -> commitAtOnce(txn.expiringWith(leases.iterator())));
   }
 
-  /** Like {@link #commit} without times to live, but bypasses the request queue. */
+  /** Like {@link #commit} without times to live, but does not wait for room in the queue. */
   Reply<TxnResult> commitAtOnce(Txn txn) {
     return calls.unary(
         KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, discarded -> {});
   }
 
-  /** Like {@link #commit}; see {@link ClientRuntime#unaryInline}. */
+  /** Like {@link #commit}; see {@link Calls#unaryInline}. */
   Reply<TxnResult> commitInline(Txn txn) {
     return calls.unaryInline(KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result);
   }

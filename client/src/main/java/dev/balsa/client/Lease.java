@@ -1,5 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.api.ServerError;
+import dev.balsa.client.engine.restore.RestoreDetector;
+import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
@@ -70,9 +73,9 @@ public final class Lease implements AutoCloseable {
     this.renewer = renewer;
     this.id = id;
     this.ttlSeconds = ttlSeconds;
-    epoch = renewer.calls.restores().epoch();
+    epoch = renewer.engine.epoch();
     queueKeys = new LeaseQueueKeys(granted);
-    clocks = renewer.calls.environment();
+    clocks = renewer.engine.environment();
   }
 
   /** This lease's keys in the queues for locks and elections. */
@@ -226,7 +229,7 @@ public final class Lease implements AutoCloseable {
     if (!granted.isCompletedExceptionally()) {
       granted.join().detach();
     }
-    done.completeExceptionally(Reply.failureOf(reason));
+    done.completeExceptionally(Failures.toException(reason));
   }
 
   /** Revokes the lease, which deletes its keys. Succeeds if the lease no longer exists. */
@@ -237,8 +240,7 @@ public final class Lease implements AutoCloseable {
         leases.revoke(id),
         (header, failure) -> {
           boolean gone =
-              failure instanceof InvalidRequestException
-                  || (failure != null && Leases.NOT_FOUND.equals(failure.getMessage()));
+              failure instanceof InvalidRequestException || ServerError.LEASE_NOT_FOUND.is(failure);
           revoked.settle(null, gone ? null : failure);
         },
         revoked::completeExceptionally);
@@ -387,7 +389,7 @@ public final class Lease implements AutoCloseable {
       wakeNanos = endNanos - nextNanos < 0 ? endNanos : nextNanos;
     }
     ClientTimer.Alarm obsolete = alarm;
-    alarm = renewer.calls.timer().after(Math.max(0, wakeNanos - clocks.nanoTime()), this::step);
+    alarm = renewer.engine.timer().after(Math.max(0, wakeNanos - clocks.nanoTime()), this::step);
     if (obsolete != null) {
       obsolete.cancel();
     }

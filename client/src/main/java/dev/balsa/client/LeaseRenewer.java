@@ -1,6 +1,14 @@
 package dev.balsa.client;
 
-import dev.balsa.client.RetryDecision.Advice;
+import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.StreamOpener;
+import dev.balsa.client.engine.connection.Connection;
+import dev.balsa.client.engine.failure.Failure;
+import dev.balsa.client.engine.failure.RetryDecision;
+import dev.balsa.client.engine.failure.RetryDecision.Advice;
+import dev.balsa.client.engine.restore.RestoreDetector;
+import dev.balsa.client.engine.settings.Backoff;
+import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,13 +45,13 @@ final class LeaseRenewer extends StreamOpener {
 
   private volatile Timestamp lastClockCheck;
 
-  LeaseRenewer(ClientRuntime calls) {
-    super(calls, new Backoff(Duration.ofMillis(50), Duration.ofMillis(500)));
-    lastReading = new AtomicReference<>(Timestamp.first(calls.environment()));
+  LeaseRenewer(StreamContext engine) {
+    super(engine, new Backoff(Duration.ofMillis(50), Duration.ofMillis(500)));
+    lastReading = new AtomicReference<>(Timestamp.first(engine.environment()));
   }
 
   Timestamp now() {
-    return lastReading.updateAndGet(last -> last.next(calls.environment()));
+    return lastReading.updateAndGet(last -> last.next(engine.environment()));
   }
 
   /** Sends a request for a lease, and checks the clocks for as long as it is under way. */
@@ -89,7 +97,7 @@ final class LeaseRenewer extends StreamOpener {
   private void startClockCheck() {
     if (!closed && clockCheck == null) {
       lastClockCheck = now();
-      clockCheck = calls.timer().every(CLOCK_CHECK_NANOS, this::checkClocks);
+      clockCheck = engine.timer().every(CLOCK_CHECK_NANOS, this::checkClocks);
     }
   }
 
@@ -183,28 +191,29 @@ final class LeaseRenewer extends StreamOpener {
   }
 
   @Override
-  boolean needsStream() {
+  protected boolean needsStream() {
     return !closed && !leases.isEmpty() && stream == null;
   }
 
   @Override
-  void discardStreams(BalsaException cause) {
+  protected void discardStreams(Failure failure) {
+    BalsaException cause = Failures.toException(failure);
     lastFailure = cause;
     abandonStream(cause.getMessage());
   }
 
   @Override
-  String token() {
-    return calls.tokens().currentOrSuspect();
+  protected String token() {
+    return engine.tokens().currentOrSuspect();
   }
 
   @Override
-  Connection select(Connection avoid) {
-    return calls.endpoints().pick(avoid);
+  protected Connection select(Connection avoid) {
+    return engine.endpoints().pick(avoid);
   }
 
   @Override
-  void open(Connection connection, String token) {
+  protected void open(Connection connection, String token) {
     stream = new KeepAliveStream(this, connection, token);
     stream.open();
     for (Lease each : new ArrayList<>(leases)) {
@@ -228,11 +237,11 @@ final class LeaseRenewer extends StreamOpener {
     }
     stream = null;
     failedOn(ended.connection());
-    lastFailure = decision.failure();
-    if (decision.advice() == Advice.LOGIN_ERRORS && calls.tokens().canLogIn()) {
-      calls.tokens().refused(ended.token());
-    } else if (decision.failure() instanceof NotAllowedException && offender != null) {
-      offender.lose("permission to renew it was denied", decision.failure());
+    lastFailure = Failures.toException(decision.failure());
+    if (decision.advice() == Advice.LOG_IN && engine.tokens().canLogIn()) {
+      engine.tokens().refused(ended.token());
+    } else if (lastFailure instanceof NotAllowedException && offender != null) {
+      offender.lose("permission to renew it was denied", lastFailure);
     } else {
       ended.connection().health().doubt();
     }
@@ -249,7 +258,8 @@ final class LeaseRenewer extends StreamOpener {
       earlier = leases.stream().filter(each -> each.epoch() < restore.epoch()).toList();
       abandonStream("the cluster was restored");
     }
-    earlier.forEach(each -> each.lose(restore.reason().getMessage(), restore.reason()));
+    BalsaException reason = new ClusterRestoredException(restore.reason(), null);
+    earlier.forEach(each -> each.lose(restore.reason(), reason));
   }
 
   void close() {

@@ -9,6 +9,7 @@ import dev.balsa.api.LeaseStatus;
 import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.LeaseTimeToLiveResponse;
 import dev.balsa.api.WireExtension;
+import dev.balsa.client.engine.call.RetrySafety;
 import java.time.Duration;
 import java.util.List;
 
@@ -26,18 +27,12 @@ import java.util.List;
  */
 public final class Leases {
 
-  /** The servers' refusal of a request that names a lease which has ended. */
-  static final String NOT_FOUND = "etcdserver: requested lease not found";
-
-  /** The servers' refusal of a grant whose ID is in use. */
-  static final String EXISTS = "etcdserver: lease already exists";
-
-  private final ClientRuntime calls;
+  private final Calls calls;
   private final KeyPrefix keys;
   private final Kv kv;
   private final LeaseRenewer renewer;
 
-  Leases(ClientRuntime calls, KeyPrefix keys, Kv kv, LeaseRenewer renewer) {
+  Leases(Calls calls, KeyPrefix keys, Kv kv, LeaseRenewer renewer) {
     this.calls = calls;
     this.keys = keys;
     this.kv = kv;
@@ -71,7 +66,7 @@ public final class Leases {
   }
 
   /** Grants a lease of an {@link ExpiryLeasePool}, bypassing the request queue. */
-  static Reply<Long> grantPooled(ClientRuntime calls, long ttlSeconds) {
+  static Reply<Long> grantPooled(Calls calls, long ttlSeconds) {
     LeaseGrantRequest.Builder request = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds);
     WireExtension.POOLED_LEASE.set(request, 1);
     return calls.unary(
@@ -82,7 +77,7 @@ public final class Leases {
         unclaimed -> {}); // it expires
   }
 
-  static Reply<Long> grantUnattended(ClientRuntime calls, Duration ttl) {
+  static Reply<Long> grantUnattended(Calls calls, Duration ttl) {
     return calls.unary(
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).build(),
@@ -124,7 +119,7 @@ public final class Leases {
     return revoke(calls, id);
   }
 
-  static Reply<Header> revoke(ClientRuntime calls, long id) {
+  static Reply<Header> revoke(Calls calls, long id) {
     return calls.unary(
         LeaseGrpc.getLeaseRevokeMethod(),
         LeaseRevokeRequest.newBuilder().setID(id).build(),

@@ -1,6 +1,9 @@
 package dev.balsa.client;
 
 import dev.balsa.client.LocalChannelFactory.Outage;
+import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.failure.Failure;
+import dev.balsa.client.engine.threads.ClientTimer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -14,7 +17,7 @@ final class LocalFailover {
   private static final long SYNC_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LocalChannelFactory local;
-  private final ClientRuntime calls;
+  private final StreamContext engine;
   private final WatchStreamPool watches;
   private final MemberSync members;
   private final Runnable listener = this::update;
@@ -34,16 +37,19 @@ final class LocalFailover {
   private volatile boolean updateUnfinished;
 
   LocalFailover(
-      LocalChannelFactory local, ClientRuntime calls, WatchStreamPool watches, MemberSync members) {
+      LocalChannelFactory local,
+      StreamContext engine,
+      WatchStreamPool watches,
+      MemberSync members) {
     this.local = local;
-    this.calls = calls;
+    this.engine = engine;
     this.watches = watches;
     this.members = members;
   }
 
   void begin() {
     local.addListener(listener);
-    ClientTimer.Alarm ignored = calls.timer().every(SYNC_NANOS, this::tick);
+    ClientTimer.Alarm ignored = engine.timer().every(SYNC_NANOS, this::tick);
     update();
   }
 
@@ -75,10 +81,10 @@ final class LocalFailover {
     boolean finished = false;
     try {
       move();
-      UnavailableException outage = calls.permanentOutage();
+      Failure outage = engine.permanentOutage();
       if (outage != null) {
-        watches.endAll(outage);
-        calls.endpoints().wakeAll();
+        watches.endAll(Failures.toException(outage));
+        engine.endpoints().wakeAll();
       }
       finished = true;
     } finally {
@@ -93,14 +99,14 @@ final class LocalFailover {
     Use wanted = fallback.isEmpty() ? Use.LOCAL : Use.OTHERS;
     if (use != wanted && !closed) {
       use = Use.UNKNOWN;
-      calls.endpoints().replace(fallback.isEmpty() ? calls.settings().endpoints() : fallback);
+      engine.endpoints().replace(fallback.isEmpty() ? engine.settings().endpoints() : fallback);
       use = wanted;
     }
   }
 
   private synchronized void synced(List<String> urls) {
     if (use == Use.OTHERS) {
-      calls.endpoints().replace(urls);
+      engine.endpoints().replace(urls);
     }
   }
 

@@ -11,6 +11,8 @@ import dev.balsa.api.MoveLeaderRequest;
 import dev.balsa.api.SnapshotRequest;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
+import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.call.RetrySafety;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -35,9 +37,11 @@ public final class Maintenance {
 
   private static final Duration LONG = Duration.ofMinutes(10);
 
-  private final ClientRuntime calls;
+  private final Calls calls;
+  private final StreamContext streams;
 
-  Maintenance(ClientRuntime calls) {
+  Maintenance(Calls calls, StreamContext streams) {
+    this.streams = streams;
     this.calls = calls;
   }
 
@@ -86,7 +90,7 @@ public final class Maintenance {
         StatusRequest.getDefaultInstance(),
         RetrySafety.READ,
         Maintenance::status,
-        calls.settings().requestTimeout());
+        calls.context().settings().requestTimeout());
   }
 
   private static MemberStatus status(StatusResponse response) {
@@ -173,7 +177,7 @@ public final class Maintenance {
         MoveLeaderRequest.newBuilder().setTargetID(memberId).build(),
         RetrySafety.ONCE,
         response -> null,
-        calls.settings().requestTimeout());
+        calls.context().settings().requestTimeout());
   }
 
   /**
@@ -195,6 +199,6 @@ public final class Maintenance {
    *     measures a large store, it receives a growing lower bound every few seconds.
    */
   public Reply<Long> snapshot(OutputStream out, LongConsumer onSize) {
-    return new SnapshotDownload(calls, out, onSize).begin(SnapshotRequest.getDefaultInstance());
+    return new SnapshotDownload(streams, out, onSize).begin(SnapshotRequest.getDefaultInstance());
   }
 }

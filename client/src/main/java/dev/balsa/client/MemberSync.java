@@ -1,19 +1,21 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.threads.ClientTimer;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Keeps the client's endpoints in sync with the members' client URLs. */
-record MemberSync(ClientRuntime calls, Cluster cluster) {
+record MemberSync(StreamContext engine, Cluster cluster) {
 
   void begin() {
-    if (!calls.settings().syncInterval().isZero()) {
+    if (!engine.settings().syncInterval().isZero()) {
       ClientTimer.Alarm ignored =
-          calls
+          engine
               .timer()
               .every(
-                  calls.settings().syncInterval().toNanos(),
-                  () -> syncQuietly(calls.endpoints()::replace));
+                  engine.settings().syncInterval().toNanos(),
+                  () -> syncQuietly(engine.endpoints()::replace));
     }
   }
 
@@ -37,7 +39,7 @@ record MemberSync(ClientRuntime calls, Cluster cluster) {
    * result is ignored.
    */
   Reply<List<String>> sync() {
-    return sync(calls.endpoints()::replace);
+    return sync(engine.endpoints()::replace);
   }
 
   private Reply<List<String>> sync(Consumer<List<String>> replace) {

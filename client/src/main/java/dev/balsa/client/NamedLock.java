@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NamedLock {
 
-  private final ClientRuntime calls;
+  private final ClientContext engine;
   private final QueueWatches queues;
   private final SessionPool sessions;
   private final ThreadLocks threads;
@@ -30,14 +31,14 @@ public final class NamedLock {
   private final Bytes value;
 
   NamedLock(
-      ClientRuntime calls,
+      ClientContext engine,
       QueueWatches queues,
       SessionPool sessions,
       ThreadLocks threads,
       String name,
       QueuePolicy policy,
       Bytes value) {
-    this.calls = calls;
+    this.engine = engine;
     this.queues = queues;
     this.sessions = sessions;
     this.threads = threads;
@@ -78,7 +79,7 @@ public final class NamedLock {
 
   private <T> Reply<T> acquire(Duration ttl, WaitLimit limit, Function<HeldLock, T> result) {
     return new SessionAcquisition<>(
-            calls, () -> sessions.open(ttl, false), lease -> ticket(lease, false), limit, result)
+            engine, () -> sessions.open(ttl, false), lease -> ticket(lease, false), limit, result)
         .begin()
         .acquired();
   }
@@ -89,7 +90,7 @@ public final class NamedLock {
    */
   SessionAcquisition<HeldLock> acquireInSharedSession(Duration ttl, WaitLimit limit) {
     return new SessionAcquisition<HeldLock>(
-            calls,
+            engine,
             () -> sessions.open(ttl, true),
             lease -> ticket(lease, true),
             limit,
@@ -113,7 +114,7 @@ public final class NamedLock {
    * @param ttl how long the lock stays held after its owner died
    */
   public Reply<Optional<HeldLock>> tryAcquire(Duration ttl, Duration timeout) {
-    return acquire(ttl, WaitLimit.of(timeout, calls), Optional::ofNullable);
+    return acquire(ttl, WaitLimit.of(timeout, engine), Optional::ofNullable);
   }
 
   /**
@@ -122,7 +123,7 @@ public final class NamedLock {
    * requests for that take longer.
    */
   public Reply<Optional<HeldLock>> tryAcquire(Lease lease, Duration timeout) {
-    return tryAcquire(lease, WaitLimit.of(timeout, calls));
+    return tryAcquire(lease, WaitLimit.of(timeout, engine));
   }
 
   Reply<Optional<HeldLock>> tryAcquire(Lease lease, WaitLimit limit) {

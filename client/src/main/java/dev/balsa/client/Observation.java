@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +15,7 @@ public final class Observation implements AutoCloseable, WatchListener {
 
   private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final ClientRuntime calls;
+  private final ClientContext engine;
   private final Elections elections;
   private final Watches watches;
   private final String election;
@@ -31,12 +32,12 @@ public final class Observation implements AutoCloseable, WatchListener {
   private volatile boolean closed;
 
   Observation(
-      ClientRuntime calls,
+      ClientContext engine,
       Elections elections,
       Watches watches,
       String election,
       Consumer<Optional<KeyValue>> observer) {
-    this.calls = calls;
+    this.engine = engine;
     this.elections = elections;
     this.watches = watches;
     this.election = election;
@@ -70,7 +71,7 @@ public final class Observation implements AutoCloseable, WatchListener {
     if (thrown instanceof ClientClosedException) {
       end(thrown);
     } else {
-      calls.pause(RETRY_DELAY_NANOS, this::restart);
+      engine.pause(RETRY_DELAY_NANOS, this::restart);
       Recovery.log(Observation.class, "failed to watch an election; will retry", thrown);
     }
   }
@@ -135,12 +136,12 @@ public final class Observation implements AutoCloseable, WatchListener {
     synchronized (this) {
       refreshing = false;
     }
-    calls.pause(RETRY_DELAY_NANOS, this::refresh);
+    engine.pause(RETRY_DELAY_NANOS, this::refresh);
     Recovery.log(Observation.class, "failed to read the leader; will retry", thrown);
   }
 
   private void seen(Optional<KeyValue> leader, Throwable failure) {
-    if (failure != null && !calls.isTemporary(Reply.reason(failure))) {
+    if (failure != null && !Failures.isTemporary(Reply.reason(failure), engine)) {
       end(Reply.reason(failure));
       close();
       return;
@@ -160,7 +161,7 @@ public final class Observation implements AutoCloseable, WatchListener {
       refreshAgain = false;
     }
     if (failure != null) {
-      calls.pause(RETRY_DELAY_NANOS, this::refresh);
+      engine.pause(RETRY_DELAY_NANOS, this::refresh);
     } else if (again) {
       refresh();
     }

@@ -1,6 +1,6 @@
 package dev.balsa.client;
 
-import dev.balsa.api.NoEffectTrailer;
+import dev.balsa.api.ServerError;
 import dev.balsa.client.env.Recovery;
 import java.util.List;
 import java.util.function.Consumer;
@@ -113,7 +113,7 @@ final class QueueEntry {
   }
 
   private Bytes randomKey() {
-    return keyWith(queues.calls.environment().uniqueNumber());
+    return keyWith(queues.engine.environment().uniqueNumber());
   }
 
   private Reply<TxnResult> commit(Txn txn) {
@@ -193,7 +193,7 @@ final class QueueEntry {
             } else if (QueueKeys.isRevisionGone(failure)) {
               next.accept(new GetResult(found.header(), List.of(), true, found.count()));
             } else {
-              joined.completeExceptionally(Reply.failureOf(failure));
+              joined.completeExceptionally(Failures.toException(failure));
             }
           },
           onThrow);
@@ -232,7 +232,7 @@ final class QueueEntry {
 
     private void answered(TxnResult result, Compare free) {
       KeyValue existing = result.succeeded() ? null : result.get(0).first().orElse(null);
-      if (lease.epoch() != queues.calls.restores().epoch()) {
+      if (lease.epoch() != queues.engine.epoch()) {
         mayAppear = true;
         String text = "the cluster was restored from a backup or replaced";
         joined.completeExceptionally(
@@ -256,8 +256,7 @@ final class QueueEntry {
     }
 
     private void failed(Throwable failure, Compare free) {
-      if (failure instanceof BalsaException
-          && NoEffectTrailer.NO_SPACE.equals(failure.getMessage())) {
+      if (failure instanceof BalsaException && ServerError.NO_SPACE.is(failure)) {
         mayExist = failure instanceof OutcomeUnknownException; // then the key will be removed
         joined.completeExceptionally(new RetryLaterException(failure.getMessage(), failure));
       } else if (failure instanceof OutcomeUnknownException && !mayAppear) {
@@ -265,7 +264,7 @@ final class QueueEntry {
         put(free);
       } else if (!(failure instanceof BalsaException)) {
         aborted(failure);
-      } else if (Leases.NOT_FOUND.equals(failure.getMessage())) {
+      } else if (ServerError.LEASE_NOT_FOUND.is(failure)) {
         // The server may know of the loss before the client reports it.
         joined.completeExceptionally(new LeaseLostException(failure.getMessage(), failure));
       } else {
@@ -277,7 +276,7 @@ final class QueueEntry {
       if (!joined.isDone()) {
         mayAppear = true;
       }
-      joined.completeExceptionally(Reply.failureOf(thrown));
+      joined.completeExceptionally(Failures.toException(thrown));
     }
   }
 
@@ -292,7 +291,7 @@ final class QueueEntry {
         failure -> {
           removed(failure != null);
           over.complete(null); // first, because the caller's callback may wait for its next attempt
-          attempt.settle(null, failure == null ? null : Reply.failureOf(failure));
+          attempt.settle(null, failure == null ? null : Failures.toException(failure));
         };
     Reply<GetResult> request;
     synchronized (this) {

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.client.Get.SortBy;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -123,8 +124,7 @@ final class QueueKeys {
   /** Whether a compaction or a restore has removed the revision of an earlier response. */
   static boolean isRevisionGone(Throwable failure) {
     Throwable reason = Reply.reason(failure);
-    return reason instanceof CompactedException
-        || "etcdserver: mvcc: required revision is a future revision".equals(reason.getMessage());
+    return reason instanceof CompactedException || ServerError.FUTURE_REV.is(reason);
   }
 
   /** Whether a read of keys alone proves that its server does not omit leases. */

@@ -1,5 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.engine.threads.CallbackExecutor;
+import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.Recovery;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +21,7 @@ import java.util.function.Function;
  */
 final class QueueTicket implements QueueWatches.Monitored {
 
-  private final ClientRuntime calls;
+  private final ClientContext engine;
   private final QueueWatches queues;
   private final Bytes prefix;
   private final Lease lease;
@@ -55,7 +58,7 @@ final class QueueTicket implements QueueWatches.Monitored {
       QueuePolicy policy,
       Bytes value,
       boolean inline) {
-    calls = queues.calls;
+    engine = queues.engine;
     this.queues = queues;
     this.lease = lease;
     this.policy = policy;
@@ -122,7 +125,7 @@ final class QueueTicket implements QueueWatches.Monitored {
           if (!acquired.isDone() || acquired.isCompletedExceptionally() || !isGranted()) {
             leaveQuietly();
           }
-          acquired.completeExceptionally(Reply.failureOf(reason));
+          acquired.completeExceptionally(Failures.toException(reason));
         };
     Recovery.whenDone(acquired, (any, failure) -> withdraw(), thrown -> withdraw());
     Recovery.whenDone(
@@ -131,7 +134,7 @@ final class QueueTicket implements QueueWatches.Monitored {
           if (granted == null) { // first, so that the caller's next attempt waits for the removal
             leaveQuietly();
           }
-          if (limit.reported(failure, calls.nanoTime()) != null) {
+          if (limit.reported(failure, engine.nanoTime()) != null) {
             acquired.completeExceptionally(failure);
           } else if (!acquired.complete(result.apply(granted))) {
             leaveQuietly();
@@ -194,7 +197,7 @@ final class QueueTicket implements QueueWatches.Monitored {
             fail(failure);
           } else if (queue != null) {
             decide(queue);
-          } else if (onlyIfFree && limit.leftNanos(calls.nanoTime()) > limit.nanos() / 2) {
+          } else if (onlyIfFree && limit.leftNanos(engine.nanoTime()) > limit.nanos() / 2) {
             join(false); // another request that takes as long leaves time to wait
           } else {
             withdraw();
@@ -236,12 +239,12 @@ final class QueueTicket implements QueueWatches.Monitored {
 
   private void await(GetResult queue) {
     if (!limit.isForever()) {
-      long leftNanos = limit.leftNanos(calls.nanoTime());
+      long leftNanos = limit.leftNanos(engine.nanoTime());
       if (leftNanos <= 0) {
         withdraw();
         return;
       }
-      timeout = calls.timer().after(leftNanos, () -> dispatch(this::withdraw));
+      timeout = engine.timer().after(leftNanos, () -> dispatch(this::withdraw));
     }
     watch = queues.add(this, prefix, policy, queue);
     if (turn.isDone()) {
@@ -282,12 +285,12 @@ final class QueueTicket implements QueueWatches.Monitored {
     if (inline) {
       outcome.run();
     } else { // at least 1, because blocked callbacks may be waiting for this one
-      calls.execute(Math.max(1, Math.max(depth, CallbackExecutor.depthHere())), turn, outcome);
+      engine.execute(Math.max(1, Math.max(depth, CallbackExecutor.depthHere())), turn, outcome);
     }
   }
 
   LeaseLostException keyDeleted() {
-    boolean restored = lease.epoch() != calls.restores().epoch(); // the lease may not know yet
+    boolean restored = lease.epoch() != engine.epoch(); // the lease may not know yet
     String text = "the cluster was restored from a backup or replaced";
     return new LeaseLostException(
         "key " + key() + " was deleted",
@@ -295,7 +298,7 @@ final class QueueTicket implements QueueWatches.Monitored {
   }
 
   private void fail(Throwable reason) {
-    turn.completeExceptionally(Reply.failureOf(reason));
+    turn.completeExceptionally(Failures.toException(reason));
   }
 
   /**
@@ -375,7 +378,7 @@ final class QueueTicket implements QueueWatches.Monitored {
   private void keyLost(LeaseLostException reason) {
     loss = reason;
     over = true;
-    calls.execute(1, lost, () -> lost.complete(reason));
+    engine.execute(1, lost, () -> lost.complete(reason));
     leaveQuietly(); // an owner that has lost its lock may never release it
   }
 

@@ -1,5 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.engine.connection.GrpcCalls;
+import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.Recovery;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +31,7 @@ final class QueueWatch implements WatchListener {
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private final ClientRuntime calls;
+  private final ClientContext engine;
   private final Kv kv;
   private final Watches watches;
   private final Bytes prefix;
@@ -52,13 +55,13 @@ final class QueueWatch implements WatchListener {
    * @param unregister runs once, before {@link #add} begins to refuse tickets
    */
   QueueWatch(
-      ClientRuntime calls,
+      ClientContext engine,
       Kv kv,
       Watches watches,
       Bytes prefix,
       QueuePolicy policy,
       Runnable unregister) {
-    this.calls = calls;
+    this.engine = engine;
     this.kv = kv;
     this.watches = watches;
     this.prefix = prefix;
@@ -113,12 +116,12 @@ final class QueueWatch implements WatchListener {
     }
     long contactLosses = watches.contactLosses();
     Recovery.whenDone(
-        ClientRuntime.detached(() -> QueueKeys.all(kv, prefix, anyKey(), policy.reader())),
+        GrpcCalls.detached(() -> QueueKeys.all(kv, prefix, anyKey(), policy.reader())),
         (found, failure) -> {
           if (failure == null) {
             follow(found, contactLosses);
-          } else if (calls.isTemporary(failure)) {
-            calls.pause(RETRY_NANOS, () -> Recovery.guard(QueueWatch::load, this, fail));
+          } else if (Failures.isTemporary(failure, engine)) {
+            engine.pause(RETRY_NANOS, () -> Recovery.guard(QueueWatch::load, this, fail));
           } else {
             fail(failure);
           }
@@ -242,7 +245,7 @@ final class QueueWatch implements WatchListener {
       lingering = true;
       added = ticketsAdded;
     }
-    ClientTimer.Alarm ignored = calls.timer().after(LINGER_NANOS, () -> closeIfUnusedSince(added));
+    ClientTimer.Alarm ignored = engine.timer().after(LINGER_NANOS, () -> closeIfUnusedSince(added));
   }
 
   private void closeIfUnusedSince(long added) {

@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.engine.threads.ClientTimer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +16,7 @@ final class QueueWatches {
 
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  final ClientRuntime calls;
+  final ClientContext engine;
   final Kv kv;
   final Watches watches;
   private final Set<Monitored> monitored;
@@ -27,18 +29,18 @@ final class QueueWatches {
     boolean check();
   }
 
-  QueueWatches(ClientRuntime calls, Kv kv, Watches watches) {
-    this.calls = calls;
+  QueueWatches(ClientContext engine, Kv kv, Watches watches) {
+    this.engine = engine;
     this.kv = kv;
     this.watches = watches;
-    monitored = calls.environment().newConcurrentSet();
+    monitored = engine.environment().newConcurrentSet();
     ClientTimer.Alarm ignored =
-        calls.timer().every(CHECK_NANOS, () -> monitored.removeIf(each -> !each.check()));
+        engine.timer().every(CHECK_NANOS, () -> monitored.removeIf(each -> !each.check()));
   }
 
   /** See {@link LeaseQueueKeys#noteDeleted}. */
   void noteDeleted(Lease lease, Bytes key, long createdUpTo) {
-    lease.queueKeys().noteDeleted(calls.settings().namespace().plus(key), createdUpTo);
+    lease.queueKeys().noteDeleted(Bytes.from(engine.settings().namespace()).plus(key), createdUpTo);
   }
 
   void monitor(Monitored key) {
@@ -61,7 +63,7 @@ final class QueueWatches {
       QueueWatch watch =
           byQueue.computeIfAbsent(
               id,
-              any -> new QueueWatch(calls, kv, watches, prefix, policy, () -> byQueue.remove(id)));
+              any -> new QueueWatch(engine, kv, watches, prefix, policy, () -> byQueue.remove(id)));
       if (watch.add(ticket, seen)) {
         return watch;
       }

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.call.RetrySafety;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.function.Function;
@@ -17,9 +18,9 @@ import java.util.function.Function;
  */
 public final class RawCalls {
 
-  private final ClientRuntime calls;
+  private final Calls calls;
 
-  RawCalls(ClientRuntime calls) {
+  RawCalls(Calls calls) {
     this.calls = calls;
   }
 

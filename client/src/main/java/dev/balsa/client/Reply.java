@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.Recovery;
 import dev.balsa.client.env.Waits;
 import java.time.Duration;
@@ -60,13 +61,6 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
         : failure;
   }
 
-  /** Returns the failure for an operation without effect, one of whose steps has thrown. */
-  static RuntimeException failureOf(Throwable thrown) {
-    return thrown instanceof RuntimeException unchecked
-        ? unchecked
-        : new UnavailableException("the client failed: " + thrown, thrown);
-  }
-
   /** Sets the action to run when the caller cancels; call it before the reply is handed out. */
   void onCancel(Runnable action) {
     onCancel = action;
@@ -96,9 +90,9 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     awaited = true;
   }
 
-  /** Whether a thread has begun to wait for this reply. */
-  boolean isAwaited() {
-    return awaited;
+  /** Whether a future is a reply for which a thread has begun to wait. */
+  static boolean isAwaited(CompletableFuture<?> future) {
+    return future instanceof Reply<?> reply && reply.awaited;
   }
 
   /** Lets a thread that waits complete this reply; see {@link #handOver}. */

@@ -1,84 +1,111 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.engine.call.Cancellable;
+import dev.balsa.client.engine.call.ResponseListener;
+import dev.balsa.client.engine.threads.Deliveries;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Completes the reply of a {@link RetryingCall} on the right thread.
+ * Completes the reply to a request on the right thread.
  *
  * @param <A> the type of the response message
  * @param <R> the type of the caller's result
  */
-final class ReplyDelivery<A, R> {
-  private final ClientRuntime calls;
-  private final Reply<R> reply;
+final class ReplyDelivery<A, R> implements ResponseListener<A> {
+
+  private final ClientContext context;
+  private final ImmediateReplies immediateReplies;
+  private final Reply<R> reply = new Reply<>();
   private final Function<A, R> result;
   private final int depth;
+
+  // Set before the request is sent.
   private Consumer<R> onDiscard = made -> {};
+  private boolean inline;
 
-  ReplyDelivery(ClientRuntime calls, Reply<R> reply, Function<A, R> result, int depth) {
-    this.calls = calls;
-    this.reply = reply;
-    this.result = result;
-    this.depth = depth;
-  }
-
-  /** See {@link RetryingCall#onDiscard}. */
-  void onDiscard(Consumer<R> action) {
-    onDiscard = action;
-  }
+  /** Set before the reply is handed out. */
+  private Cancellable request;
 
   /**
-   * @param immediate whether this thread is still sending the request
-   * @param inline whether this thread may run what depends on the reply
+   * @param depth see {@link ClientContext#execute}
    */
-  void succeed(A response, boolean immediate, boolean inline) {
-    Runnable completion =
-        () -> {
-          if (!reply.isDone()) { // else the caller cancelled while the response waited for a thread
-            complete(response);
-          }
-          forgetRequest();
-        };
+  ReplyDelivery(
+      ClientContext context, ImmediateReplies immediateReplies, Function<A, R> result, int depth) {
+    this.context = context;
+    this.immediateReplies = immediateReplies;
+    this.result = result;
+    this.depth = depth;
+    reply.onCancel(() -> request.cancel());
+  }
+
+  Reply<R> reply() {
+    return reply;
+  }
+
+  /** Sets what to do with a result that arrives just when the caller cancels. */
+  ReplyDelivery<A, R> onDiscard(Consumer<R> action) {
+    onDiscard = action;
+    return this;
+  }
+
+  /** Lets the thread that receives a successful response complete the reply. */
+  ReplyDelivery<A, R> inline() {
+    inline = true;
+    return this;
+  }
+
+  /** Sets the request that ends when the reply is cancelled. */
+  void cancels(Cancellable sent) {
+    request = sent;
+  }
+
+  @Override
+  public void succeeded(A response, boolean immediate) {
+    if (immediate && immediateReplies.tryAdd()) {
+      complete(response);
+      return;
+    }
+    Runnable completion = () -> complete(response);
     if (immediate) {
-      calls.immediateReplies().defer(depth, reply, completion);
+      immediateReplies.defer(depth, reply, completion);
     } else if (inline) {
-      RequestQueue.runDelivery(completion);
+      Deliveries.run(completion);
     } else if (!reply.handOver(completion)) {
-      calls.execute(depth, reply, completion);
+      context.execute(depth, reply, completion);
     }
   }
 
-  /** Completes the reply on this thread. */
-  void complete(A response) {
+  private void complete(A response) {
     try {
-      R made = result.apply(response);
-      if (!reply.complete(made)) {
-        onDiscard.accept(made);
+      if (!reply.isDone()) { // else the caller cancelled while the response waited for a thread
+        R made = result.apply(response);
+        if (!reply.complete(made)) {
+          onDiscard.accept(made);
+        }
       }
     } catch (RuntimeException e) {
       reply.completeExceptionally(e);
     }
+    forgetRequest();
   }
 
-  void fail(RuntimeException reason, boolean inline) {
-    Runnable completion =
+  @Override
+  public void failed(RuntimeException failure, boolean mayHaveHadEffect) {
+    RuntimeException last = Failures.toException(failure);
+    RuntimeException reason = mayHaveHadEffect ? Failures.withoutFalsePromise(last) : last;
+    context.execute(
+        depth,
+        reply,
         () -> {
           reply.completeExceptionally(reason);
           forgetRequest();
-        };
-    if (inline) {
-      RequestQueue.runDelivery(completion);
-    } else {
-      calls.execute(depth, reply, completion);
-    }
+        });
   }
 
-  /**
-   * Removes the reference from the reply to the request, so that keeping many replies does not keep
-   * their requests in memory.
-   */
-  void forgetRequest() {
+  /** Keeping many replies must not keep their requests in memory. */
+  private void forgetRequest() {
     reply.onCancel(null);
   }
 }

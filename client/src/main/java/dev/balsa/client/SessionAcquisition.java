@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
  */
 final class SessionAcquisition<T> {
 
-  private final ClientRuntime calls;
+  private final ClientContext engine;
   private final Supplier<SessionUse> sessions;
   private final Function<Lease, QueueTicket> tickets;
   private final WaitLimit limit;
@@ -30,12 +31,12 @@ final class SessionAcquisition<T> {
    * @param result receives the lock, or null if the limit has passed
    */
   SessionAcquisition(
-      ClientRuntime calls,
+      ClientContext engine,
       Supplier<SessionUse> sessions,
       Function<Lease, QueueTicket> tickets,
       WaitLimit limit,
       Function<HeldLock, T> result) {
-    this.calls = calls;
+    this.engine = engine;
     this.sessions = sessions;
     this.tickets = tickets;
     this.limit = limit;
@@ -124,7 +125,7 @@ final class SessionAcquisition<T> {
 
   private void giveUp(Throwable failure) {
     release();
-    acquired.settle(result.apply(null), limit.reported(failure, calls.nanoTime()));
+    acquired.settle(result.apply(null), limit.reported(failure, engine.nanoTime()));
   }
 
   private void release() {
@@ -141,7 +142,7 @@ final class SessionAcquisition<T> {
   }
 
   private void aborted(Throwable thrown) {
-    acquired.completeExceptionally(Reply.failureOf(thrown));
+    acquired.completeExceptionally(Failures.toException(thrown));
     if (!delivered || acquired.isCompletedExceptionally()) {
       release();
     }

@@ -1,5 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.engine.connection.GrpcCalls;
+import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -40,7 +43,7 @@ final class SessionPool {
   private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
-  private final ClientRuntime calls;
+  private final ClientContext engine;
   private final Leases leases;
 
   // Guarded by this.
@@ -68,7 +71,7 @@ final class SessionPool {
       fail =
           reason -> {
             pool.retire(this);
-            granted.completeExceptionally(Reply.failureOf(reason));
+            granted.completeExceptionally(Failures.toException(reason));
           };
     }
 
@@ -90,8 +93,8 @@ final class SessionPool {
     }
   }
 
-  SessionPool(ClientRuntime calls, Leases leases) {
-    this.calls = calls;
+  SessionPool(ClientContext engine, Leases leases) {
+    this.engine = engine;
     this.leases = leases;
   }
 
@@ -142,7 +145,7 @@ final class SessionPool {
   }
 
   private void requestLease(Session session) {
-    Reply<Lease> granting = ClientRuntime.detached(() -> leases.grant(session.ttl));
+    Reply<Lease> granting = GrpcCalls.detached(() -> leases.grant(session.ttl));
     granting.markAwaited();
     Recovery.whenDone(
         granting,
@@ -184,7 +187,7 @@ final class SessionPool {
       if (session.isUsedUp()) {
         surplus = session;
       } else if (!over) {
-        session.idleSinceNanos = calls.nanoTime();
+        session.idleSinceNanos = engine.nanoTime();
         idle.addFirst(session);
         surplus = idle.size() > MAX_IDLE ? idle.removeLast() : null;
       }
@@ -208,7 +211,7 @@ final class SessionPool {
    */
   private Reply<Void> revoke(Lease lease) {
     Reply<Void> first = lease.revoke();
-    retryIfFailed(first, lease.id(), calls.nanoTime() + TimeUnit.NANOSECONDS.convert(lease.ttl()));
+    retryIfFailed(first, lease.id(), engine.nanoTime() + TimeUnit.NANOSECONDS.convert(lease.ttl()));
     return first;
   }
 
@@ -216,8 +219,8 @@ final class SessionPool {
     Runnable retry = () -> retryIfFailed(leases.revoke(id), id, endNanos);
     Consumer<Throwable> retryLater =
         failure -> {
-          if (calls.nanoTime() - endNanos < 0) {
-            ClientTimer.Alarm ignored = calls.timer().after(RETRY_DELAY_NANOS, retry);
+          if (engine.nanoTime() - endNanos < 0) {
+            ClientTimer.Alarm ignored = engine.timer().after(RETRY_DELAY_NANOS, retry);
           }
         };
     Recovery.whenDone(
@@ -243,14 +246,14 @@ final class SessionPool {
       }
       trimScheduled = true;
     }
-    ClientTimer.Alarm ignored = calls.timer().after(IDLE_NANOS, this::trim);
+    ClientTimer.Alarm ignored = engine.timer().after(IDLE_NANOS, this::trim);
   }
 
   private void trim() {
     List<Session> unused = new ArrayList<>();
     synchronized (this) {
       trimScheduled = false;
-      while (idle.size() > 1 && calls.nanoTime() - idle.getLast().idleSinceNanos >= IDLE_NANOS) {
+      while (idle.size() > 1 && engine.nanoTime() - idle.getLast().idleSinceNanos >= IDLE_NANOS) {
         unused.add(idle.removeLast());
       }
     }

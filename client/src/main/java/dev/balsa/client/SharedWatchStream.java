@@ -7,6 +7,13 @@ import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchProgressRequest;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.client.engine.connection.Connection;
+import dev.balsa.client.engine.connection.GrpcCalls;
+import dev.balsa.client.engine.failure.Failure;
+import dev.balsa.client.engine.failure.Failure.Kind;
+import dev.balsa.client.engine.failure.RetryDecision;
+import dev.balsa.client.engine.restore.ResponseFacts;
+import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.env.Recovery;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -26,9 +33,6 @@ import java.util.Map;
  * another id or none, so the queue of pending ids tells which one it was; see {@link WatchIds}.
  */
 final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
-
-  static final Metadata.Key<String> REQUIRE_LEADER =
-      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
   /** The id in the answer to a progress request, and in {@link #creating} that of a check. */
   private static final long NO_WATCH = -1;
@@ -69,20 +73,15 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     this.streams = streams;
     this.connection = connection;
     this.token = token;
-    openedNanos = streams.calls.nanoTime();
-    restores = streams.calls.restores();
+    openedNanos = streams.engine.nanoTime();
+    restores = streams.engine.restores();
     opened = restores.position();
-    check = new WatchStreamCheck(streams.calls, this, connection);
+    check = new WatchStreamCheck(streams.engine, this, connection);
   }
 
   void open(boolean requireLeader) {
     call = connection.newStream(WatchGrpc.getWatchMethod());
-    Metadata headers = new Metadata();
-    TokenCache.addToken(headers, token);
-    if (requireLeader) {
-      headers.put(REQUIRE_LEADER, "true");
-    }
-    call.start(this, headers);
+    call.start(this, GrpcCalls.headers(token, requireLeader));
     call.request(1);
   }
 
@@ -109,7 +108,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   /** Whether the stream has worked for a while. */
   boolean wasStable() {
     return hasResponded
-        && streams.calls.nanoTime() - openedNanos > WatchStreamPool.STABLE_STREAM_NANOS;
+        && streams.engine.nanoTime() - openedNanos > WatchStreamPool.STABLE_STREAM_NANOS;
   }
 
   void create(Watcher watcher) {
@@ -212,7 +211,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     streams.lost(
         this,
         new RetryDecision(
-            RetryDecision.Advice.FAILOVER_ERRORS, new UnavailableException(reason, cause)));
+            RetryDecision.Advice.ELSEWHERE, new Failure(Kind.UNAVAILABLE, reason, cause)));
   }
 
   /** Cancels a watch, and the stream if that was its last one. */
@@ -242,7 +241,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
 
   void abandon(String reason) {
     ended = true;
-    StreamOpener.cancel(call, reason);
+    GrpcCalls.cancel(call, reason);
   }
 
   List<Watcher> watchers() {
@@ -286,7 +285,9 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     }
     synchronized (streams) {
       if (!ended) {
-        giveUp(connection.name() + " has not caught up: " + failure.getMessage(), failure);
+        giveUp(
+            connection.name() + " has not caught up: " + failure.getMessage(),
+            Failures.toException(failure));
       }
     }
     streams.runDeferred();
@@ -344,7 +345,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       boolean inUse = ids.areClients() && watchers.containsKey(response.getWatchId());
       if (response.getCanceled() && inUse) {
         // So etcd before 3.4.22 and 3.5.6 refuses an expired token. It then mutes that watch.
-        streams.calls.tokens().refused(token);
+        streams.engine.tokens().refused(token);
         giveUp("the auth token is no longer valid", null);
       } else if (!response.getCanceled() && !inUse) {
         sendCancel(response.getWatchId()); // a throwaway, or the id had just become free

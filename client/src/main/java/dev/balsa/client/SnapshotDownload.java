@@ -4,6 +4,11 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.SnapshotRequest;
 import dev.balsa.api.SnapshotResponse;
+import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.connection.Connection;
+import dev.balsa.client.engine.connection.GrpcCalls;
+import dev.balsa.client.engine.failure.ConnectionError;
+import dev.balsa.client.engine.failure.RetryDecision;
 import dev.balsa.client.env.Recovery;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -17,7 +22,7 @@ import java.util.function.LongConsumer;
 /** Downloads a snapshot in chunks. The next one is requested when the previous one is written. */
 final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
 
-  private final ClientRuntime calls;
+  private final StreamContext engine;
   private final OutputStream out;
   private final LongConsumer onSize;
   private final Reply<Long> done = new Reply<>();
@@ -31,35 +36,37 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   private Runnable logInAgain;
   private boolean loggedInAgain;
 
-  SnapshotDownload(ClientRuntime calls, OutputStream out, LongConsumer onSize) {
-    this.calls = calls;
+  SnapshotDownload(StreamContext engine, OutputStream out, LongConsumer onSize) {
+    this.engine = engine;
     this.out = out;
     this.onSize = onSize;
   }
 
   Reply<Long> begin(SnapshotRequest request) {
-    if (calls.tokens().current() == null) {
-      calls
+    if (engine.tokens().current() == null) {
+      engine
           .tokens()
           .logIn(
               (token, refused) -> {
                 if (refused == null) {
                   open(request, token);
                 } else {
-                  done.completeExceptionally(refused);
+                  done.completeExceptionally(Failures.toException(refused));
                 }
               },
               abort);
     } else {
-      open(request, calls.tokens().current());
+      open(request, engine.tokens().current());
     }
     return done;
   }
 
   private void abort(Throwable thrown) {
     done.completeExceptionally(
-        thrown instanceof IOException io ? new UncheckedIOException(io) : Reply.failureOf(thrown));
-    StreamOpener.cancel(call, "failed to write the snapshot");
+        thrown instanceof IOException io
+            ? new UncheckedIOException(io)
+            : Failures.toException(thrown));
+    GrpcCalls.cancel(call, "failed to write the snapshot");
   }
 
   private void open(SnapshotRequest request, String token) {
@@ -67,21 +74,21 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   }
 
   private void send(SnapshotRequest request, String token) {
-    if (calls.isClosed()) {
+    if (engine.isClosed()) {
       done.completeExceptionally(new ClientClosedException("the client is closed", null));
       return;
     }
-    connection = calls.endpoints().pick(null);
+    connection = engine.endpoints().pick(null);
     if (connection == null) {
-      long maxNanos = calls.settings().requestTimeout().toNanos();
+      long maxNanos = engine.settings().requestTimeout().toNanos();
       Runnable late =
           () -> {
-            ConnectionError reason = calls.endpoints().connectionError();
+            ConnectionError reason = engine.endpoints().outages().connectionError();
             done.completeExceptionally(
                 new UnavailableException(
                     "no server could be reached: " + reason.text(), reason.cause()));
           };
-      if (!calls.endpoints().whenReady(maxNanos, () -> open(request, token), late)) {
+      if (!engine.endpoints().whenReady(maxNanos, () -> open(request, token), late)) {
         done.completeExceptionally(
             new RetryLaterException("too many requests are waiting for a connection", null));
       }
@@ -91,12 +98,10 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     done.onCancel(() -> call.cancel("cancelled by the caller", null));
     logInAgain =
         () -> {
-          calls.tokens().refused(token);
+          engine.tokens().refused(token);
           var unused = begin(request);
         };
-    Metadata headers = new Metadata();
-    TokenCache.addToken(headers, token == null ? "" : token);
-    call.start(this, headers);
+    call.start(this, GrpcCalls.headers(token, false));
     call.request(1);
     call.sendMessage(request);
     call.halfClose();
@@ -112,7 +117,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   }
 
   private void writeLater(SnapshotResponse piece) {
-    calls.execute(1, null, () -> Recovery.guard(SnapshotDownload::write, this, piece, abort));
+    engine.execute(1, null, () -> Recovery.guard(SnapshotDownload::write, this, piece, abort));
   }
 
   /** Never throws, because a chunk must not be written again. */
@@ -148,7 +153,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   }
 
   private void finishLater() {
-    calls.execute(1, null, this::finishIfClosed);
+    engine.execute(1, null, this::finishIfClosed);
   }
 
   private void finishIfClosed() {
@@ -158,7 +163,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     }
     if (how != null && how.isOk()) {
       done.complete(bytes);
-    } else if (how != null && calls.isClosed()) {
+    } else if (how != null && engine.isClosed()) {
       done.completeExceptionally(
           new ClientClosedException("the client was closed", how.asRuntimeException()));
     } else if (how != null) {
@@ -168,11 +173,11 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
 
   /** A server checks the token before it sends the first byte. */
   private void failOrLogInAgain(RetryDecision decision) {
-    if (decision.advice() != RetryDecision.Advice.LOGIN_ERRORS
-        || !calls.tokens().canLogIn()
+    if (decision.advice() != RetryDecision.Advice.LOG_IN
+        || !engine.tokens().canLogIn()
         || loggedInAgain
         || bytes > 0) {
-      done.completeExceptionally(decision.failure());
+      done.completeExceptionally(Failures.toException(decision.failure()));
       return;
     }
     synchronized (this) {

@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
-import dev.balsa.api.NoEffectTrailer;
+import dev.balsa.api.ServerError;
+import dev.balsa.client.engine.ClientContext;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -17,9 +18,9 @@ record WaitLimit(long startNanos, long nanos, boolean coversOutages) {
   /** Below this, a waiter may have to leave as soon as it has joined the queue. */
   private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  static WaitLimit of(Duration timeout, ClientRuntime calls) {
+  static WaitLimit of(Duration timeout, ClientContext engine) {
     long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
-    return new WaitLimit(calls.nanoTime(), nanos, true);
+    return new WaitLimit(engine.nanoTime(), nanos, true);
   }
 
   /** Returns the failure for the caller; null if there is none, or only the time has run out. */
@@ -27,8 +28,7 @@ record WaitLimit(long startNanos, long nanos, boolean coversOutages) {
     boolean outage =
         failure instanceof UnavailableException
             || failure instanceof OutcomeUnknownException
-            || (failure instanceof RetryLaterException
-                && !NoEffectTrailer.NO_SPACE.equals(failure.getMessage()));
+            || (failure instanceof RetryLaterException && !ServerError.NO_SPACE.is(failure));
     return coversOutages && outage && leftNanos(nowNanos) <= 0 ? null : failure;
   }
 

@@ -1,12 +1,18 @@
 package dev.balsa.client;
 
-import static dev.balsa.client.FailoverPolicy.NEVER;
+import static dev.balsa.client.engine.connection.FailoverPolicy.NEVER;
 
 import dev.balsa.api.StatusResponse;
 import dev.balsa.api.WatchResponse;
-import dev.balsa.client.FailoverPolicy.Health;
-import dev.balsa.client.FailoverPolicy.Phase;
-import dev.balsa.client.FailoverPolicy.Work;
+import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.connection.Connection;
+import dev.balsa.client.engine.connection.Endpoint;
+import dev.balsa.client.engine.connection.FailoverClock;
+import dev.balsa.client.engine.connection.FailoverPolicy.Health;
+import dev.balsa.client.engine.connection.FailoverPolicy.Phase;
+import dev.balsa.client.engine.connection.FailoverPolicy.Work;
+import dev.balsa.client.engine.failure.Failure;
+import dev.balsa.client.engine.failure.Failure.Kind;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
@@ -27,7 +33,7 @@ final class WatchStreamCheck {
   /** Behind a proxy that balances each call, it takes a few to reach the stream's member. */
   private static final int MAX_VERSION_RETRIES = 20;
 
-  private final ClientRuntime calls;
+  private final StreamContext engine;
   private final FailoverClock clock;
   private final SharedWatchStream stream;
   private final Connection connection;
@@ -46,11 +52,11 @@ final class WatchStreamCheck {
   private volatile String version;
   private volatile boolean statusRefused;
 
-  WatchStreamCheck(ClientRuntime calls, SharedWatchStream stream, Connection connection) {
-    this.calls = calls;
+  WatchStreamCheck(StreamContext engine, SharedWatchStream stream, Connection connection) {
+    this.engine = engine;
     this.stream = stream;
     this.connection = connection;
-    clock = calls.endpoints().clock();
+    clock = engine.endpoints().clock();
     checkedAt = clock.now();
   }
 
@@ -108,7 +114,7 @@ final class WatchStreamCheck {
 
   /** Whether the client has given the stream's connection up for a better one. */
   private boolean isLeftBehind() {
-    return calls.settings().requireLeader()
+    return engine.settings().requireLeader()
         && connection.phase() == Phase.REPLACED
         && connection.health().state() == Health.SUSPECT;
   }
@@ -125,7 +131,8 @@ final class WatchStreamCheck {
 
   /** Sends the status requests of a check. The caller does not hold the monitor. */
   void askMembers() {
-    Connection other = calls.settings().requireLeader() ? calls.endpoints().pick(connection) : null;
+    Connection other =
+        engine.settings().requireLeader() ? engine.endpoints().pick(connection) : null;
     if (other != null) {
       askForStatus(other.endpoint());
     }
@@ -136,12 +143,12 @@ final class WatchStreamCheck {
 
   private void askForStatus(Endpoint member) {
     var unused =
-        calls.status(member).whenComplete((status, failure) -> learn(member, status, failure));
+        engine.status(member).whenComplete((status, failure) -> learn(member, status, failure));
   }
 
   private void learn(Endpoint member, StatusResponse status, Throwable failure) {
     if (status == null) {
-      statusRefused = failure instanceof NotAllowedException;
+      statusRefused = Failure.hasKind(failure, Kind.NOT_ALLOWED);
       return;
     }
     if (status.getHeader().getMemberId() == memberId) {
@@ -152,7 +159,7 @@ final class WatchStreamCheck {
         && versionRetries.incrementAndGet() <= MAX_VERSION_RETRIES) {
       askForStatus(member);
     }
-    if (calls.settings().requireLeader()) {
+    if (engine.settings().requireLeader()) {
       expected.accumulateAndGet(status.getHeader().getRevision(), Math::max);
     }
   }

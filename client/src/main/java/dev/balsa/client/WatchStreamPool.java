@@ -1,7 +1,17 @@
 package dev.balsa.client;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.api.WatchResponse;
-import dev.balsa.client.RetryDecision.Advice;
+import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.StreamOpener;
+import dev.balsa.client.engine.connection.Connection;
+import dev.balsa.client.engine.connection.RouteCheck;
+import dev.balsa.client.engine.failure.Failure;
+import dev.balsa.client.engine.failure.Failure.Kind;
+import dev.balsa.client.engine.failure.RetryDecision;
+import dev.balsa.client.engine.failure.RetryDecision.Advice;
+import dev.balsa.client.engine.restore.RestoreDetector;
+import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Status;
 import java.time.Duration;
@@ -42,8 +52,8 @@ final class WatchStreamPool extends StreamOpener {
   /** The epoch of {@link RestoreDetector} whose earlier watches and streams have been ended. */
   private long epoch;
 
-  WatchStreamPool(ClientRuntime calls) {
-    super(calls, new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000)));
+  WatchStreamPool(StreamContext engine) {
+    super(engine, new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000)));
   }
 
   void add(Watcher watcher) {
@@ -52,9 +62,9 @@ final class WatchStreamPool extends StreamOpener {
           if (closed) {
             throw new ClientClosedException("the client is closed", null);
           }
-          UnavailableException outage = calls.permanentOutage();
+          Failure outage = engine.permanentOutage();
           if (outage != null) {
-            watcher.end(outage);
+            watcher.end(Failures.toException(outage));
           } else if (!watcher.hasEnded()) {
             all.add(watcher);
             assign(watcher);
@@ -63,7 +73,7 @@ final class WatchStreamPool extends StreamOpener {
   }
 
   /** Ends all watches, because no server will answer any more. */
-  void endAll(UnavailableException reason) {
+  void endAll(BalsaException reason) {
     locked(() -> List.copyOf(all).forEach(each -> each.end(reason)));
   }
 
@@ -94,12 +104,13 @@ final class WatchStreamPool extends StreamOpener {
   }
 
   @Override
-  boolean needsStream() {
+  protected boolean needsStream() {
     return !closed && !unassigned.isEmpty();
   }
 
   @Override
-  void discardStreams(BalsaException cause) {
+  protected void discardStreams(Failure failure) {
+    BalsaException cause = Failures.toException(failure);
     streams.forEach(each -> each.abandon(cause.getMessage()));
     streams.clear();
     unassigned.clear();
@@ -112,14 +123,14 @@ final class WatchStreamPool extends StreamOpener {
   }
 
   @Override
-  Connection select(Connection avoid) {
-    return calls.endpoints().pickForReading(avoid);
+  protected Connection select(Connection avoid) {
+    return engine.endpoints().pickForReading(avoid);
   }
 
   /** Ends the waiting watches if the user may not log in. */
   @Override
-  boolean abortsOnLoginFailure(Throwable loginFailure) {
-    if (loginFailure instanceof NotAllowedException reason) {
+  protected boolean abortsOnLoginFailure(Throwable loginFailure) {
+    if (Failures.toException(loginFailure) instanceof NotAllowedException reason) {
       new ArrayList<>(unassigned).forEach(each -> each.end(reason));
       return true;
     }
@@ -127,13 +138,13 @@ final class WatchStreamPool extends StreamOpener {
   }
 
   @Override
-  void open(Connection connection, String token) {
+  protected void open(Connection connection, String token) {
     SharedWatchStream stream = new SharedWatchStream(this, connection, token, cautious);
     if (stream.epoch() != epoch) { // restored() is about to be called
       return;
     }
     streams.add(stream);
-    stream.open(calls.settings().requireLeader());
+    stream.open(engine.settings().requireLeader());
     while (!stream.hasEnded() && !unassigned.isEmpty() && stream.size() < MAX_WATCHES_PER_STREAM) {
       stream.create(unassigned.poll());
     }
@@ -228,7 +239,7 @@ final class WatchStreamPool extends StreamOpener {
   /** Handles the status of a stream that the client has not ended. The caller holds the monitor. */
   void ended(SharedWatchStream stream, Status status) {
     RetryDecision decision = RetryDecision.of(status, true);
-    boolean unrouted = MemberErrors.isMissingRoute(status);
+    boolean unrouted = RetryDecision.isMissingRoute(status);
     lost(stream, unrouted ? routes.judge(stream.connection(), decision.failure()) : decision);
   }
 
@@ -240,17 +251,18 @@ final class WatchStreamPool extends StreamOpener {
       succeeded();
     }
     failedOn(stream.connection());
-    if (decision.advice() == Advice.LOGIN_ERRORS && calls.tokens().canLogIn()) {
-      calls.tokens().refused(stream.token());
+    BalsaException failure = Failures.toException(decision.failure());
+    if (decision.advice() == Advice.LOG_IN && engine.tokens().canLogIn()) {
+      engine.tokens().refused(stream.token());
     } else if (decision.advice() == Advice.FINAL && !isTemporary(decision)) {
-      stream.watchers().forEach(each -> each.end(decision.failure()));
+      stream.watchers().forEach(each -> each.end(failure));
       return;
     }
     if (decision.blamesServer()) {
       stream.connection().health().doubt();
     }
     for (Watcher each : stream.watchers()) {
-      each.lost(decision.failure());
+      each.lost(failure);
       unassigned.add(each);
     }
     reopen();
@@ -258,29 +270,28 @@ final class WatchStreamPool extends StreamOpener {
 
   /** Whether the error is temporary and does not concern the watches themselves. */
   private static boolean isTemporary(RetryDecision decision) {
-    return decision.failure() instanceof RetryLaterException;
+    return decision.failure().kind() == Kind.RETRY_LATER;
   }
 
   /** Handles a watch that the server cancelled or rejected. The caller holds the monitor. */
   void refused(SharedWatchStream stream, Watcher watcher, WatchResponse response) {
     String reason = response.getCancelReason();
-    if (response.getCompactRevision() > 0 || reason.contains("has been compacted")) {
+    ServerError error = ServerError.ofCancelReason(reason).orElse(null);
+    if (response.getCompactRevision() > 0 || error == ServerError.COMPACTED) {
       watcher.end(
           new CompactedException(
-              "etcdserver: mvcc: required revision has been compacted",
-              response.getCompactRevision(),
-              null));
-    } else if (isTokenError(reason) && calls.tokens().canLogIn()) {
+              ServerError.COMPACTED.text(), response.getCompactRevision(), null));
+    } else if (isTokenError(error) && engine.tokens().canLogIn()) {
       stream.abandon("the auth token is no longer valid");
       RetryDecision decision =
           new RetryDecision(
-              Advice.LOGIN_ERRORS, new NotAllowedException("etcdserver: " + reason, null));
+              Advice.LOG_IN, new Failure(Kind.NOT_ALLOWED, ServerError.prefixed(reason), null));
       unassigned.add(watcher);
-      watcher.lost(decision.failure());
+      watcher.lost(Failures.toException(decision.failure()));
       lost(stream, decision);
-    } else if (reason.contains("permission denied") || isTokenError(reason)) {
+    } else if (error == ServerError.PERMISSION_DENIED || isTokenError(error)) {
       watcher.end(new NotAllowedException(reason, null));
-    } else if (reason.startsWith("etcdserver: heap share exceeded")) {
+    } else if (error == ServerError.HEAP_SHARE_EXCEEDED || error == ServerError.TOO_MANY_WATCHERS) {
       watcher.end(new RetryLaterException(reason, null));
     } else if (response.getCreated()) {
       watcher.end(new InvalidRequestException(reason, null));
@@ -290,10 +301,10 @@ final class WatchStreamPool extends StreamOpener {
     }
   }
 
-  private static boolean isTokenError(String reason) {
-    return reason.contains("invalid auth token")
-        || reason.contains("revision of auth store is old")
-        || reason.contains("user name is empty");
+  private static boolean isTokenError(ServerError error) {
+    return error == ServerError.INVALID_AUTH_TOKEN
+        || error == ServerError.AUTH_OLD_REVISION
+        || error == ServerError.USER_EMPTY;
   }
 
   void close() {

@@ -4,6 +4,9 @@ import dev.balsa.api.DirectMemory;
 import dev.balsa.api.Event;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.client.engine.restore.RestoreDetector;
+import dev.balsa.client.engine.threads.CallbackExecutor;
+import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.Recovery;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -99,7 +102,7 @@ public final class Watcher implements AutoCloseable {
     this.listener = listener;
     this.demand = demand;
     nextRevision = watch.request().getStartRevision();
-    epoch = streams.calls.restores().epoch();
+    epoch = streams.engine.epoch();
   }
 
   /**
@@ -178,7 +181,7 @@ public final class Watcher implements AutoCloseable {
   /** Ends this watch if its revision belongs to the history before a restore. */
   void restored(RestoreDetector.Restore restore) {
     if (epoch < restore.epoch() && nextRevision > 1) {
-      end(restore.reason());
+      end(new ClusterRestoredException(restore.reason(), null));
     }
     epoch = Math.max(epoch, restore.epoch());
   }
@@ -197,7 +200,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   void created(long storeRevision) {
-    if (watch.isOutdated(streams.calls.restores().contactLosses())) {
+    if (watch.isOutdated(streams.engine.restores().contactLosses())) {
       leaveStream();
       end(new CompactedException("the watch was interrupted", 0, null));
       return;
@@ -404,7 +407,7 @@ public final class Watcher implements AutoCloseable {
     if (depth != INLINE) {
       scheduleDelivery();
     } else if (beginDelivery()) {
-      Recovery.guard(RequestQueue::runDelivery, deliverAll, dispatchAgain);
+      Recovery.guard(Deliveries::run, deliverAll, dispatchAgain);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.threads.CallbackExecutor;
 import java.util.concurrent.Flow;
 
 /**
@@ -72,7 +73,7 @@ public final class Watches {
 
   /** See {@link Watch#whileInContact}. */
   long contactLosses() {
-    return streams.calls.restores().contactLosses();
+    return streams.engine.restores().contactLosses();
   }
 
   void start(Watcher watcher) {

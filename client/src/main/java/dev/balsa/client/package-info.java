@@ -75,10 +75,15 @@
  *       order with a lock, and gRPC interceptors run wherever a call is made, so they must not
  *       block.
  *   <li>Monitors are taken from the outside in: a cache's lock for listeners; recipes and sessions;
- *       the streams; the endpoints. Under any other monitor, no further one is taken.
+ *       the streams; the endpoints; the requests. Under any other monitor, no further one is taken.
  * </ol>
  *
  * <h2>Other packages</h2>
+ *
+ * <p>The API consists of the public types here. Their requests go to {@code
+ * dev.balsa.client.engine}, which is internal and has the path of one write in its documentation.
+ * The classes here that are not public are the logic behind the handles of watches, leases and
+ * locks, which uses members of those that applications must not see.
  *
  * <p>{@link dev.balsa.client.recipes} and {@link dev.balsa.client.discovery} are built on this
  * package. {@code dev.balsa.api} contains the protobuf messages, generated from the {@code .proto}

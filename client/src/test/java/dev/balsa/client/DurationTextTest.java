@@ -3,6 +3,7 @@ package dev.balsa.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.balsa.client.engine.settings.DurationText;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Empty;
 import dev.balsa.api.PutRequest;
+import dev.balsa.api.ServerError;
 import dev.balsa.api.WriteId;
 import dev.balsa.api.WriteMethods;
 import dev.balsa.client.FakeCluster.Fault;
@@ -171,7 +172,7 @@ class ExactlyOnceTest {
   void aRecordedErrorIsTheTrueResultAlsoAfterALostResponse() {
     Reply<PutResult> put = put();
     next("Put").end(Status.UNAVAILABLE);
-    next("Put").end(Status.NOT_FOUND.withDescription(Leases.NOT_FOUND));
+    next("Put").end(Status.NOT_FOUND.withDescription(ServerError.LEASE_NOT_FOUND.text()));
     assertThrows(InvalidRequestException.class, () -> resultOf(put));
   }
 

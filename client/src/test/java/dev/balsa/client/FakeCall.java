@@ -20,6 +20,7 @@ import dev.balsa.api.WatchResponse;
 import dev.balsa.api.WriteId;
 import dev.balsa.api.WriteMethods;
 import dev.balsa.client.FakeCluster.Fault;
+import dev.balsa.client.engine.connection.GrpcCalls;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
@@ -108,7 +109,7 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
       end(cluster.ticketPage);
     } else if (member.fault == Fault.CUT_OFF
         && !member.knowsLeader()
-        && headers.containsKey(SharedWatchStream.REQUIRE_LEADER)) {
+        && headers.containsKey(GrpcCalls.REQUIRE_LEADER)) {
       end(Status.UNAVAILABLE.withDescription("etcdserver: no leader"));
     }
   }

@@ -3,6 +3,7 @@ package dev.balsa.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.ClientEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.MaintenanceGrpc;
-import dev.balsa.api.PutRequest;
-import dev.balsa.api.PutResponse;
+import dev.balsa.client.engine.Engine;
+import dev.balsa.client.engine.connection.EndpointPool;
+import dev.balsa.client.engine.settings.Backoff;
+import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.env.ClientEnvironment;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -96,18 +99,18 @@ class GivenUpRequestTest {
     public void sendMessage(Q message) {}
   }
 
-  private static Kv kvOf(ClientRuntime calls) {
+  private static Kv kvOf(Engine engine) {
     KeyPrefix keys = new KeyPrefix(Bytes.EMPTY);
-    return new Kv(calls, keys, new Watches(new WatchStreamPool(calls), keys));
+    return new Kv(new Calls(engine), keys, new Watches(new WatchStreamPool(engine), keys));
   }
 
   @Test
   void aLeaseGrantedAfterCancellationIsNotKeptAlive() throws Exception {
     BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
-    ClientRuntime calls = new ClientRuntime(settings(held::add));
-    LeaseRenewer keeper = new LeaseRenewer(calls);
+    Engine engine = new Engine(settings(held::add), Reply::isAwaited);
+    LeaseRenewer keeper = new LeaseRenewer(engine);
     KeyPrefix keys = new KeyPrefix(Bytes.EMPTY);
-    Leases leases = new Leases(calls, keys, kvOf(calls), keeper);
+    Leases leases = new Leases(new Calls(engine), keys, kvOf(engine), keeper);
     try {
       Reply<Lease> first = leases.grant(LONG);
       cancelAndRespond(first, held);
@@ -121,7 +124,7 @@ class GivenUpRequestTest {
       assertEquals(third.join().id(), server.renewed.take());
     } finally {
       keeper.close();
-      calls.close();
+      engine.close();
     }
   }
 
@@ -156,11 +159,11 @@ class GivenUpRequestTest {
   private static ClientSettings settings(String endpoint, Executor executor) {
     return new ClientSettings(
         List.of(endpoint),
-        Tls.system(),
+        odd -> Tls.system().credentials(),
         Optional.empty(),
         Optional.empty(),
         "",
-        Bytes.EMPTY,
+        ByteString.EMPTY,
         LONG,
         LONG,
         LONG,
@@ -168,6 +171,7 @@ class GivenUpRequestTest {
         Duration.ZERO,
         true,
         Optional.of(executor),
+        Optional.empty(),
         Optional.empty(),
         List.of(),
         "",
@@ -249,19 +253,6 @@ class GivenUpRequestTest {
     }
   }
 
-  /** Waits in the queue until all others have left, and records from when its timeout runs. */
-  private record Late(BlockingQueue<Long> since) implements RequestQueue.QueuedRequest {
-    @Override
-    public int bytes() {
-      return Integer.MAX_VALUE;
-    }
-
-    @Override
-    public void send(long sinceNanos) {
-      since.add(sinceNanos);
-    }
-  }
-
   @Test
   void aSilentServerIsProbedAgainIfAnInterceptorFailsTheFirstProbe() throws Exception {
     BlockingQueue<String> asked = new LinkedBlockingQueue<>();
@@ -286,45 +277,18 @@ class GivenUpRequestTest {
   }
 
   @Test
-  void aSilentServerDoesNotExtendTheDeadlinesOfQueuedRequests() throws Exception {
-    ClientRuntime calls = new ClientRuntime(settings(Runnable::run));
-    RequestQueue line = new RequestQueue(false, ClientEnvironment.system());
-    Late late = new Late(new LinkedBlockingQueue<>());
-    try {
-      GetResult connected = kvOf(calls).get(Get.key(KEY)).await();
-      assertEquals(0, connected.count());
-      Reply<PutResponse> unanswered =
-          new RetryingCall<>(
-                  calls,
-                  KVGrpc.getPutMethod(),
-                  PutRequest.getDefaultInstance(),
-                  RetrySafety.ONCE,
-                  response -> response,
-                  Duration.ofMillis(500),
-                  null,
-                  true)
-              .begin(line);
-      assertTrue(line.enter(late));
-      long entered = System.nanoTime();
-      assertThrows(BalsaException.class, unanswered::await);
-      assertTrue(late.since().take() - entered <= 0);
-    } finally {
-      calls.close();
-    }
-  }
-
-  @Test
-  void aRequestThatStillFindsNoConnectionIsNotRepeatedUntilItsDeadline() throws Exception {
+  void aStreamThatStillFindsNoConnectionIsNotRepeatedUntilItsDeadline() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      ClientRuntime calls =
-          new ClientRuntime(settings("127.0.0.1:" + silent.getLocalPort(), Runnable::run));
+      Engine engine =
+          new Engine(
+              settings("127.0.0.1:" + silent.getLocalPort(), Runnable::run), Reply::isAwaited);
       AtomicInteger attempts = new AtomicInteger();
       try {
-        waitAgainAndAgain(calls.endpoints(), attempts);
-        calls.endpoints().wakeAll();
+        waitAgainAndAgain(engine.endpoints(), attempts);
+        engine.endpoints().wakeAll();
         assertEquals(1, attempts.get());
       } finally {
-        calls.close();
+        engine.close();
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.client.env.SystemEnvironment;
 import io.grpc.CallOptions;
@@ -144,7 +145,9 @@ final class InlineEnvironment extends SystemEnvironment {
         respond(response);
       }
       listener.onClose(
-          response == null ? Status.NOT_FOUND.withDescription(Leases.NOT_FOUND) : Status.OK,
+          response == null
+              ? Status.NOT_FOUND.withDescription(ServerError.LEASE_NOT_FOUND.text())
+              : Status.OK,
           new Metadata());
     }
 

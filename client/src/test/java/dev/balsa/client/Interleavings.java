@@ -2,6 +2,8 @@ package dev.balsa.client;
 
 import static org.jetbrains.lincheck.datastructures.ManagedStrategyGuaranteeKt.forClasses;
 
+import dev.balsa.client.engine.restore.ResponseFacts;
+import dev.balsa.client.engine.restore.RestoreDetector;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;

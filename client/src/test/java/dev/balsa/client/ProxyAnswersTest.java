@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.PutRequest;
+import dev.balsa.api.ServerError;
 import dev.balsa.api.WriteId;
 import dev.balsa.client.FakeCluster.Fault;
 import io.grpc.Status;
@@ -94,10 +95,11 @@ class ProxyAnswersTest {
   @Test
   void aMembersRefusalIsDefiniteAlthoughEtcdsProxyDropsItsCode() {
     connect(cluster.urls());
-    Reply<PutResult> put = putEndedWith(Status.UNKNOWN.withDescription(Leases.NOT_FOUND));
+    Reply<PutResult> put =
+        putEndedWith(Status.UNKNOWN.withDescription(ServerError.LEASE_NOT_FOUND.text()));
     assertThrows(InvalidRequestException.class, () -> within(10, put));
     Reply<?> get = client.kv().get("k");
-    cluster.call("Range").end(Status.UNKNOWN.withDescription(RetryDecision.COMPACTED));
+    cluster.call("Range").end(Status.UNKNOWN.withDescription(ServerError.COMPACTED.text()));
     assertThrows(CompactedException.class, () -> within(10, get));
   }
 

@@ -35,7 +35,8 @@ class ThreadingRulesTest {
               "SessionUse"),
           Set.of("StreamOpener"),
           Set.of("LocalFailover"),
-          Set.of("EndpointPool"));
+          Set.of("EndpointPool"),
+          Set.of("Dispatcher"));
 
   private final Set<String> called = new TreeSet<>();
   private final List<String> violations = new ArrayList<>();

@@ -29,7 +29,7 @@ public final class Recovery {
    *     memory
    */
   public static <T> void guard(Consumer<T> step, T subject, Consumer<Throwable> onThrow) {
-    guard(Consumer::accept, step, subject, onThrow);
+    guard(accept(), step, subject, onThrow);
   }
 
   /** The same for a step with an argument. */
@@ -42,6 +42,16 @@ public final class Recovery {
     }
   }
 
+  /** The same for a handler that needs the argument, too. */
+  public static <T, A> void guardWith(
+      BiConsumer<T, A> step, T subject, A argument, BiConsumer<A, Throwable> onThrow) {
+    try {
+      step.accept(subject, argument);
+    } catch (Throwable thrown) {
+      run(onThrow, argument, thrown);
+    }
+  }
+
   /** Returns a handler that only logs. */
   public static Consumer<Throwable> logging(Class<?> source, String message) {
     return thrown -> log(source, message, thrown);
@@ -49,7 +59,12 @@ public final class Recovery {
 
   /** Runs a handler, and blocks for as long as it runs out of memory. Never throws. */
   public static <T> void run(Consumer<T> handler, T argument) {
-    run(handler, argument, PAUSE_NANOS);
+    repeat(accept(), handler, argument, PAUSE_NANOS);
+  }
+
+  /** The same for a handler with two arguments. */
+  public static <T, A> void run(BiConsumer<T, A> handler, T subject, A argument) {
+    repeat(handler, subject, argument, PAUSE_NANOS);
   }
 
   /**
@@ -64,14 +79,20 @@ public final class Recovery {
             throw left.next();
           }
         };
-    run(throwOnce, errors, 0);
+    repeat(accept(), throwOnce, errors, 0);
   }
 
-  private static <T> void run(Consumer<T> handler, T argument, long pauseNanos) {
+  /** One lambda for all callers, so that the rehearsal links it. */
+  private static <T> BiConsumer<Consumer<T>, T> accept() {
+    return Consumer::accept;
+  }
+
+  private static <T, A> void repeat(
+      BiConsumer<T, A> handler, T subject, A argument, long pauseNanos) {
     int otherFailures = 0;
     while (true) {
       try {
-        handler.accept(argument);
+        handler.accept(subject, argument);
         return;
       } catch (Throwable thrown) {
         if (thrown instanceof OutOfMemoryError || thrown.getCause() instanceof OutOfMemoryError) {

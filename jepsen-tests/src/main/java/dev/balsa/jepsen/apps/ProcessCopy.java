@@ -31,8 +31,11 @@ final class ProcessCopy {
   }
 
   private static Object ticketsOf(BalsaClient client) throws ReflectiveOperationException {
-    Object runtime = field(client, "calls").get(client);
-    return field(runtime, "tickets").get(runtime);
+    Object part = client;
+    for (String name : new String[] {"engine", "dispatcher", "tickets"}) {
+      part = field(part, name).get(part);
+    }
+    return part;
   }
 
   private static Field field(Object owner, String name) throws NoSuchFieldException {

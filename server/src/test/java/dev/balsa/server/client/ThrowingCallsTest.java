@@ -139,7 +139,8 @@ class ThrowingCallsTest {
           }
           new Thread(task).start();
         };
-    try (LogTap log = new LogTap("dev.balsa.client.ClientRuntime", LogRecord::getMessage);
+    try (LogTap log =
+            new LogTap("dev.balsa.client.engine.threads.Callbacks", LogRecord::getMessage);
         BalsaClient own = balsa.clientBuilder().executor(executor).build()) {
       assertTrue(own.kv().put("a", "").await(TIMEOUT).revision() > 0);
       assertEquals(List.of("the callback executor failed; will retry"), log.lines);

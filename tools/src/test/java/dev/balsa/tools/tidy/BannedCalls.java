@@ -119,7 +119,8 @@ final class BannedCalls implements Rule {
   /** Whether this is code of the client that runs in the simulator. */
   static boolean isSimulatedClient(SourceFile file) {
     return file.isMain()
-        && CLIENT_PACKAGES.contains(file.packageName())
+        && (CLIENT_PACKAGES.contains(file.packageName())
+            || file.packageName().startsWith("dev.balsa.client.engine"))
         && !NOT_SIMULATED.contains(file.className());
   }
 

@@ -32,7 +32,7 @@ final class ErrorBoundaries implements Rule {
           "LineQueue LineWriter",
           // The client repeats its steps by the rule of Recovery, and ends or replaces what it
           // cannot.
-          "Recovery ClientRuntime Probes CallAttempt DirectCall Reply QueueEntry",
+          "Recovery Callbacks Dispatcher Probes Attempt DirectCall Reply QueueEntry",
           // The threads of recipes, and callers of an application's code.
           "RecipeReporter Wakeup LeaderWork KeyRangeCache MemberStates",
           "LeaderElection BeanRebinder StoreConfigAutoConfiguration ReadyPublisher");

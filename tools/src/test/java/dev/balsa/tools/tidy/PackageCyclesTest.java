@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Plants cycles, and code that only resembles one. */
@@ -40,6 +41,25 @@ class PackageCyclesTest {
     SourceFile planted = source("main", "mvcc.backend", "import dev.balsa.mvcc.Store;");
     assertEquals(List.of(), violations(store, allowed));
     assertEquals(2, violations(store, allowed, planted).size());
+  }
+
+  @Test
+  void reportsALongCycleOfClassesInTheClientOnce() {
+    assertEquals(0, violationsOfARing(13));
+    assertEquals(1, violationsOfARing(14));
+  }
+
+  private static long violationsOfARing(int size) {
+    List<SourceFile> ring =
+        IntStream.range(0, size)
+            .mapToObj(
+                i ->
+                    SourceFile.of(
+                        Path.of("client/src/main/java/C" + i + ".java"),
+                        "package dev.balsa.a;\nclass C" + i + " { C" + (i + 1) % size + " next; }"))
+            .toList();
+    Rule rule = new ClassCycles(ring);
+    return ring.stream().flatMap(file -> rule.check(file).stream()).count();
   }
 
   private static List<String> violations(SourceFile... files) {

@@ -41,6 +41,11 @@ class TidyTest {
   }
 
   @Test
+  void theClientsCyclesOfClassesDoNotGrow() {
+    check(new ClassCycles(sources));
+  }
+
+  @Test
   void theServersPackageDocumentationListsItsGroupsInOrder() {
     SourceFile page =
         sources.stream()

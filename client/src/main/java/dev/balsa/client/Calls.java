@@ -1,0 +1,123 @@
+package dev.balsa.client;
+
+import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.engine.Engine;
+import dev.balsa.client.engine.call.Request;
+import dev.balsa.client.engine.call.Reservation;
+import dev.balsa.client.engine.call.RetrySafety;
+import dev.balsa.client.engine.connection.Endpoint;
+import dev.balsa.client.engine.threads.CallbackExecutor;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Hands the requests of the API to the engine, and returns a {@link Reply} for each. */
+final class Calls {
+
+  private final Engine engine;
+  private final ImmediateReplies immediateReplies;
+
+  Calls(Engine engine) {
+    this.engine = engine;
+    immediateReplies = new ImmediateReplies(engine);
+  }
+
+  ClientContext context() {
+    return engine;
+  }
+
+  ImmediateReplies immediateReplies() {
+    return immediateReplies;
+  }
+
+  /** Sends a request to any server. */
+  <Q, A, R> Reply<R> unary(
+      MethodDescriptor<Q, A> method, Q message, RetrySafety safety, Function<A, R> result) {
+    return unary(method, message, safety, result, engine.settings().requestTimeout());
+  }
+
+  /** Sends a request to any server, with its own timeout. */
+  <Q, A, R> Reply<R> unary(
+      MethodDescriptor<Q, A> method,
+      Q message,
+      RetrySafety safety,
+      Function<A, R> result,
+      Duration timeout) {
+    return send(Request.of(method, message, safety, timeout), delivery(result));
+  }
+
+  /**
+   * Sends a request to any server whose result, such as a lease, has to be released. It does not
+   * wait for room, because the result's time to live starts now.
+   *
+   * @param onDiscard receives a result that arrived just when the caller cancelled the request
+   */
+  <Q, A, R> Reply<R> unary(
+      MethodDescriptor<Q, A> method,
+      Q message,
+      RetrySafety safety,
+      Function<A, R> result,
+      Consumer<R> onDiscard) {
+    return send(
+        request(method, message, safety).unlimited(), delivery(result).onDiscard(onDiscard));
+  }
+
+  /**
+   * Sends a request to any server, and saves waking a callback thread for its response. Only the
+   * client's own callbacks may depend on the reply, and none of them may block.
+   */
+  <Q, A, R> Reply<R> unaryInline(
+      MethodDescriptor<Q, A> method, Q message, RetrySafety safety, Function<A, R> result) {
+    return send(request(method, message, safety), delivery(result).inline());
+  }
+
+  /** Sends a request to one server, without waiting for room. */
+  <Q, A, R> Reply<R> unaryAt(
+      String endpoint,
+      MethodDescriptor<Q, A> method,
+      Q message,
+      RetrySafety safety,
+      Function<A, R> result,
+      Duration timeout) {
+    Endpoint target = engine.endpoints().named(endpoint);
+    if (target == null) {
+      throw new IllegalArgumentException(
+          "unknown endpoint %s; this client's endpoints are %s"
+              .formatted(endpoint, engine.endpoints().names()));
+    }
+    return send(
+        Request.of(method, message, safety, timeout).at(target),
+        new ReplyDelivery<>(engine, immediateReplies, result, CallbackExecutor.URGENT));
+  }
+
+  /** Waits in the queue for room; see {@link Reservation}. */
+  void reserve(Reservation reservation) {
+    engine.dispatcher().reserve(reservation);
+  }
+
+  void release(Reservation reservation, boolean responded) {
+    engine.dispatcher().release(reservation, responded);
+  }
+
+  private <Q, A> Request<Q, A> request(
+      MethodDescriptor<Q, A> method, Q message, RetrySafety safety) {
+    return Request.of(method, message, safety, engine.settings().requestTimeout());
+  }
+
+  private <A, R> ReplyDelivery<A, R> delivery(Function<A, R> result) {
+    return new ReplyDelivery<>(engine, immediateReplies, result, CallbackExecutor.depthHere());
+  }
+
+  private <Q, A, R> Reply<R> send(Request<Q, A> request, ReplyDelivery<A, R> delivery) {
+    Reply<R> reply = delivery.reply();
+    if (engine.settings().channels().isPresent()) {
+      reply.direct(immediateReplies);
+    }
+    if (request.safety() == RetrySafety.READ) {
+      reply.readsOnly();
+    }
+    delivery.cancels(engine.dispatcher().send(request, delivery));
+    return reply;
+  }
+}

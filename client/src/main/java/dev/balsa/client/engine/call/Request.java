@@ -1,0 +1,70 @@
+package dev.balsa.client.engine.call;
+
+import com.google.protobuf.MessageLite;
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.WriteMethods;
+import dev.balsa.client.engine.connection.Endpoint;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+
+/**
+ * A unary request, and how to send it.
+ *
+ * @param timeout for all attempts together
+ * @param target the server to send to; null for any
+ * @param limited whether it counts towards the limits of the {@link RequestQueue}
+ * @param withToken whether it needs a login first, and takes the caller's context along
+ * @param <Q> the type of the request message
+ * @param <A> the type of the response message
+ */
+public record Request<Q, A>(
+    MethodDescriptor<Q, A> method,
+    Q message,
+    RetrySafety safety,
+    Duration timeout,
+    Endpoint target,
+    boolean limited,
+    boolean withToken) {
+
+  /** Returns an ordinary request, which any server may get. */
+  public static <Q, A> Request<Q, A> of(
+      MethodDescriptor<Q, A> method, Q message, RetrySafety safety, Duration timeout) {
+    return new Request<>(method, message, safety, timeout, null, true, true);
+  }
+
+  /** Returns this request for one that has to pass those which wait for room. */
+  public Request<Q, A> unlimited() {
+    return new Request<>(method, message, safety, timeout, target, false, withToken);
+  }
+
+  /** Returns this request for one server. It does not wait for room. */
+  public Request<Q, A> at(Endpoint server) {
+    return new Request<>(method, message, safety, timeout, server, false, withToken);
+  }
+
+  /** Returns this request without a token. It does not wait for room. */
+  public Request<Q, A> anonymous() {
+    return new Request<>(method, message, safety, timeout, target, false, false);
+  }
+
+  int bytes() {
+    return message instanceof MessageLite known ? known.getSerializedSize() : 0;
+  }
+
+  boolean isRead() {
+    return safety == RetrySafety.READ;
+  }
+
+  /** Whether this is a write that any server may get. Only those keep their order. */
+  boolean isOrderedWrite() {
+    return !isRead() && target == null;
+  }
+
+  boolean isSerializable() {
+    return message instanceof RangeRequest range && range.getSerializable();
+  }
+
+  boolean isForTicket() {
+    return method.equals(WriteMethods.getTicketMethod());
+  }
+}

@@ -1,0 +1,135 @@
+package dev.balsa.client.engine.call;
+
+/**
+ * The one place in which requests wait, in the order of their arrival. Part of the {@link
+ * DispatchCore}; no method needs memory.
+ *
+ * <p>The queue has two sections. The entries at the front have room among the requests in flight,
+ * and wait for the {@link SendCondition}. Those behind them wait for room, which they get in order.
+ * A retry, or a request that needs no room, joins the end of the front section.
+ *
+ * <p>Waiting for room does not use up a timeout while servers answer other requests: the timeout
+ * runs from the last response to any of them.
+ */
+final class RequestQueue {
+
+  static final int MAX_IN_FLIGHT = 1_024;
+  static final long MAX_IN_FLIGHT_BYTES = 16 << 20;
+  static final int MAX_HELD = 8_192;
+  static final long MAX_HELD_BYTES = 16 << 20;
+
+  private final EntryList entries = new EntryList();
+
+  /** The beginning of the second section; null if that is empty. */
+  private Entry firstHeld;
+
+  private int held;
+  private long heldBytes;
+  private int inFlight;
+  private long inFlightBytes;
+  private long lastResponseNanos;
+
+  /** Any thread may read it. */
+  private volatile boolean roomLeft = true;
+
+  RequestQueue(long nowNanos) {
+    lastResponseNanos = nowNanos;
+  }
+
+  /** Null if the queue is empty. */
+  Entry first() {
+    return entries.first();
+  }
+
+  /** Whether the limits allow another request; they may just have changed for other threads. */
+  boolean hasRoom() {
+    return roomLeft;
+  }
+
+  /** Whether so many wait for room that callers have to wait, too. */
+  boolean isFull() {
+    return held >= MAX_HELD || heldBytes >= MAX_HELD_BYTES;
+  }
+
+  boolean isHalfEmpty() {
+    return held < MAX_HELD / 2 && heldBytes < MAX_HELD_BYTES / 2;
+  }
+
+  /** Adds an entry that needs room. */
+  void hold(Entry entry) {
+    entries.insertBefore(null, entry);
+    firstHeld = firstHeld == null ? entry : firstHeld;
+    entry.room = Entry.Room.AWAITED;
+    held++;
+    heldBytes += entry.bytes;
+  }
+
+  /** Adds an entry that has room or needs none. */
+  void addToFront(Entry entry) {
+    entries.insertBefore(firstHeld, entry);
+  }
+
+  /** Returns the first entry without room if it fits now; otherwise null. */
+  Entry nextToAdmit() {
+    boolean fits =
+        firstHeld != null
+            && (inFlight == 0
+                || (inFlight < MAX_IN_FLIGHT
+                    && inFlightBytes + firstHeld.weight <= MAX_IN_FLIGHT_BYTES));
+    return fits ? firstHeld : null;
+  }
+
+  /** Returns the time from which the timeout of an entry runs if it gets room now. */
+  long timeoutStart(Entry entry) {
+    return lastResponseNanos - entry.sinceNanos > 0 ? lastResponseNanos : entry.sinceNanos;
+  }
+
+  /** Gives room to the first entry without any, or to one that was sent without waiting. */
+  void admit(Entry entry) {
+    stopHolding(entry);
+    entry.room = Entry.Room.TAKEN;
+    count(1, entry.weight);
+  }
+
+  /** Whether a write that has had no attempt yet waits ahead of this entry. */
+  boolean hasUnsentWriteBefore(Entry entry) {
+    for (Entry each = entry.previous; each != null; each = each.previous) {
+      if (each instanceof Call<?, ?> call && call.isUnsentWrite()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Forgets an entry that has ended, wherever it is, and frees its room.
+   *
+   * @param responded whether a server has responded to it
+   */
+  void release(Entry entry, boolean responded, long nowNanos) {
+    if (entry.room == Entry.Room.TAKEN) {
+      count(-1, -entry.weight);
+      lastResponseNanos = responded ? nowNanos : lastResponseNanos;
+    }
+    stopHolding(entry);
+    entry.room = Entry.Room.NONE;
+    EntryList.unlink(entry);
+  }
+
+  private void stopHolding(Entry entry) {
+    if (entry.room == Entry.Room.AWAITED) {
+      firstHeld = firstHeld == entry ? entry.next : firstHeld;
+      held--;
+      heldBytes -= entry.bytes;
+    }
+  }
+
+  private void count(int requests, long bytes) {
+    inFlight += requests;
+    inFlightBytes += bytes;
+    boolean left = inFlight < MAX_IN_FLIGHT && inFlightBytes < MAX_IN_FLIGHT_BYTES;
+    if (roomLeft != left) {
+      roomLeft = left;
+    }
+  }
+}

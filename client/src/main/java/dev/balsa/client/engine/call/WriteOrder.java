@@ -1,0 +1,81 @@
+package dev.balsa.client.engine.call;
+
+import dev.balsa.client.engine.connection.Connection;
+import dev.balsa.client.engine.connection.EndpointPool;
+import dev.balsa.client.engine.connection.FailoverClock;
+import dev.balsa.client.engine.connection.FailoverPolicy;
+
+/**
+ * Keeps writes in order across connections. Part of the {@link DispatchCore}.
+ *
+ * <p>Only one connection keeps the order on the way. So a client with one endpoint sends a write on
+ * another connection only after the earlier ones have ended or failed. Those with IDs soon do,
+ * because they are copied. Without IDs, nothing may rescue them, so the wait is short.
+ */
+final class WriteOrder {
+
+  private final EndpointPool endpoints;
+
+  /** Null until a client with one endpoint has sent a write. */
+  private Run run;
+
+  /** Since when a write has waited for the end of the run, on the {@link FailoverClock}. */
+  private long switchingSince = FailoverPolicy.NEVER;
+
+  /** Consecutive writes on one connection. */
+  static final class Run {
+    private final Connection connection;
+    private int unfinished;
+    private int unfinishedWithIds;
+
+    private Run(Connection connection) {
+      this.connection = connection;
+    }
+  }
+
+  WriteOrder(EndpointPool endpoints) {
+    this.endpoints = endpoints;
+  }
+
+  /** Whether the next write has to wait before it takes this connection. */
+  boolean holdsBack(Connection next) {
+    if (run == null || run.connection == next || run.unfinished == 0 || endpoints.size() != 1) {
+      switchingSince = FailoverPolicy.NEVER;
+      return false;
+    }
+    FailoverClock clock = endpoints.clock();
+    switchingSince = switchingSince == FailoverPolicy.NEVER ? clock.now() : switchingSince;
+    return run.unfinishedWithIds > 0 || clock.since(switchingSince) < clock.policy().switchDelay();
+  }
+
+  /** Counts the first attempt of a write. */
+  void sending(Attempt<?, ?> attempt) {
+    Call<?, ?> write = attempt.call;
+    if (endpoints.size() != 1 || write.run != null) {
+      return;
+    }
+    if (run == null || run.connection != attempt.connection) {
+      run = new Run(attempt.connection);
+      switchingSince = FailoverPolicy.NEVER;
+    }
+    write.run = run;
+    write.runsWithId = attempt.writeId != null;
+    run.unfinished++;
+    run.unfinishedWithIds += write.runsWithId ? 1 : 0;
+  }
+
+  /**
+   * Notes that a call has ended or that its attempts have failed.
+   *
+   * @return whether a write that waits may be sent now
+   */
+  boolean left(Call<?, ?> call) {
+    Run counted = call.run;
+    if (counted == null) {
+      return false;
+    }
+    call.run = null;
+    counted.unfinishedWithIds -= call.runsWithId ? 1 : 0;
+    return --counted.unfinished == 0 && switchingSince != FailoverPolicy.NEVER;
+  }
+}

@@ -1,0 +1,11 @@
+package dev.balsa.client.engine.connection;
+
+/** Requests or streams that may be waiting for answers. The timer visits them at each tick. */
+public interface WaitingWork {
+
+  /** Tells the connections what waits on them, before they are judged. */
+  void reportWaits();
+
+  /** Sends again what the {@link FailoverPolicy} repeats. Called if a connection is healthy. */
+  void failOver();
+}

@@ -1,0 +1,92 @@
+package dev.balsa.client.engine.failure;
+
+import dev.balsa.client.tls.TlsLibrary;
+import dev.balsa.client.x509.UnknownAuthorityException;
+import io.grpc.Status;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.Locale;
+
+/**
+ * Why there is no connection to a server, worded so that an operator can fix it.
+ *
+ * @param text empty if nothing is known
+ * @param cause null if nothing was thrown
+ */
+public record ConnectionError(String text, Throwable cause) {
+
+  public static final ConnectionError NONE = new ConnectionError("", null);
+
+  private static final String NO_TLS = "NotSslRecordException";
+
+  /**
+   * Translates gRPC's status, whose description names classes rather than the mistake.
+   *
+   * @param before the previous error, because gRPC reports an unknown host only once
+   */
+  public static ConnectionError of(Status status, ConnectionError before) {
+    if (status.getCause() instanceof UnresolvedAddressException && before.cause() != null) {
+      return before;
+    }
+    Throwable thrown = status.getCause() == null ? status.asRuntimeException() : status.getCause();
+    return new ConnectionError(explained(status), thrown);
+  }
+
+  private static String explained(Status status) {
+    String text = status.getDescription() == null ? "" : status.getDescription();
+    Throwable deepest = null;
+    for (Throwable each = status.getCause(); each != null; each = each.getCause()) {
+      String mistake = mistake(each);
+      if (!mistake.isEmpty()) {
+        return each.getClass().getSimpleName().equals(NO_TLS)
+            ? mistake // the exception's message is a dump of the received bytes
+            : mistake + " (" + messageOf(each) + ")";
+      }
+      deepest = each;
+    }
+    if (text.contains("closed for unknown reason")) {
+      // A member that waits for its cluster answers only probes, and hangs up like a port with TLS.
+      return "it closed the connection; it may still wait for its cluster (see /readyz), or need https:// ("
+          + text
+          + ")";
+    } else if (text.contains("not SETTINGS")) {
+      return "it does not speak plaintext HTTP/2; try https:// (" + text + ")";
+    }
+    return deepest == null ? text : messageOf(deepest);
+  }
+
+  private static String messageOf(Throwable thrown) {
+    return thrown.getMessage() == null ? thrown.getClass().getSimpleName() : thrown.getMessage();
+  }
+
+  /** Returns the mistake that causes this exception; empty if unknown. */
+  private static String mistake(Throwable thrown) {
+    String causeMessage = messageOf(thrown);
+    String alert = causeMessage.toLowerCase(Locale.ROOT).replace(' ', '_');
+    if (thrown instanceof UnknownHostException) {
+      return "unknown host";
+    } else if (thrown instanceof CertificateExpiredException) {
+      return "its certificate has expired";
+    } else if (thrown instanceof CertificateNotYetValidException) {
+      return "its certificate is not valid yet";
+    } else if (thrown instanceof UnknownAuthorityException
+        || causeMessage.contains("valid certification path")
+        || causeMessage.contains("trust anchors")) {
+      return "its certificate is signed by an untrusted authority";
+    } else if (causeMessage.startsWith("x509: certificate is valid for")
+        || causeMessage.startsWith("No name matching")
+        || causeMessage.startsWith("No subject alternative")) {
+      return "its certificate does not match the host name";
+    } else if (causeMessage.startsWith("Empty issuer DN")
+        || causeMessage.contains("subject field is empty")) {
+      return "Java's TLS cannot read its certificate; " + TlsLibrary.REMEDY;
+    } else if (thrown.getClass().getSimpleName().equals(NO_TLS)) {
+      return "it does not speak TLS; try http://";
+    } else if (alert.contains("certificate_required") || alert.contains("bad_certificate")) {
+      return "it requires a trusted client certificate";
+    }
+    return "";
+  }
+}

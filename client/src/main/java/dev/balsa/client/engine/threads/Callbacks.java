@@ -1,0 +1,105 @@
+package dev.balsa.client.engine.threads;
+
+import dev.balsa.client.engine.settings.ClientSettings;
+import dev.balsa.client.env.Recovery;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
+
+/** Runs callbacks and delayed tasks, also while the client is being closed. Thread-safe. */
+public final class Callbacks implements AutoCloseable {
+
+  private final ClientTimer timer;
+  private final Set<Pause> pauses;
+  private final Executor executor;
+
+  /** Null if the application has given an executor. */
+  private final CallbackExecutor ownedExecutor;
+
+  private volatile boolean closed;
+
+  /** Once is enough, because each waiting callback meets the same failure. */
+  private volatile boolean executorFailureLogged;
+
+  /**
+   * Creates the client's own executor unless the settings have one.
+   *
+   * @param isAwaited whether a thread may be blocked on a reply
+   */
+  public Callbacks(
+      ClientSettings settings, ClientTimer timer, Predicate<CompletableFuture<?>> isAwaited) {
+    this.timer = timer;
+    pauses = settings.environment().newConcurrentSet();
+    ownedExecutor = settings.executor().isPresent() ? null : new CallbackExecutor(timer, isAwaited);
+    executor = ownedExecutor == null ? settings.executor().get() : ownedExecutor;
+  }
+
+  /** Runs a task after a delay, or when this is closed, whichever comes first. */
+  public void pause(long nanos, Runnable go) {
+    Pause pause = new Pause(go);
+    pauses.add(pause);
+    ClientTimer.Alarm ignored = timer.after(nanos, pause);
+    if (closed) {
+      pause.run();
+    }
+  }
+
+  /** A delayed task that runs once, unless it throws and the timer repeats it. */
+  private final class Pause implements Runnable {
+    private final Runnable go;
+    private volatile boolean thrown;
+
+    private Pause(Runnable go) {
+      this.go = go;
+    }
+
+    @Override
+    public void run() {
+      if (pauses.remove(this) || thrown) {
+        try {
+          thrown = false;
+          go.run();
+        } catch (Throwable e) {
+          thrown = true;
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Runs a callback on the executor; see {@link CallbackExecutor.Callback}. */
+  public void execute(int depth, CompletableFuture<?> reply, Runnable callback) {
+    submit(new CallbackExecutor.Callback(callback, depth, reply));
+  }
+
+  private void submit(Runnable delivery) {
+    try {
+      executor.execute(delivery);
+    } catch (RejectedExecutionException shutDown) {
+      // The caller still needs the result.
+      delivery.run();
+    } catch (RuntimeException | Error e) { // such as a lack of memory or threads
+      if (closed) {
+        delivery.run();
+      } else {
+        if (!executorFailureLogged) {
+          executorFailureLogged =
+              Recovery.log(Callbacks.class, "the callback executor failed; will retry", e);
+        }
+        pause(Recovery.PAUSE_NANOS, () -> submit(delivery));
+      }
+    }
+  }
+
+  /** Runs the delayed tasks now. Callbacks that are queued or come later still run. */
+  @Override
+  public void close() {
+    closed = true;
+    pauses.forEach(Pause::run);
+    if (ownedExecutor != null) {
+      ownedExecutor.close();
+    }
+  }
+}
