@@ -16,7 +16,6 @@ final class ErrorTexts implements Rule {
     if (!file.isMain()
         || !file.text().contains(LITERAL)
         || Set.of("ServerError", "package-info").contains(file.className())
-        || file.packageName().equals("dev.balsa.client")
         || INDEPENDENT_MODULES.contains(file.module())) {
       return List.of();
     }

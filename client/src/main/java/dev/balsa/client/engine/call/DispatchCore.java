@@ -39,6 +39,7 @@ final class DispatchCore {
   /** What threads wait for that have found the queue full; null if there are none. */
   private CompletableFuture<Void> space;
 
+  private boolean recheckDue;
   private boolean closed;
 
   DispatchCore(
@@ -158,7 +159,9 @@ final class DispatchCore {
 
   /** The attempts of a step that had the turn have been started. */
   void turnEnded(Step ended, Step step) {
-    turn.end(ended, step);
+    if (turn.end(ended)) {
+      recheckLater(step);
+    }
   }
 
   // --- Events that may end a wait. ---
@@ -187,6 +190,7 @@ final class DispatchCore {
 
   /** Anything may have changed, such as the connections. */
   void recheck(Step step) {
+    recheckDue = false;
     proceed(true, step);
   }
 
@@ -280,8 +284,9 @@ final class DispatchCore {
   }
 
   private void recheckLater(Step step) {
-    if (queue.first() != null || space != null) {
+    if (!recheckDue && (queue.first() != null || space != null)) {
       step.add(new Effect.RecheckLater());
+      recheckDue = true;
     }
   }
 

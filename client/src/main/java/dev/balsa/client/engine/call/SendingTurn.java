@@ -43,15 +43,15 @@ final class SendingTurn {
     left = 0;
   }
 
-  /** Ends the turn of a step, if it still has it. */
-  void end(Step ended, Step step) {
-    if (holder == ended) {
-      if (wanted) {
-        step.add(new Effect.RecheckLater());
-      }
-      holder = null;
-      admitting = false;
-      wanted = false;
+  /** Ends the turn of a step, if it still has it. Returns whether something has waited for that. */
+  boolean end(Step ended) {
+    if (holder != ended) {
+      return false;
     }
+    boolean waited = wanted;
+    holder = null;
+    admitting = false;
+    wanted = false;
+    return waited;
   }
 }

@@ -149,7 +149,7 @@ public final class TokenCache {
 
   private void abort(CompletableFuture<String> fetched, Throwable thrown) {
     synchronized (this) {
-      fetching = fetched.equals(fetching) ? null : fetching;
+      fetching = fetching == fetched ? null : fetching;
     }
     fetched.completeExceptionally(Failure.of(thrown));
   }
