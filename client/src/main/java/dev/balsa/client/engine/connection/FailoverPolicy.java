@@ -46,12 +46,14 @@ public record FailoverPolicy(long silenceLimit, long latency) {
   /** One copy of an upload at worst doubles its time, so that is sent sooner. */
   private static final long USUAL_BYTES_PER_MILLI = 500;
 
+  /** How far a connection can be trusted to reach a quorum. */
   public enum Health {
     HEALTHY,
     DOUBTED,
     SUSPECT
   }
 
+  /** The stages in the life of a connection, in their order. */
   public enum Phase {
     CONNECTING,
     OPEN,
