@@ -358,16 +358,20 @@ final class PartitionWorkload implements Workload {
 
   /** A small group may look balanced before its last move has begun, or during a slow call. */
   private void awaitSettled(Actor actor) throws InterruptedException {
+    int writesAtSlowStart = Integer.MAX_VALUE;
     while (true) {
       int before = writes + endedCalls; // the write that follows a call may still be under way
       actor.sleep(SECOND);
       if (writes + endedCalls == before && unmet().isEmpty()) {
         if (live().stream().anyMatch(each -> !each.starting.isEmpty())) {
-          run.cluster.count("slow starts in a balanced group");
+          writesAtSlowStart = Math.min(writesAtSlowStart, writes);
         } else if (live().stream().allMatch(each -> each.stopping.isEmpty())) {
-          return;
+          break;
         }
       }
+    }
+    if (writes > writesAtSlowStart) {
+      run.cluster.count("moves delayed by a slow start");
     }
   }
 

@@ -163,7 +163,7 @@ class SimulatorSituationsTest {
         SlowListeners::new,
         stage -> {
           stage.pass(5 * SECOND);
-          stage.requireMark("slow starts in a balanced group");
+          stage.requireMark("moves delayed by a slow start");
         });
   }
 
