@@ -1,22 +1,22 @@
 package dev.balsa.spring.config;
 
-import java.lang.reflect.Method;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Proxy;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.DefaultPropertiesPropertySource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
-import org.springframework.boot.context.config.ConfigDataLocation;
-import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.logging.DeferredLogFactory;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
-import org.springframework.core.io.ResourceLoader;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -33,66 +33,56 @@ final class ConfigPreview {
   /** The property with this object, through which {@link StoreResolver} finds it. */
   static final String PROPERTY = "balsa.config-preview";
 
-  /** Reflection, because the type of the bootstrap context is in another package in Boot 4. */
-  private static final Method BOOTSTRAP_CONTEXT =
-      ClassUtils.getMethod(ConfigDataLocationResolverContext.class, "getBootstrapContext");
-
-  /** What a preview has left out, and may have further settings. */
-  enum Pending {
-    NOTHING,
-
-    /** Only Spring Cloud's config server, which can be asked again with stored values. */
-    CONFIG_SERVER,
-
-    /** Imports that may need stored values the first time, such as Vault's. */
-    OTHERS;
-
-    static Pending of(List<ConfigDataLocation> skipped) {
-      if (skipped.isEmpty()) {
-        return NOTHING;
-      }
-      return skipped.stream().allMatch(each -> each.hasPrefix("configserver:"))
-          ? CONFIG_SERVER
-          : OTHERS;
-    }
-  }
-
   /**
    * The result of a preview.
    *
    * @param sources in their order of precedence
+   * @param incomplete whether imports were left out, which may have further settings
+   * @param importsStore whether the local configuration has a {@code balsa:} import
    */
-  record Result(List<PropertySource<?>> sources, Pending pending) {}
+  record Result(List<PropertySource<?>> sources, boolean incomplete, boolean importsStore) {}
 
   private final SpringApplication application;
   private final ConfigurableEnvironment original;
+  private final Object bootstrap;
 
-  // Null until an import needs the preview. Guarded by this.
+  // Guarded by this.
   private Result result;
   private ConfigurableEnvironment beforeLoading;
-  private Object bootstrap;
 
-  ConfigPreview(SpringApplication application, ConfigurableEnvironment original) {
-    this.application = application;
-    this.original = original;
+  ConfigPreview(ApplicationEnvironmentPreparedEvent begun) {
+    this.application = begun.getSpringApplication();
+    this.original = begun.getEnvironment();
+    // Reflection, because the type of the bootstrap context is in another package in Boot 4.
+    this.bootstrap =
+        ReflectionUtils.invokeMethod(
+            ClassUtils.getMethod(ApplicationEnvironmentPreparedEvent.class, "getBootstrapContext"),
+            begun);
   }
 
   boolean isOf(ConfigurableEnvironment environment) {
     return original.equals(environment);
   }
 
-  synchronized Result get(ConfigDataLocationResolverContext context) {
+  synchronized Result get() {
     if (result == null) {
-      beforeLoading = new EnvironmentCopy(original, source -> false);
-      bootstrap = ReflectionUtils.invokeMethod(BOOTSTRAP_CONTEXT, context);
       result = preview();
     }
     return result;
   }
 
+  Object bootstrap() {
+    return bootstrap;
+  }
+
+  /** Notes which sources the environment has before Spring Boot loads its configuration. */
+  synchronized void beginLoading() {
+    beforeLoading = new EnvironmentCopy(original, source -> false);
+  }
+
   /** Returns what a refresh cannot see yet: all that the running application has loaded. */
   Result ofRunningApplication() {
-    return new Result(SettingsSources.withoutStore(original), Pending.NOTHING);
+    return new Result(SettingsSources.withoutStore(original), false, true);
   }
 
   private Result preview() {
@@ -103,21 +93,21 @@ final class ConfigPreview {
         Map.of(SkippingResolver.IN_PREVIEW, skipped, StoreImport.VALIDATE_PROFILES, false);
     copy.getPropertySources().addFirst(new MapPropertySource(PROPERTY, own));
     try {
-      load(copy, readOnly(bootstrap));
+      load(copy, readOnly(bootstrap), Supplier::get);
     } catch (RuntimeException e) {
       // An import may activate another profile. If not, Spring Boot meets this error and reports
       // it.
-      return new Result(List.of(), Pending.OTHERS);
+      return new Result(List.of(), true, skipped.store);
     }
     copy.getPropertySources().remove(PROPERTY);
-    return new Result(SettingsSources.withoutStore(copy), Pending.of(skipped.locations));
+    return new Result(SettingsSources.withoutStore(copy), skipped.remote, skipped.store);
   }
 
   /**
    * Other resolvers may need the bootstrap context when they are created, but must not change it.
    */
   private static Object readOnly(Object bootstrap) {
-    Class<?> type = BOOTSTRAP_CONTEXT.getReturnType();
+    Class<?> type = BootstrapOverlay.TYPE;
     return Proxy.newProxyInstance(
         type.getClassLoader(),
         new Class<?>[] {type},
@@ -127,13 +117,10 @@ final class ConfigPreview {
                 : ReflectionUtils.invokeMethod(method, bootstrap, arguments));
   }
 
-  /**
-   * Replaces all that Spring Boot has loaded into the environment, because the store was read too
-   * late to name its profiles and imports.
-   */
-  synchronized void loadAgain() {
+  /** Replaces all that has been loaded into the environment. A failure leaves that as it is. */
+  synchronized void loadAgain(Object bootstrapContext, DeferredLogFactory logs) {
     ConfigurableEnvironment copy = new EnvironmentCopy(beforeLoading, source -> false);
-    load(copy, bootstrap);
+    load(copy, bootstrapContext, logs);
     Set<String> kept =
         beforeLoading.getPropertySources().stream()
             .map(PropertySource::getName)
@@ -152,21 +139,14 @@ final class ConfigPreview {
     original.setDefaultProfiles(copy.getDefaultProfiles());
   }
 
-  private void load(ConfigurableEnvironment copy, Object bootstrapContext) {
-    Method applyTo =
-        ClassUtils.getMethod(
+  private void load(
+      ConfigurableEnvironment copy, Object bootstrapContext, DeferredLogFactory logs) {
+    Constructor<ConfigDataEnvironmentPostProcessor> loader =
+        ClassUtils.getConstructorIfAvailable(
             ConfigDataEnvironmentPostProcessor.class,
-            "applyTo",
-            ConfigurableEnvironment.class,
-            ResourceLoader.class,
-            BOOTSTRAP_CONTEXT.getReturnType(),
-            Collection.class);
-    ReflectionUtils.invokeMethod(
-        applyTo,
-        null,
-        copy,
-        application.getResourceLoader(),
-        bootstrapContext,
-        application.getAdditionalProfiles());
+            DeferredLogFactory.class,
+            BootstrapOverlay.TYPE);
+    BeanUtils.instantiateClass(loader, logs, bootstrapContext)
+        .postProcessEnvironment(copy, application);
   }
 }

@@ -53,6 +53,7 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
     if (!cause.isPossible(failure)) {
       return;
     }
+    member.openPorts();
     CompletableFuture<Void> changed = new CompletableFuture<>();
     WatchListener onChange =
         batch -> {

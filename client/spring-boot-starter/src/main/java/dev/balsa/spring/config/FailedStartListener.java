@@ -24,11 +24,12 @@ final class FailedStartListener implements ApplicationListener<SpringApplication
     if (event instanceof ApplicationEnvironmentPreparedEvent begun) {
       if (OpenSources.in(begun.getEnvironment()).isEmpty()) { // else this refreshes an application
         environment = begun.getEnvironment();
-        DefaultProperties.put(environment, OpenSources.PROPERTY, new OpenSources());
+        OpenSources open = new OpenSources();
+        ConfigPreview preview = new ConfigPreview(begun);
+        DefaultProperties.put(environment, OpenSources.PROPERTY, open);
+        DefaultProperties.put(environment, ConfigPreview.PROPERTY, preview);
         DefaultProperties.put(
-            environment,
-            ConfigPreview.PROPERTY,
-            new ConfigPreview(begun.getSpringApplication(), environment));
+            environment, ConfigTakeover.PROPERTY, new ConfigTakeover(environment, preview, open));
       }
     } else if (event instanceof ApplicationFailedEvent failed && environment != null) {
       OpenSources.in(environment).ifPresent(open -> close(open, failed.getException()));

@@ -30,6 +30,10 @@ record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
   private static final ConfigurationPropertyName TEST_SERVER =
       name(BalsaConnectionDetails.EARLY_PROPERTY);
 
+  /** Each of these asks for a member. */
+  private static final List<ConfigurationPropertyName> ENABLING =
+      ofMember("join", "directory", "temporary-directory");
+
   /** Only beans read these properties of the member. */
   private static final List<ConfigurationPropertyName> READ_LATER =
       ofMember("prometheus", "snapshot-directory");
@@ -70,6 +74,7 @@ record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
       values.put(TEST_SERVER, List.of("set"));
     } else {
       names.add(ENDPOINTS);
+      names.addAll(ENABLING); // by name, because a variable has no dashes
       names.addAll(below(MEMBER, properties));
       names.removeAll(READ_LATER);
     }
@@ -100,12 +105,12 @@ record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
         .toList();
   }
 
-  boolean namesEndpoints() {
-    return values.containsKey(ENDPOINTS);
+  boolean namesServers() {
+    return values.keySet().stream().anyMatch(ImportSettings::selectsServers);
   }
 
   boolean describesMember() {
-    return Stream.of("join", "directory").map(MEMBER::append).anyMatch(values::containsKey);
+    return ENABLING.stream().anyMatch(values::containsKey);
   }
 
   /** Whether a setting of the member has a placeholder whose value is not known yet. */

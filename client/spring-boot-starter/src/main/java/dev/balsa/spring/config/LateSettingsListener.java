@@ -86,7 +86,7 @@ final class LateSettingsListener implements ApplicationListener<SpringApplicatio
               + ". If the import should use them, too, move them to application.yml, the"
               + " environment or the command line");
     }
-    if (LoadingProperties.configureVault(imported.lateNames(), SettingsSources.of(environment))) {
+    if (LoadingProperties.configureVault(imported.missedNames(), SettingsSources.of(environment))) {
       LOG.log(
           System.Logger.Level.WARNING,
           imported.getName()

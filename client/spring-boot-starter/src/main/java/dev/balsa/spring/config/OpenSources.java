@@ -34,6 +34,10 @@ final class OpenSources {
     return DefaultProperties.get(environment, PROPERTY, OpenSources.class);
   }
 
+  boolean isLoading() {
+    return loading.get();
+  }
+
   /** Notes that Spring Boot has loaded the configuration; returns true the first time. */
   boolean finishLoading() {
     return loading.getAndSet(false);
@@ -75,6 +79,12 @@ final class OpenSources {
 
   boolean hasDeferredLocation() {
     return locationDeferred;
+  }
+
+  /** Notes that Spring Boot and the other imports are about to get the present values. */
+  void beforeLoadingAgain() {
+    locationDeferred = false;
+    imports.forEach(StoreImport::beforeLoadingAgain);
   }
 
   void add(StoreImport imported) {

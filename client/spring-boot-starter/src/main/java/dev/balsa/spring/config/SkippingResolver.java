@@ -1,9 +1,9 @@
 package dev.balsa.spring.config;
 
 import java.io.File;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.config.ConfigData;
@@ -14,11 +14,15 @@ import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.logging.DeferredLogFactory;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.PropertySource;
 
 /**
  * Keeps all but local files out of the {@link ConfigPreview}. Also skips a location with a
- * placeholder as long as the store, which may have its value, has not been read.
+ * placeholder as long as the store, which may have its value, has not been read, and all locations
+ * after a {@link ConfigTakeover}.
  */
 final class SkippingResolver
     implements ConfigDataLocationResolver<SkippingResolver.SkippedImport>,
@@ -34,35 +38,52 @@ final class SkippingResolver
           "(?:resource:)?(?:classpath:|file:|configtree:|env:|(?![a-zA-Z][\\w+.*-]+:))"
               + "(.*?)(?:\\[[^]]*])*");
 
-  /** The remote imports that a preview has left out. */
+  /** The kinds of imports that a preview has left out. */
   static final class Skipped {
-    final List<ConfigDataLocation> locations = new ArrayList<>();
+    boolean store;
+    boolean remote;
   }
 
   /** An import that is left out. */
-  static final class SkippedImport extends ConfigDataResource {}
+  static final class SkippedImport extends ConfigDataResource {
+    private final List<PropertySource<?>> standIns;
+
+    SkippedImport(List<PropertySource<?>> standIns) {
+      this.standIns = standIns;
+    }
+  }
+
+  private final DeferredLogFactory logs;
+
+  SkippingResolver(DeferredLogFactory logs) {
+    this.logs = logs;
+  }
 
   @Override
   public boolean isResolvable(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+    Binder binder = context.getBinder();
     boolean hasPlaceholder = location.getValue().contains("${");
-    BindResult<Skipped> preview = context.getBinder().bind(IN_PREVIEW, Skipped.class);
+    BindResult<Skipped> preview = binder.bind(IN_PREVIEW, Skipped.class);
     if (!preview.isBound()) {
-      return hasPlaceholder
-          && context
-              .getBinder()
-              .bind(OpenSources.PROPERTY, OpenSources.class)
-              .map(OpenSources::deferLocation)
-              .orElse(false);
+      return takeover(context).isPresent()
+          || (hasPlaceholder
+              && binder
+                  .bind(OpenSources.PROPERTY, OpenSources.class)
+                  .map(OpenSources::deferLocation)
+                  .orElse(false));
     }
-    if (location.hasPrefix(StoreResolver.SCHEME)) {
-      return true;
-    }
-    boolean remote = !Arrays.stream(location.split()).allMatch(SkippingResolver::isLocal);
-    if (remote) {
-      preview.get().locations.add(location);
-    }
-    return remote || hasPlaceholder;
+    boolean store = location.hasPrefix(StoreResolver.SCHEME);
+    boolean remote = !store && !Arrays.stream(location.split()).allMatch(SkippingResolver::isLocal);
+    preview.get().store |= store;
+    preview.get().remote |= remote;
+    return store || remote || hasPlaceholder;
+  }
+
+  private Optional<ConfigTakeover> takeover(ConfigDataLocationResolverContext context) {
+    return Optional.ofNullable(
+            context.getBinder().bind(ConfigTakeover.PROPERTY, ConfigTakeover.class).orElse(null))
+        .filter(takeover -> takeover.covers(context, logs));
   }
 
   /** A pipe, such as standard input, can be read only once. */
@@ -78,12 +99,14 @@ final class SkippingResolver
   @Override
   public List<SkippedImport> resolve(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-    return List.of(new SkippedImport());
+    return List.of(
+        new SkippedImport(
+            takeover(context).stream().<PropertySource<?>>map(ConfigTakeover::standIn).toList()));
   }
 
   @Override
   public ConfigData load(ConfigDataLoaderContext context, SkippedImport resource) {
-    return ConfigData.EMPTY;
+    return new ConfigData(resource.standIns);
   }
 
   @Override

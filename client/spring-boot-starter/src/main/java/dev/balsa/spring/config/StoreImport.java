@@ -1,6 +1,5 @@
 package dev.balsa.spring.config;
 
-import dev.balsa.spring.config.ConfigPreview.Pending;
 import dev.balsa.spring.embedded.MemberHolder;
 import java.util.HashSet;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
@@ -25,7 +25,9 @@ import org.springframework.core.env.PropertySource;
  * during the start. Only the thread that starts the application changes it.
  *
  * <p>A remote import, such as Vault's, may need stored values, or may have the settings for this
- * one. So the store is read first, and a failure is postponed until the others have been loaded.
+ * one. So the store is read first, and a failure is postponed until the others have been loaded. A
+ * member waits for them instead: with half of its settings, it could found a cluster without its
+ * secret, or wait for peers that refuse it.
  */
 final class StoreImport extends EnumerablePropertySource<Object> implements OriginLookup<String> {
 
@@ -43,8 +45,8 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
   private SettingsSources sources;
   private ImportSettings settings;
 
-  /** The other imports that may still change the settings. */
-  private Pending pending;
+  /** Whether other imports may still change the settings. */
+  private volatile boolean provisional;
 
   private boolean storeSelectsFiles;
   private boolean usesMember;
@@ -60,10 +62,14 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
   /** Why the read was postponed; null if it was not tried. */
   private RuntimeException failure;
 
-  private Map<String, Object> firstValues = Map.of();
+  /** The values of the latest read. */
+  private Map<String, Object> shown = Map.of();
 
-  /** The properties whose values came after Spring Boot and other imports had asked for them. */
-  private final Set<String> lateNames = new HashSet<>();
+  /** The names that were looked up here while the settings were provisional. */
+  private final Set<String> asked = ConcurrentHashMap.newKeySet();
+
+  /** The properties whose values came after Spring Boot or another import had asked for them. */
+  private final Set<String> missedNames = new HashSet<>();
 
   /**
    * @param loaded what Spring Boot has loaded when it finds the import
@@ -80,74 +86,85 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
     this.open = open;
     this.sources = new SettingsSources(preview.sources()).addedTo(loaded);
     this.settings = ImportSettings.of(sources.sources());
-    this.pending = preview.pending();
+    this.provisional = preview.incomplete();
   }
 
   /** Reads the store, unless this is a refresh of an import that is always up to date. */
   void load() {
     if (open.find(location).isEmpty()) {
-      read();
-      firstValues = values();
+      read(false);
+      shown = values();
       open.add(this);
     }
   }
 
-  private void read() {
+  /**
+   * @param othersFailed whether the other imports cannot be loaded without the store
+   */
+  private void read(boolean othersFailed) {
     Binder binder = sources.binder();
-    boolean provisional = pending != Pending.NOTHING;
     postponed = provisional;
     failure = null;
     try {
       if (location.isOptional() && MemberHolder.isLeftOut(binder)) {
         return;
       }
-      boolean inTest = StoreConnection.testServer(binder).isPresent();
-      if (provisional && !inTest && memberWaits(binder)) {
+      if (memberLacksSettings()
+          && (settings.memberLacksValue() || !MemberHolder.startEarly(binder, othersFailed))) {
         return;
       }
       StoreConnection connection = StoreConnection.of(location, binder);
       usesMember = connection.toMember();
-      boolean guessed = !inTest && !usesMember && !settings.namesEndpoints();
+      boolean guessed = !usesMember && !settings.namesServers();
       if (!provisional || !guessed || connection.defaultEndpointListens()) {
         store = open.loaded(connection.read(profiles, open));
         postponed = false;
       }
     } catch (RuntimeException e) {
-      if (!provisional || e instanceof Properties.MalformedFileException) {
+      if (!provisional || (e instanceof Properties.MalformedFileException && !usesMember)) {
         throw e;
       }
       failure = e;
     }
   }
 
-  /** A member with half of its settings may found a cluster, or wait for peers that refuse it. */
-  private boolean memberWaits(Binder binder) {
-    return settings.memberLacksValue()
-        || MemberHolder.wouldBeEmpty(binder)
-        || (pending == Pending.CONFIG_SERVER && settings.describesMember());
+  /** Whether the store is that of a member whose settings other imports may still change. */
+  boolean memberLacksSettings() {
+    return provisional && settings.describesMember();
   }
 
   /** Follows the imports that were loaded before the profiles were known. */
   void whileLoading(List<PropertySource<?>> loaded) {
-    if (pending != Pending.NOTHING) {
+    if (provisional && !usesMember) {
       update(loaded, false);
     }
+  }
+
+  /** Reads what the member's cluster has, because the other imports have failed without that. */
+  void afterFailure() {
+    if (memberLacksSettings() && postponed && failure == null) {
+      move(true);
+    }
+  }
+
+  void beforeLoadingAgain() {
+    missedNames.clear();
   }
 
   /** Takes the settings of all imports, or fails if the store cannot be read with them. */
   void afterLoading(ConfigurableEnvironment environment) {
     List<PropertySource<?>> loaded = SettingsSources.of(environment);
-    if (pending == Pending.NOTHING) {
+    if (!provisional) {
       storeSelectsFiles = LoadingProperties.selectFiles(values().keySet(), loaded);
       return;
     }
-    pending = Pending.NOTHING;
+    provisional = false;
     try {
       update(loaded, true);
-      if (failure != null) {
+      if (failure != null && !settings.describesMember()) { // else it was an early start
         throw failure;
       } else if (postponed) {
-        move();
+        move(false);
       }
     } catch (ConfigDataLocationNotFoundException e) {
       if (Binder.get(environment)
@@ -169,12 +186,14 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
     ImportSettings before = settings;
     settings = ImportSettings.of(sources.sources());
     List<ConfigurationPropertyName> changed = before.differences(settings);
-    if (usesMember && changed.stream().anyMatch(ImportSettings::isOfMember)) {
+    if (usesMember
+        && (changed.stream().anyMatch(ImportSettings::isOfMember)
+            || MemberHolder.isRestricted(sources.binder()))) {
       open.imports().stream().filter(StoreImport::usesMember).forEach(StoreImport::disconnect);
       MemberHolder.discardMember(sources.binder());
     }
     if (!changed.isEmpty()) {
-      move();
+      move(false);
     }
   }
 
@@ -186,13 +205,16 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
     failure = null;
   }
 
-  private void move() {
+  private void move(boolean othersFailed) {
     disconnect();
-    read();
+    read(othersFailed);
     Map<String, Object> now = values();
-    Stream.concat(firstValues.keySet().stream(), now.keySet().stream())
-        .filter(each -> !Objects.equals(firstValues.get(each), now.get(each)))
-        .forEach(lateNames::add);
+    List<String> changed =
+        Stream.concat(shown.keySet().stream(), now.keySet().stream())
+            .filter(each -> !Objects.equals(shown.get(each), now.get(each)))
+            .toList();
+    missedNames.addAll(LoadingProperties.lookedUp(changed, asked));
+    shown = now;
   }
 
   /**
@@ -251,8 +273,8 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
     return Optional.ofNullable(failure);
   }
 
-  Set<String> lateNames() {
-    return Set.copyOf(lateNames);
+  Set<String> missedNames() {
+    return Set.copyOf(missedNames);
   }
 
   private Map<String, Object> values() {
@@ -269,6 +291,9 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
 
   @Override
   public Object getProperty(String name) {
+    if (provisional) {
+      asked.add(name);
+    }
     StorePropertySource now = store;
     return now != null ? now.getProperty(name) : postponed ? WHILE_POSTPONED.get(name) : null;
   }

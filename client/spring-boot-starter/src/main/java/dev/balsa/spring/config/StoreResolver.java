@@ -50,8 +50,8 @@ final class StoreResolver implements ConfigDataLocationResolver<StoreResource> {
     return context
         .getBinder()
         .bind(ConfigPreview.PROPERTY, ConfigPreview.class)
-        .map(preview -> open.hasStarted() ? preview.ofRunningApplication() : preview.get(context))
-        .orElse(new ConfigPreview.Result(List.of(), ConfigPreview.Pending.NOTHING));
+        .map(preview -> open.hasStarted() ? preview.ofRunningApplication() : preview.get())
+        .orElse(new ConfigPreview.Result(List.of(), false, true));
   }
 
   /** Adds no resources. The loaded ones select their documents for the active profiles instead. */

@@ -2,7 +2,6 @@ package dev.balsa.spring.embedded;
 
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.BalsaConnectionDetails;
-import java.io.File;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,8 +13,6 @@ import java.util.function.Supplier;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ObjectUtils;
-import org.springframework.util.StringUtils;
 
 /**
  * The member of one application. It starts when it is first needed: for a configuration import,
@@ -38,6 +35,10 @@ public final class MemberHolder implements AutoCloseable {
   private final AtomicReference<Runnable> beforeStop = new AtomicReference<>(() -> {});
   private EmbeddedProperties startedWith;
   private EmbeddedBalsa balsa;
+
+  /** The settings of which the running member has only a part; null if it has all. */
+  private Binder restrictedFrom;
+
   private Optional<EarlyLog> earlyLog = Optional.empty();
   private boolean loggingReady;
   private boolean closed;
@@ -60,8 +61,12 @@ public final class MemberHolder implements AutoCloseable {
                 () ->
                     new IllegalStateException(
                         "an import from the member of balsa.embedded requires a SpringApplication"));
-    EmbeddedBalsa member = holder.member(binder, true);
-    return Optional.of(() -> (required ? member.ready().join() : member).clientBuilder());
+    holder.member(binder, true);
+    return Optional.of(
+        () -> {
+          EmbeddedBalsa member = holder.member(binder, true); // it may have been restarted
+          return (required ? member.ready().join() : member).clientBuilder();
+        });
   }
 
   /** Returns the holder of an application whose member has started for an import. */
@@ -135,14 +140,45 @@ public final class MemberHolder implements AutoCloseable {
     }
   }
 
-  /** Whether the properties ask for a member that would found a cluster of its own. */
-  public static boolean wouldBeEmpty(Binder binder) {
-    EmbeddedProperties properties = EmbeddedProperties.from(binder);
-    if (!EmbeddedProperties.isEnabled(binder) || properties.joins()) {
-      return false;
+  /**
+   * Starts the member before all its settings are known, if that can do no harm. Returns whether it
+   * runs.
+   *
+   * @param withPeers whether to start even a member that needs others, and may wait for them
+   */
+  public static boolean startEarly(Binder binder, boolean withPeers) {
+    requireServer();
+    return binder.bind(PROPERTY, MemberHolder.class).get().tryEarlyStart(binder, withPeers);
+  }
+
+  private synchronized boolean tryEarlyStart(Binder binder, boolean withPeers) {
+    if (balsa == null) {
+      EarlyMember early = new EarlyMember(EmbeddedProperties.from(binder));
+      if (!(withPeers ? early.hasCluster() : early.isAloneWithData())) {
+        return false;
+      }
+      start(binder, early.restricted(), true);
+      restrictedFrom = early.isRestricted() ? binder : null;
     }
-    return !StringUtils.hasText(properties.directory())
-        || ObjectUtils.isEmpty(new File(properties.directory()).list());
+    return true;
+  }
+
+  /** Whether the member has started early, and has to start again for its application. */
+  public static boolean isRestricted(Binder binder) {
+    return binder.bind(PROPERTY, MemberHolder.class).map(MemberHolder::restricted).orElse(false);
+  }
+
+  private synchronized boolean restricted() {
+    return restrictedFrom != null;
+  }
+
+  /** Restarts a member that has started early, so that an operator can reach it. */
+  public synchronized void openPorts() {
+    Binder settings = restrictedFrom;
+    if (settings != null) {
+      discard();
+      member(settings, true);
+    }
   }
 
   /** Stops a member that has started for an import, so that the next one gets other settings. */
@@ -154,6 +190,7 @@ public final class MemberHolder implements AutoCloseable {
     if (balsa != null) {
       balsa.close();
       balsa = null;
+      restrictedFrom = null;
     }
   }
 
@@ -184,18 +221,21 @@ public final class MemberHolder implements AutoCloseable {
   /** Returns the member, and starts it at the first call. */
   synchronized EmbeddedBalsa member(Binder binder, boolean forImport) {
     if (balsa == null) {
-      requireServer();
-      if (forImport && !loggingReady && earlyLog.isEmpty()) {
-        earlyLog = Optional.of(EarlyLog.start());
-      }
-      balsa = start(binder, forImport);
-      startedWith = EmbeddedProperties.from(binder);
+      start(binder, EmbeddedProperties.from(binder), forImport);
     }
     return balsa;
   }
 
-  private EmbeddedBalsa start(Binder binder, boolean forImport) {
-    EmbeddedProperties properties = EmbeddedProperties.from(binder);
+  private void start(Binder binder, EmbeddedProperties properties, boolean forImport) {
+    requireServer();
+    if (forImport && !loggingReady && earlyLog.isEmpty()) {
+      earlyLog = Optional.of(EarlyLog.start());
+    }
+    balsa = create(binder, properties, forImport);
+    startedWith = EmbeddedProperties.from(binder);
+  }
+
+  private EmbeddedBalsa create(Binder binder, EmbeddedProperties properties, boolean forImport) {
     if (EmbeddedProperties.isTrainingRun()) {
       return MemberFactory.startForTraining();
     } else if (forImport && properties.joins() && isLeftOut(binder)) {
