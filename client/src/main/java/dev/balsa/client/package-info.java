@@ -82,13 +82,15 @@
  *
  * <p>The API consists of the public types here. Their requests go to {@code
  * dev.balsa.client.engine}, which is internal and has the path of one write in its documentation.
- * The classes here that are not public are the logic behind the handles of watches, leases and
- * locks, which uses members of those that applications must not see.
+ * The classes here that are not public connect the two, as {@code Calls} does, or hold the logic of
+ * watches, leases, locks and counters. They are here because they need package-private members of
+ * the public types.
  *
  * <p>{@link dev.balsa.client.recipes} and {@link dev.balsa.client.discovery} are built on this
- * package. {@code dev.balsa.api} contains the protobuf messages, generated from the {@code .proto}
- * files of this module; {@code ContractTest} compares every definition with a table of the
- * contract.
+ * package, and are API too. The packages {@code dns}, {@code env}, {@code pem}, {@code tls} and
+ * {@code x509} serve the client and the server; applications do not need them. {@code
+ * dev.balsa.api} contains the protobuf messages, generated from the {@code .proto} files of this
+ * module; {@code ContractTest} compares every definition with a table of the contract.
  */
 @NullMarked
 package dev.balsa.client;

@@ -22,17 +22,19 @@
  *
  * <ol>
  *   <li>{@code Kv.put} builds the protobuf message. {@code Calls} gives it to {@code
- *       Dispatcher.send} as a {@code Request}, with a listener that will complete the caller's
- *       {@code Reply}.
+ *       Dispatcher.send} as a {@code Request}, with a {@code ReplyDelivery} as the listener that
+ *       will complete the caller's {@code Reply}.
  *   <li>The dispatcher makes a {@code Call} of it. Under its monitor, it hands that to the {@code
  *       DispatchCore} as the event {@code submitted}.
  *   <li>The core puts the call into the {@code RequestQueue}. When it has room among the requests
  *       in flight, the {@code SendCondition} says whether it may be sent. A write needs a token, no
  *       unsent write ahead of it, a healthy connection and a write ID. Usually it has all that at
  *       once. Otherwise it stays where it is, and is checked again whenever something has changed.
- *   <li>The core answers with the effect {@code Send}. Outside the monitor, the same thread starts
- *       that {@code Attempt}: {@code Connection.newRequest} leads through the application's
- *       interceptors to a gRPC channel, and so to the socket or to an embedded member.
+ *   <li>The core answers with the effect {@code Send}. The thread that brought the event carries it
+ *       out in {@code Dispatcher.perform}, outside the monitor. That is the caller's thread unless
+ *       the write had to wait. {@code Attempt.start} calls {@code Connection.newRequest}, which
+ *       leads through the application's interceptors to a gRPC channel, and so to the socket or to
+ *       an embedded member.
  *   <li>The response becomes the event {@code answered}. The core frees the call's room, sends what
  *       has waited for it, and gives the effect {@code Succeed}, which calls the listener.
  *   <li>An error becomes the event {@code failed}. {@code Retries} ends the call, or returns it to

@@ -17,7 +17,7 @@
  * </pre>
  *
  * <p>The order of writes follows from the queue. A write is sent only when no unsent one is ahead
- * of it, whatever that one waits for. Reads pass writes that wait: a login and a ticket are reads,
- * too.
+ * of it, whatever that one waits for. Reads pass writes that wait for anything but room. A login
+ * and a ticket are reads that need no room, so they pass all.
  */
 package dev.balsa.client.engine.call;
