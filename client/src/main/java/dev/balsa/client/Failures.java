@@ -10,7 +10,8 @@ final class Failures {
 
   static BalsaException toException(Failure failure) {
     String message = failure.getMessage();
-    Throwable cause = failure.getCause();
+    Throwable cause =
+        failure.getCause() instanceof Failure earlier ? toException(earlier) : failure.getCause();
     return switch (failure.kind()) {
       case UNAVAILABLE -> new UnavailableException(message, cause);
       case RETRY_LATER -> new RetryLaterException(message, cause);

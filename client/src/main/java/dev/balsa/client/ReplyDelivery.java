@@ -61,6 +61,12 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
     request = sent;
   }
 
+  /** The caller may complete the reply itself, as {@code orTimeout} does. */
+  @Override
+  public boolean isWanted() {
+    return !reply.isDone();
+  }
+
   @Override
   public void succeeded(A response, boolean immediate) {
     if (immediate && immediateReplies.tryAdd()) {

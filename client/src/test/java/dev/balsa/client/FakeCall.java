@@ -1,6 +1,8 @@
 package dev.balsa.client;
 
 import com.google.protobuf.BytesValue;
+import dev.balsa.api.AuthenticateRequest;
+import dev.balsa.api.AuthenticateResponse;
 import dev.balsa.api.Event;
 import dev.balsa.api.KeyValue;
 import dev.balsa.api.LeaseGrantRequest;
@@ -193,6 +195,8 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
   private Object execute(Q request) {
     if (is("Ticket")) {
       return BytesValue.of(new WriteId(cluster.epoch, cluster.revision, 0, 0).encode());
+    } else if (request instanceof AuthenticateRequest) {
+      return AuthenticateResponse.newBuilder().setToken("token").build();
     } else if (request instanceof LeaseGrantRequest) {
       return LeaseGrantResponse.newBuilder().setID(++cluster.lastLease).setTTL(TTL_SECONDS).build();
     } else if (request instanceof LeaseKeepAliveRequest renewal) {

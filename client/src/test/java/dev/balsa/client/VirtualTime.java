@@ -25,6 +25,9 @@ final class VirtualTime extends SystemEnvironment {
   private long now;
   private long order;
 
+  /** Runs whenever the client reads the clock, and may throw. */
+  Runnable onClockRead = () -> {};
+
   VirtualTime(Function<String, ManagedChannel> channels) {
     this.channels = channels;
   }
@@ -54,6 +57,7 @@ final class VirtualTime extends SystemEnvironment {
 
   @Override
   public long nanoTime() {
+    onClockRead.run();
     return TimeUnit.MILLISECONDS.toNanos(now);
   }
 

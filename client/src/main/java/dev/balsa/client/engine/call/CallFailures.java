@@ -46,8 +46,7 @@ final class CallFailures {
 
   static Failure closed(Call<?, ?> call) {
     if (call.attempts.latest() == null) {
-      Throwable cause = call.failure == null ? null : call.failure.getCause();
-      return new Failure(Kind.CLOSED, "the client is closed", cause);
+      return new Failure(Kind.CLOSED, "the client is closed", call.failure);
     }
     String text = "the client was closed";
     return new Failure(

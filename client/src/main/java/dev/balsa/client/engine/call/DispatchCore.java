@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Owns the state of all requests of a client. Each method without {@code private} is an event, and
- * adds its {@link Effect}s to a {@link Step}. It sends nothing and calls no listener or
- * interceptor. Not thread-safe.
+ * adds its {@link Effect}s to a {@link Step}. It sends nothing and runs no callback or interceptor.
+ * Not thread-safe.
  *
  * <p>An event may run out of memory at any point. So an effect is added before the change that
  * relies on it, and moving a call needs no memory. The next tick finds whatever was left undone.
@@ -266,6 +266,9 @@ final class DispatchCore {
       boolean ordered = call.isUnsentWrite();
       if (advance(call, step) && ordered) {
         turn.take(step, false);
+        if (each != null && !turn.allows(step)) {
+          break; // the rest is checked after the turn; doing it for every turn would be quadratic
+        }
       }
     }
     for (each = queue.nextToAdmit();
@@ -304,6 +307,10 @@ final class DispatchCore {
 
   /** Ends a call in the front of the queue, sends it, or leaves it. Returns whether it was sent. */
   private boolean advance(Call<?, ?> call, Step step) {
+    if (!call.listener.isWanted()) {
+      end(call, false, step);
+      return false;
+    }
     if (closed || step.outage != null) {
       fail(call, Ending.FINAL, closed ? CallFailures.closed(call) : step.outage, step);
       return false;

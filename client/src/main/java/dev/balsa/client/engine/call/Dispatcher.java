@@ -54,8 +54,9 @@ public final class Dispatcher implements WaitingWork {
   private final ResponseListener<BytesValue> ticketListener = new TicketListener();
   private final BiConsumer<Effect, Throwable> onEffectThrown = this::effectThrown;
   private final BiConsumer<Entry, Throwable> onSubmitThrown = this::abort;
-  private final Consumer<Step> endTurn = ended -> handle(DispatchCore::turnEnded, ended);
-  private final Consumer<Throwable> loginEnded = this::loginEnded;
+  private final Consumer<Step> endTurn = this::endTurn;
+  private final Consumer<Throwable> onLoginThrown = this::loginThrown;
+  private final BiConsumer<Reservation, Boolean> freeRoom = this::freeRoom;
 
   @FunctionalInterface
   private interface Event<T> {
@@ -103,11 +104,15 @@ public final class Dispatcher implements WaitingWork {
   }
 
   /**
-   * Frees the room of a reservation. May be repeated.
+   * Frees the room of a reservation. May be repeated, and never throws.
    *
    * @param responded whether a server has responded to its work
    */
   public void release(Reservation reservation, boolean responded) {
+    Recovery.run(freeRoom, reservation, responded);
+  }
+
+  private void freeRoom(Reservation reservation, boolean responded) {
     handle((it, ended, step) -> it.released(ended, responded, step), reservation);
   }
 
@@ -243,6 +248,10 @@ public final class Dispatcher implements WaitingWork {
     performAll(step.effects(), true);
   }
 
+  private void endTurn(Step ended) {
+    handle(DispatchCore::turnEnded, ended);
+  }
+
   private void performAll(List<Effect> effects, boolean outcomes) {
     for (int i = 0; i < effects.size(); i++) { // an iterator would need memory
       Effect effect = effects.get(i);
@@ -270,7 +279,7 @@ public final class Dispatcher implements WaitingWork {
     } else if (effect instanceof Effect.Admit admit) {
       admit.reservation().holder.admitted(admit.sinceNanos());
     } else if (effect instanceof Effect.LogIn) {
-      tokens.logIn((token, refused) -> loginEnded(refused), loginEnded);
+      tokens.logIn((token, refused) -> loginEnded(refused), onLoginThrown);
     } else if (effect instanceof Effect.FetchTicket fetch) {
       fetchTicket(fetch.timeout());
     } else if (effect instanceof Effect.SetAlarm set) {
@@ -294,7 +303,7 @@ public final class Dispatcher implements WaitingWork {
     } else if (effect instanceof Effect.Admit admit) {
       abort(admit.reservation(), thrown);
     } else if (effect instanceof Effect.LogIn) {
-      loginEnded(Failure.of(thrown));
+      loginThrown(thrown);
     } else if (effect instanceof Effect.FetchTicket) {
       ticketListener.failed(Failure.of(thrown), false);
     } else {
@@ -319,6 +328,10 @@ public final class Dispatcher implements WaitingWork {
    */
   private void loginEnded(Throwable refused) {
     handle(DispatchCore::loginEnded, refused == null ? null : CallFailures.ofLogin(refused));
+  }
+
+  private void loginThrown(Throwable thrown) {
+    loginEnded(Failure.of(thrown));
   }
 
   private void fetchTicket(Duration timeout) {

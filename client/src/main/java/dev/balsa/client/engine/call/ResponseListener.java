@@ -11,6 +11,14 @@ import dev.balsa.client.engine.failure.Failure;
 public interface ResponseListener<A> {
 
   /**
+   * Whether anything still waits for the outcome. Otherwise the request ends before its next
+   * attempt, as if it was cancelled. Only this is called under a monitor, so it just reads a field.
+   */
+  default boolean isWanted() {
+    return true;
+  }
+
+  /**
    * Receives the response.
    *
    * @param immediate whether this thread is still in {@link Dispatcher#send} for this request
