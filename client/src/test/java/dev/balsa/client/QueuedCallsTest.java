@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -71,6 +72,17 @@ class QueuedCallsTest {
     client.kv().put("k", "given up").completeExceptionally(new TimeoutException());
     time.pass(5_000);
     assertEquals(List.of("first"), cluster.stored);
+  }
+
+  @Test
+  void onlySoManyGrantsWaitForAConnection() {
+    client = builder().build();
+    for (int i = 0; i < 10_000; i++) {
+      assertFalse(client.leases().grant(Duration.ofSeconds(5)).isDone());
+    }
+    Throwable refused = failureOf(client.leases().grant(Duration.ofSeconds(5)));
+    assertInstanceOf(RetryLaterException.class, refused);
+    assertEquals("too many requests are waiting for a connection", refused.getMessage());
   }
 
   @Test

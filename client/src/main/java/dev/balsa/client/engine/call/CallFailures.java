@@ -57,6 +57,10 @@ final class CallFailures {
     return new Failure(Kind.RETRY_LATER, "too many queued requests", null);
   }
 
+  static Failure tooManyAwaitConnection() {
+    return new Failure(Kind.RETRY_LATER, "too many requests are waiting for a connection", null);
+  }
+
   /** Returns the failure of a request whose login has failed. */
   static Failure ofLogin(Throwable refused) {
     return refused instanceof Failure known ? known : new Failure(Kind.NOT_ALLOWED, "", refused);

@@ -79,9 +79,14 @@ final class DispatchCore {
       if (closed || (queue.nextToAdmit() == entry && turn.allowsAdmission())) {
         admit(entry, step);
       }
+      return;
+    }
+    Call<?, ?> call = (Call<?, ?>) entry;
+    if (queue.isFrontFull() && call.request.target() == null && !endpoints.isConnected()) {
+      fail(call, Ending.FINAL, CallFailures.tooManyAwaitConnection(), step);
     } else {
-      queue.addToFront(entry);
-      advance((Call<?, ?>) entry, step);
+      queue.addToFront(call);
+      advance(call, step);
     }
   }
 

@@ -5,10 +5,15 @@ final class EntryList {
 
   private Entry first;
   private Entry last;
+  private int size;
 
   /** Null if the list is empty. */
   Entry first() {
     return first;
+  }
+
+  int size() {
+    return size;
   }
 
   /**
@@ -18,6 +23,7 @@ final class EntryList {
    */
   void insertBefore(Entry successor, Entry entry) {
     unlink(entry);
+    size++;
     entry.list = this;
     entry.next = successor;
     entry.previous = successor == null ? last : successor.previous;
@@ -49,6 +55,7 @@ final class EntryList {
     } else {
       entry.next.previous = entry.previous;
     }
+    list.size--;
     entry.list = null;
     entry.previous = null;
     entry.next = null;

@@ -18,6 +18,9 @@ final class RequestQueue {
   static final int MAX_HELD = 8_192;
   static final long MAX_HELD_BYTES = 16 << 20;
 
+  /** Bounds the requests that need no room while no server is connected. */
+  private static final int MAX_IN_FRONT = 10_000;
+
   private final EntryList entries = new EntryList();
 
   /** The beginning of the second section; null if that is empty. */
@@ -49,6 +52,10 @@ final class RequestQueue {
   /** Whether so many wait for room that callers have to wait, too. */
   boolean isFull() {
     return held >= MAX_HELD || heldBytes >= MAX_HELD_BYTES;
+  }
+
+  boolean isFrontFull() {
+    return entries.size() - held >= MAX_IN_FRONT;
   }
 
   boolean isHalfEmpty() {
