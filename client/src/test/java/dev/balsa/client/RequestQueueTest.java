@@ -194,7 +194,7 @@ final class RequestQueueTest {
     Random random = new Random(seed);
     List<CompletableFuture<Long>> delays = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
-      long millis = 1 + random.nextInt(1_000);
+      long millis = 1L + random.nextInt(1_000);
       long end = time.now() + millis;
       delays.add(
           client
