@@ -160,6 +160,15 @@ abstract class CtlCommand implements Callable<Integer> {
     return ByteString.copyFrom(RawArguments.bytes(argument));
   }
 
+  /** Parses the ID of a member, which has no sign, unlike that of a lease. */
+  static long memberId(String text) {
+    if (text.startsWith("-")) {
+      throw new UserError(
+          UserError.BAD_ARGS, "bad member ID arg (" + text + "), expecting ID in Hex");
+    }
+    return hexId(text, "member ID arg");
+  }
+
   /** Parses an ID in hexadecimal, as etcdctl prints and accepts them. */
   static long hexId(String text, String what) {
     try {

@@ -195,7 +195,7 @@ final class MemberCommand extends CtlCommand {
     if (orEmpty(arguments).size() != 1) {
       throw new UserError(UserError.BAD_ARGS, "member ID is not provided");
     }
-    return hexId(arguments.get(0), "member ID arg");
+    return memberId(arguments.get(0));
   }
 
   @Command(name = "remove", description = "Removes a member, which then stops.")

@@ -22,7 +22,7 @@ final class MoveLeaderCommand extends CtlCommand {
 
   @Override
   public Integer call() {
-    long target = hexId(only(arguments, "move-leader command needs 1 argument"), "member ID arg");
+    long target = memberId(only(arguments, "move-leader command needs 1 argument"));
     List<CommandOutput> done = new ArrayList<>();
     new EachMember(ctl(), false)
         .visit(

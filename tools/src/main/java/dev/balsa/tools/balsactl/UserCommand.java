@@ -33,10 +33,9 @@ final class UserCommand extends CtlCommand {
           boolean without,
       @Mixin PasswordFlags input) {
     String argument = only(arguments, "user add command requires user name as its argument");
-    boolean onlyName = without || (given != null && !given.isEmpty());
-    int colon = onlyName ? -1 : argument.indexOf(':');
+    int colon = without || (given != null && !given.isEmpty()) ? -1 : argument.indexOf(':');
     String name = colon < 0 ? argument : argument.substring(0, colon);
-    if (name.isEmpty() && !onlyName) { // with those flags, etcdctl leaves it to the server
+    if (colon == 0) { // etcdctl leaves other empty names to the server
       throw new UserError(UserError.BAD_ARGS, "empty user name is not allowed");
     }
     String password = "";

@@ -58,6 +58,7 @@ class CommandTableTest {
   private static Output run(Ctl ctl, String line) {
     String[] wordsAndInput = line.split(" < ", 2);
     Map<String, String> variables = new HashMap<>(Map.of("ETCDCTL_ENDPOINTS", ctl.endpoint()));
+    variables.put("ETCDCTL_COMMAND_TIMEOUT", "1m"); // the first request may find a busy machine
     List<String> words = new ArrayList<>();
     for (String word : wordsAndInput[0].split(" ", -1)) {
       if (word.matches("[A-Z_]+=.*")) {

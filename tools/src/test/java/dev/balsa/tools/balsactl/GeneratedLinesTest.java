@@ -259,7 +259,8 @@ class GeneratedLinesTest {
           boolean equal = true;
           for (int i = 0; equal && i < LINES_PER_ROUND; i++) {
             GeneratedLine line = generator.ofEtcdctl(needsLogin);
-            if (!line.command().equals("txn") && !line.toString().matches("(?is).*(hex|discovery.srv).*")) {
+            if (!line.command().equals("txn")
+                && !line.toString().matches("(?is).*(hex|discovery.srv).*")) {
               equal = compareWithRelease(previous, line, theirs, ours);
             }
           }

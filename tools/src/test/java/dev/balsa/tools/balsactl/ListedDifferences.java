@@ -35,6 +35,7 @@ final class ListedDifferences {
               + "|`--keys-only` and `--count-only`|getMin\\w+Rev|marshal unsupported for type"
               + "|invalid argument \"\" for .*ParseBool|not supported as output format"
               + "|unsupported output format|needs 1 argument and input from stdin"
+              + "|ParseUint: parsing \"[-+]\\d+\": invalid"
               + "|empty password|passwords are different|RangeStream does not|error reading watch request line");
 
   /** Lines that etcd's tools accept in part, or with a value that they ignore. */
