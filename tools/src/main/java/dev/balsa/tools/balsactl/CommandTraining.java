@@ -30,6 +30,10 @@ final class CommandTraining {
 
   private static final String TRANSACTION = "mod(\"training\") = \"0\"\n\nput training 1\n\n\n";
 
+  /** An installation must not fail on a busy machine. */
+  private static final Map<String, String> TIMEOUTS =
+      Map.of("ETCDCTL_COMMAND_TIMEOUT", "1m", "ETCDCTL_DIAL_TIMEOUT", "1m");
+
   private CommandTraining() {}
 
   /** Runs the commands against a server that it starts itself. */
@@ -48,7 +52,7 @@ final class CommandTraining {
             new ByteArrayInputStream(TRANSACTION.getBytes(StandardCharsets.UTF_8)),
             output,
             output,
-            Map.of(),
+            TIMEOUTS,
             false,
             null);
     if (BalsaCtl.run(terminal, line.split(" ", -1)) != 0) {

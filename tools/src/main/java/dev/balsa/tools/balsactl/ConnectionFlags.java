@@ -18,9 +18,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -133,15 +132,17 @@ final class ConnectionFlags {
             ? endpoint
             : (isSecure() ? "https" : "http") + SCHEME_END + endpoint;
     // For Go, an address without a host is on this machine.
-    return url.matches("https?://:[0-9]+/?") ? url.replace("//:", "//127.0.0.1:") : url;
+    return url.startsWith("http") ? url.replace("://:", "://127.0.0.1:") : url;
   }
 
   void into(BalsaClient.Builder builder) {
     builder.tls(tls());
-    Stream.of(keepAliveTime, keepAliveTimeout)
-        .filter(time -> time != null && !time.isZero())
-        .max(Comparator.naturalOrder())
-        .ifPresent(builder::silenceLimit);
+    Duration time = Objects.requireNonNullElse(keepAliveTime, Duration.ZERO);
+    Duration timeout = Objects.requireNonNullElse(keepAliveTimeout, Duration.ZERO);
+    Duration longer = time.compareTo(timeout) > 0 ? time : timeout;
+    if (!longer.isZero()) {
+      builder.silenceLimit(longer);
+    }
   }
 
   /** Limits the sizes of requests and responses. */
@@ -170,7 +171,8 @@ final class ConnectionFlags {
 
   /** Refuses empty file names, unless no server needs the files. */
   void checkFor(List<String> servers) {
-    if (servers.stream().map(this::url).anyMatch(url -> url.matches("(?i)(https|unixs):.*"))) {
+    boolean hasFiles = certificate != null || key != null || authorities != null;
+    if (hasFiles && servers.stream().anyMatch(each -> url(each).matches("(?i)(https|unixs):.*"))) {
       requireName(certificate, "--cert");
       requireName(key, "--key");
       requireName(authorities, "--cacert");
