@@ -135,7 +135,7 @@ final class BalsaCtl implements AutoCloseable {
     if (terminal.isOutputClosed()) {
       return UserError.OUTPUT_CLOSED;
     }
-    terminal.printError(terminal.coloured(Terminal.Colour.BAD, "Error:") + " " + explain(failure));
+    terminal.printError(terminal.coloured(Terminal.Colour.BAD, "Error: " + explain(failure)));
     if (flags != null && flags.debug()) {
       failure.printStackTrace(
           new PrintStream(terminal.errorStream(), true, StandardCharsets.UTF_8));

@@ -264,21 +264,19 @@ final class EndpointCommand extends CtlCommand {
     return 0;
   }
 
-  /** A line of octets. */
+  /** A line of octets. It is coloured as a whole, so that scripts on a terminal find its words. */
   private String healthy(Health health) {
-    return RawBytes.of(health.endpoint)
-        + " is "
-        + terminal().coloured(Terminal.Colour.GOOD, "healthy")
-        + RawBytes.of(": successfully committed proposal: took = " + health.took);
+    String line = " is healthy: successfully committed proposal: took = " + health.took;
+    return terminal().coloured(Terminal.Colour.GOOD, RawBytes.of(health.endpoint + line));
   }
 
   private String unhealthy(Health health) {
-    return health.endpoint
-        + " is "
-        + terminal().coloured(Terminal.Colour.BAD, "unhealthy")
-        + ": failed to commit proposal: "
-        + health.error
-        + (health.learner ? " (this member has no vote; the cluster is not affected)" : "");
+    String line =
+        health.endpoint
+            + " is unhealthy: failed to commit proposal: "
+            + health.error
+            + (health.learner ? " (this member has no vote; the cluster is not affected)" : "");
+    return terminal().coloured(Terminal.Colour.BAD, line);
   }
 
   private static Health health(Asking target) {

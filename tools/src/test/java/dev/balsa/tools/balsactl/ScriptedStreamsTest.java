@@ -66,6 +66,23 @@ class ScriptedStreamsTest {
   }
 
   @Test
+  void coloursDoNotSplitThePhrasesThatScriptsLookFor() {
+    Map.of(
+            "endpoint health", " is healthy: successfully",
+            "get k --rev=99", "Error: etcdserver: mvcc")
+        .forEach(
+            (line, phrase) -> {
+              ByteArrayOutputStream screen = new ByteArrayOutputStream();
+              BalsaCtl.run(
+                  new Terminal(
+                      InputStream.nullInputStream(), screen, screen, variables, true, null),
+                  line.split(" ", -1));
+              String shown = screen.toString(StandardCharsets.UTF_8);
+              assertTrue(shown.contains("\u001b[") && shown.contains(phrase), shown);
+            });
+  }
+
+  @Test
   void aScriptOnATerminalGivesThePasswordOnce() {
     for (String command : new String[] {"add", "passwd"}) {
       Terminal terminal =
