@@ -71,13 +71,8 @@ final class WatchPrinter implements WatchListener {
   /** Reports why the server has ended a watch. */
   void canceled(BalsaException cause) {
     ctl.terminal().printError("watch was canceled (" + BalsaCtl.explain(cause) + ")");
-    if (cause instanceof CompactedException compacted) {
-      print(
-          WatchResponse.newBuilder()
-              .setCanceled(true)
-              .setCompactRevision(compacted.compactRevision())
-              .build());
-    }
+    long compacted = cause instanceof CompactedException history ? history.compactRevision() : 0;
+    print(WatchResponse.newBuilder().setCanceled(true).setCompactRevision(compacted).build());
   }
 
   private static WatchResponse response(WatchBatch batch) {

@@ -108,6 +108,9 @@ final class ListedDifferences {
 
   /** Whether both programs refuse a line with several mistakes, each for another one. */
   private static boolean namesAnotherMistake(Output etcd, Output ours) {
+    if (etcd.exit() == 5 && ours.exit() == 5) { // balsactl looks at a snapshot's file first
+      return ours.err().contains("is a directory; name a file");
+    }
     Matcher theirs = Pattern.compile("Error: (.{0,16})").matcher(etcd.err());
     return List.of(3, 4, 128).contains(etcd.exit())
         && List.of(3, 4, 5, 128).contains(ours.exit())

@@ -117,7 +117,8 @@ final class ScratchEtcd implements AutoCloseable {
 
   /** Replaces this instance's port and directory in what a program has printed. */
   String general(String text) {
-    return text.replace(directory.toString(), "$DIR").replace(":" + etcd.clientPort(), ":$PORT");
+    String port = ":" + etcd.clientPort() + "(?!\\d)"; // an ID in JSON may begin like it
+    return text.replace(directory.toString(), "$DIR").replaceAll(port, ":\\$PORT");
   }
 
   /** What a command may have changed. */
