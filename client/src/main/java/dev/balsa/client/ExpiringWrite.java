@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.ClientError;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.ExpiryLeasePool.SharedLease;
 import dev.balsa.client.engine.call.Reservation;
@@ -86,7 +87,9 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   private void begin(long sinceNanos) {
     if (calls.context().nanoTime() - sinceNanos
         >= calls.context().settings().requestTimeout().toNanos()) {
-      fail(new UnavailableException("request timed out; no server answered while it waited", null));
+      fail(
+          new UnavailableException(
+              ClientError.TIMED_OUT.message("no server answered while it waited"), null));
     } else {
       attempt();
     }

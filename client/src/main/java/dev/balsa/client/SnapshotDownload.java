@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.api.ClientError;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.SnapshotRequest;
 import dev.balsa.api.SnapshotResponse;
@@ -86,7 +87,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
             ConnectionError reason = engine.endpoints().outages().connectionError();
             done.completeExceptionally(
                 new UnavailableException(
-                    "no server could be reached: " + reason.text(), reason.cause()));
+                    ClientError.UNREACHABLE.message(reason.text()), reason.cause()));
           };
       if (!engine.endpoints().whenReady(maxNanos, () -> open(request, token), late)) {
         done.completeExceptionally(

@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.api.ClientError;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.NotAllowedException;
@@ -149,7 +150,7 @@ final class BalsaCtl implements AutoCloseable {
     }
     boolean noServerForLogin =
         failure instanceof UnavailableException
-            && failure.getMessage().contains("no server could be reached")
+            && ClientError.UNREACHABLE.isIn(failure.getMessage())
             && flags.hasUser();
     return isFailedLogin(failure) || noServerForLogin ? UserError.BAD_CONNECTION : UserError.FAILED;
   }
@@ -164,7 +165,7 @@ final class BalsaCtl implements AutoCloseable {
       return Status.fromThrowable(failure.getCause()).getDescription();
     }
     String text = FailureText.of(failure);
-    boolean late = text.contains("request timed out;") && !text.contains(DEADLINE);
+    boolean late = ClientError.TIMED_OUT.isIn(text) && !text.contains(DEADLINE);
     return late ? text + " (" + DEADLINE + ")" : text;
   }
 

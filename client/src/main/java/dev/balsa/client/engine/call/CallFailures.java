@@ -1,5 +1,6 @@
 package dev.balsa.client.engine.call;
 
+import dev.balsa.api.ClientError;
 import dev.balsa.client.engine.connection.EndpointPool;
 import dev.balsa.client.engine.failure.ConnectionError;
 import dev.balsa.client.engine.failure.Failure;
@@ -31,7 +32,7 @@ final class CallFailures {
     if (last == null) {
       ConnectionError reason = endpoints.outages().connectionError();
       return Failure.timedOut(
-          Kind.UNAVAILABLE, "no server could be reached: " + reason.text(), reason.cause());
+          Kind.UNAVAILABLE, ClientError.UNREACHABLE.message(reason.text()), reason.cause());
     }
     return Failure.timedOut(
         last.kind() == Kind.RETRY_LATER ? Kind.RETRY_LATER : Kind.UNAVAILABLE,

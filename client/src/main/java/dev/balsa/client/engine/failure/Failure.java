@@ -1,5 +1,7 @@
 package dev.balsa.client.engine.failure;
 
+import dev.balsa.api.ClientError;
+
 /**
  * Why a request or a stream has failed. Applications never see it: the API turns each kind into one
  * of its exceptions.
@@ -44,7 +46,7 @@ public final class Failure extends RuntimeException {
 
   /** Returns the failure of a request whose time is over. */
   public static Failure timedOut(Kind kind, String details, Throwable cause) {
-    return new Failure(kind, "request timed out; " + details, cause, true);
+    return new Failure(kind, ClientError.TIMED_OUT.message(details), cause, true);
   }
 
   /** Returns what ends work after a step has thrown. An interceptor's exception stays as it is. */
