@@ -4,11 +4,12 @@ import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Random;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -65,8 +66,16 @@ public class SystemEnvironment implements ClientEnvironment {
 
   @Override
   public long uniqueNumber() {
+    // Each write draws one. A UUID would take twice the bytes, and so twice the time.
+    byte[] random = new byte[Long.BYTES];
+    Entropy.SOURCE.nextBytes(random);
     // The clock tells the clones of a VM apart until their kernels have new entropy.
-    return UUID.randomUUID().getLeastSignificantBits() ^ System.nanoTime();
+    return ByteBuffer.wrap(random).getLong() ^ System.nanoTime();
+  }
+
+  /** Loads the JDK's security providers only for a client that needs them. */
+  private static final class Entropy {
+    private static final SecureRandom SOURCE = new SecureRandom();
   }
 
   @Override
