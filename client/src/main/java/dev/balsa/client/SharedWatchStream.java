@@ -266,6 +266,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       key = firstKey;
     }
     if (first) {
+      check.opened();
       // No further response is requested meanwhile, so no event of another history is delivered.
       Recovery.whenDone(
           restores.verify(connection.endpoint(), opened, response.getHeader(), key),

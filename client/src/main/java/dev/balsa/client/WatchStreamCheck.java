@@ -102,6 +102,9 @@ final class WatchStreamCheck {
   }
 
   private void ask(boolean due) {
+    if (version == null && connection.phase() != Phase.OPEN) {
+      version = connection.version().of(memberId);
+    }
     boolean first = !asked;
     asked = true;
     if (first && stream.usesClientsIds() && answersProgressAtOnce(version)) {
@@ -127,6 +130,13 @@ final class WatchStreamCheck {
     return waitingSince != NEVER
         && (asked || stream.isCreating() || reached < expected.get() || isLeftBehind())
         && connection.health().strands(Work.STREAM, waitingSince, copies, false, 0);
+  }
+
+  /** Follows the stream's first response. The caller does not hold the monitor. */
+  void opened() {
+    if (connection.version().takeQuery()) {
+      var unused = engine.status(connection.endpoint()).thenAccept(connection.version()::learn);
+    }
   }
 
   /** Sends the status requests of a check. The caller does not hold the monitor. */

@@ -156,6 +156,16 @@ class WatchFailoverTest {
   }
 
   @Test
+  void aQuietWatchStaysCurrentAlthoughNoCallReachesItsMemberAfterAnEarlyGoAway() {
+    Watcher watcher = watch(cluster.client(URLS[0]));
+    cluster.route = url -> cluster.members.get(1);
+    cluster.call("Watch").channel.goAway();
+    cluster.revision = 100;
+    time.pass(4_000);
+    assertEquals(101, watcher.nextRevision());
+  }
+
+  @Test
   void aWatchOnAnOlderEtcdOutlastsTheTokenOfItsStream() {
     cluster.members.forEach(each -> each.version = "3.5.5");
     watch(cluster.client(URLS));

@@ -37,6 +37,7 @@ public final class Connection {
   private final CallOptions requestOptions;
   private final CallOptions streamOptions;
   private final MemberZone location = new MemberZone();
+  private final MemberVersion version;
   private final RequestLimit requestLimit;
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicInteger streams = new AtomicInteger();
@@ -56,6 +57,7 @@ public final class Connection {
   Connection(Endpoint endpoint, ManagedChannel channel, Health initial, Endpoint.Shared shared) {
     this.endpoint = endpoint;
     this.channel = channel;
+    version = new MemberVersion(endpoint.isInProcess());
     Connection previous = endpoint.connection();
     requestLimit = new RequestLimit(previous == null ? null : previous.requestLimit);
     intercepted =
@@ -88,6 +90,10 @@ public final class Connection {
 
   public MemberZone location() {
     return location;
+  }
+
+  public MemberVersion version() {
+    return version;
   }
 
   public RequestLimit requestLimit() {
