@@ -229,7 +229,13 @@ class FullHeapTest {
     server.terminate();
     stop();
 
-    start(SERVER, "-Xmx96m", retention);
+    // On a busy machine, warnings of slow requests would push the alarm out of the kept lines.
+    start(
+        SERVER,
+        "-Xmx96m",
+        retention,
+        "--warning-apply-duration=1m",
+        "--warning-unary-request-duration=1m");
     addHistoryUpTo(30 << 20);
 
     assertTrue(server.awaitSaid("accepts writes while the heap has room", 60), server.log());
