@@ -2,6 +2,8 @@ package dev.balsa.tools.balsactl;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.balsa.api.ClusterGrpc;
+import dev.balsa.api.MemberListRequest;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
@@ -70,6 +72,15 @@ abstract class CtlCommand implements Callable<Integer> {
     A response = client().raw().write(method, request).await();
     terminal().workIsDone();
     return response;
+  }
+
+  /** Reports wrong flags before the user types anything; in etcd's form, a failed login too. */
+  void connectBeforeInput() {
+    var unused = client();
+    if (style().etcd() && ctl().flags().hasUser()) {
+      var unusedToo =
+          read(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
+    }
   }
 
   OutputStyle style() {

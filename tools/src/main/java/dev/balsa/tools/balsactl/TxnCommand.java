@@ -39,7 +39,7 @@ final class TxnCommand extends CtlCommand {
   @Override
   public Integer call() {
     if (interactive) {
-      var unused = client(); // reports wrong flags before the user has typed everything
+      connectBeforeInput();
     }
     TxnText text = new TxnText(ctl());
     TxnRequest.Builder request = TxnRequest.newBuilder();

@@ -125,7 +125,7 @@ final class WatchCommand extends CtlCommand {
 
   /** Creates a watch for each line of input, until the input ends. */
   private int follow(WatchPrinter printer, CompletableFuture<Integer> failed) {
-    var unused = client(); // reports wrong flags before the user has typed anything
+    connectBeforeInput();
     List<Watcher> watchers = new ArrayList<>();
     try {
       Object next = await(terminal().nextLine(), failed);

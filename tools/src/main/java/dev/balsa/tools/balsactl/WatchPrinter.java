@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.Event;
@@ -137,7 +138,7 @@ final class WatchPrinter implements WatchListener {
     json.add("Header", GoJson.of(response.getHeader()));
     JsonArray events = new JsonArray();
     response.getEventsList().forEach(each -> events.add(GoJson.of(each)));
-    json.add("Events", events);
+    json.add("Events", response.getCanceled() ? JsonNull.INSTANCE : events);
     json.addProperty("CompactRevision", response.getCompactRevision());
     json.addProperty("Canceled", response.getCanceled());
     json.addProperty("Created", false);
