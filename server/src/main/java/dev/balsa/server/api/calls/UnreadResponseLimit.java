@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
  * may exceed the limits, as far as the {@link MemoryAccount} has room.
  *
  * <p>A response whose client has {@linkplain StallDetector stalled} is given up as soon as its room
- * is needed. Until then it harms nobody, and a client that was suspended can still read it.
+ * is needed. Until then it does no harm, and a client that was suspended can still read it.
  */
 public final class UnreadResponseLimit {
 

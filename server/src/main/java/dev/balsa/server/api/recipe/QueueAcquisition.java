@@ -35,8 +35,8 @@ import java.util.function.Supplier;
  *   <li>A call is granted only a version of the key that no other call can delete. So it writes a
  *       key that exists already, and again at its turn if the key has changed. {@link GrantedKeys}
  *       has the exception.
- *   <li>A key behind another one has not been granted, so a cancelled call deletes it, whoever has
- *       written it. The call cannot know whether the other writer is still alive.
+ *   <li>A key behind another one has not been granted, so a cancelled call deletes it, even if
+ *       another call wrote it. The call cannot know whether the other writer is still alive.
  *   <li>A call that has found its key in the queue takes a new place if that key is deleted.
  * </ol>
  */

@@ -326,7 +326,7 @@ final class LockModel implements AutoCloseable {
       if (isHeld || (key.isShared() && queue().get(0).equals(key))) {
         excused.add(key.created());
       } else {
-        faults.add(name + " has left " + key + ", which nobody can have been granted");
+        faults.add(name + " has left " + key + ", which cannot have been granted");
       }
     }
   }
