@@ -84,6 +84,25 @@ class WriteCopiesTest {
   }
 
   @Test
+  void aWriteThatWasLostInAShortOutageIsRepeatedAsSoonAsALaterOneIsAnswered() {
+    FakeCluster cluster = new FakeCluster(1);
+    cluster.epoch = 7;
+    try (BalsaClient client = cluster.client(cluster.urls()).build()) {
+      cluster.time.pass(1_510);
+      var unused = client.kv().put("k", "first");
+      cluster.time.pass(100);
+      var lost = client.kv().put("k", "lost");
+      cluster.call("Put").forgotten = true;
+      cluster.members.get(0).suffer(FakeCluster.Fault.FROZEN);
+      cluster.time.pass(700);
+      cluster.members.get(0).suffer(FakeCluster.Fault.NONE);
+      var later = client.kv().put("k", "later");
+      cluster.time.pass(300);
+      assertTrue(lost.isDone() && later.isDone());
+    }
+  }
+
+  @Test
   void aWriteThatASoundMemberHasLostIsRepeatedOnceALaterOneIsAnswered() {
     FakeCluster cluster = new FakeCluster(1);
     cluster.epoch = 7;
