@@ -103,11 +103,11 @@ final class TxnText {
     try {
       return request(line, words.stream().map(Word::text).toList());
     } catch (UserError refusal) {
-      List<String> literal = style.etcd() ? List.of() : withDashesAsText(words);
-      if (literal.isEmpty()) {
+      List<String> earlier = style.etcd() ? List.of() : asEarlierReleasesRead(words);
+      if (earlier.isEmpty()) {
         throw refusal;
       }
-      return request(line, literal);
+      return request(line, earlier);
     }
   }
 
@@ -127,16 +127,19 @@ final class TxnText {
   }
 
   /**
-   * The line with {@code --} before its key and value, because earlier releases stored {@code put
-   * options -Xmx1g}. Empty if a misspelled flag could become a key, a value or a bound of a range.
+   * Earlier releases stored {@code put options -Xmx1g}, and ignored the flags of the other two
+   * commands. Empty if a misspelled flag could become a key, a value or a bound of a range.
    */
-  private static List<String> withDashesAsText(List<Word> words) {
+  private List<String> asEarlierReleasesRead(List<Word> words) {
     String command = words.get(0).text();
+    CommandLine known = requests.getSubcommands().get(command);
     List<String> line = new ArrayList<>(List.of(command));
     List<String> arguments = new ArrayList<>();
     for (Word word : words.subList(1, words.size())) {
       if (word.text().matches("--(prefix|from-key|prev-kv|lease=.*)")) {
-        line.add(word.text());
+        if (known != null && known.getCommandSpec().findOption(word.text().split("=")[0]) != null) {
+          line.add(word.text());
+        }
       } else if (!word.quoted() && word.text().matches("--\\p{Alpha}.*")) {
         return List.of();
       } else {
@@ -146,7 +149,10 @@ final class TxnText {
     line.add("--");
     line.addAll(arguments);
     boolean lacksArgument = arguments.indexOf("--") == 0;
-    return !lacksArgument && arguments.size() == (command.equals("put") ? 2 : 1) ? line : List.of();
+    boolean isUnambiguous =
+        arguments.size() == (command.equals("put") ? 2 : 1)
+            || arguments.stream().noneMatch(each -> each.startsWith("-"));
+    return !lacksArgument && isUnambiguous ? line : List.of();
   }
 
   private static UserError invalid(String what, String line, String why) {

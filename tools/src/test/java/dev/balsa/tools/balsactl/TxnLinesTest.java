@@ -117,6 +117,17 @@ class TxnLinesTest {
   }
 
   @Test
+  void flagsThatEarlierReleasesIgnoredAreStillIgnored() {
+    String lines =
+        "put k v --prefix --from-key\nget k l --prev-kv --lease=0\nget k --prefix --prev-kv";
+    assertEquals(new Output(0, "SUCCESS\n\nOK\n\nk\nv\n\nk\nv\n", ""), requests(lines));
+    assertEquals(new Output(0, "SUCCESS\n\n1\n", ""), requests("del k --lease=0"));
+    assertEquals(3, requests("del a -p --lease=0").exit());
+    assertEquals(3, ctl.balsactl("\nget k --prev-kv\n\n\n", "txn", "--etcd-output").exit());
+    assertEquals(ALL, stored());
+  }
+
+  @Test
   void theEndOfTheInputEndsTheRemainingParts() {
     for (String end : List.of("", "\n", "\n\n", "\n\nput k failed\n")) {
       Output output = ctl.balsactl("mod(\"old/1\") > \"0\"\n\nput k v" + end, "txn");
