@@ -3,6 +3,7 @@ package dev.balsa.comparison;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.FencedLock;
 import dev.balsa.client.SharedCounter;
+import dev.balsa.comparison.process.Place;
 import dev.balsa.embedded.EmbeddedBalsa;
 
 /** An embedded member of Balsa with its default settings. */

@@ -1,17 +1,12 @@
 package dev.balsa.comparison;
 
+import dev.balsa.comparison.process.WorkDirectory;
+import dev.balsa.comparison.table.RatioTable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Measures the systems one after the other, and prints a table in Markdown. */
 public final class Comparison {
@@ -24,14 +19,14 @@ public final class Comparison {
         --warmup   limit of the warm-up, which ends when the compilers are idle; default: 300
         --seconds  duration of the measurement of each warm row; default: 6
         --keep     keep the members' logs and data
-      With the defaults, it takes up to 20 minutes. BALSA_CHECKOUT names another build of Balsa.""";
+      With the defaults, it takes up to 20 minutes. BALSA_CHECKOUT names another build of Balsa.
+      For the comparison with RheaKV, see run stores --help.""";
 
   private Set<Product> products = EnumSet.allOf(Product.class);
   private Set<Row> rows = EnumSet.allOf(Row.class);
   private Duration warmUp = Duration.ofSeconds(300);
   private Duration duration = Duration.ofSeconds(6);
   private boolean keep;
-  private final Map<Product, Map<Row, Double>> results = new EnumMap<>(Product.class);
 
   private Comparison(List<String> arguments) {
     for (var words = arguments.iterator(); words.hasNext(); ) {
@@ -81,60 +76,24 @@ public final class Comparison {
       System.exit(2);
       return;
     }
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
     System.exit(comparison.run() ? 0 : 1);
   }
 
   private boolean run() throws IOException {
-    // Not in the directory for temporary files, which may be in memory and then does not sync.
-    Path target = Path.of(System.getProperty("java.class.path")).getParent();
-    Path work = Files.createTempDirectory(target, "run-");
+    WorkDirectory work = WorkDirectory.create();
+    RatioTable<Row> table = new RatioTable<>(Product.BALSA.title(), Row::title);
+    boolean complete = true;
     for (Product product : products) {
       System.err.println("measuring " + product);
-      try (Trial trial = new Trial(product, work)) {
-        results.put(product, trial.measure(rows, warmUp, duration));
+      try (Trial trial = new Trial(product, work.folder(product.toString()))) {
+        table.add(product.title(), trial.measure(rows, warmUp, duration));
       } catch (IOException e) {
         System.err.println(product + ": " + e.getMessage());
-      }
-    }
-    printTable();
-    boolean complete = results.size() == products.size();
-    if (keep || !complete) {
-      System.err.println("logs and data are in " + work);
-    } else {
-      try (Stream<Path> files = Files.walk(work)) {
-        for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(each);
-        }
-      }
-    }
-    return complete;
-  }
-
-  private void printTable() {
-    List<Product> rivals =
-        results.keySet().stream()
-            .filter(each -> each != Product.BALSA && results.containsKey(Product.BALSA))
-            .toList();
-    StringBuilder table = new StringBuilder("| |");
-    results.keySet().forEach(each -> table.append(" " + each.title() + " |"));
-    rivals.forEach(each -> table.append(" ratio to " + each.title().split(" ", -1)[0] + " |"));
-    table.append("\n|---|").append("--:|".repeat(results.size() + rivals.size()));
-    for (Row row : rows) {
-      table.append("\n| " + row.title() + " |");
-      results.values().forEach(each -> table.append(cell(each.get(row))));
-      for (Product rival : rivals) {
-        table.append(cell(results.get(Product.BALSA).get(row) / results.get(rival).get(row)));
+        complete = false;
       }
     }
     System.out.println(table);
-  }
-
-  private static String cell(double value) {
-    return String.format(
-        Locale.ROOT, value < 2 ? " %.2f |" : value < 100 ? " %.1f |" : " %,.0f |", value);
+    work.finish(keep || !complete);
+    return complete;
   }
 }

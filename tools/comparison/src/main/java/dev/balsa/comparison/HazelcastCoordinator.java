@@ -11,6 +11,7 @@ import com.hazelcast.cp.IAtomicReference;
 import com.hazelcast.cp.internal.RaftService;
 import com.hazelcast.cp.lock.FencedLock;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import dev.balsa.comparison.process.Place;
 
 /** A member of Hazelcast's CP subsystem. The free edition keeps its log in memory only. */
 final class HazelcastCoordinator implements Coordinator {
@@ -32,10 +33,10 @@ final class HazelcastCoordinator implements Coordinator {
     Config config = new Config();
     config.setProperty("hazelcast.phone.home.enabled", "false");
     config.setProperty("hazelcast.socket.bind.any", "false");
-    config.setProperty("hazelcast.local.localAddress", HOST);
+    config.setProperty("hazelcast.local.localAddress", Place.HOST);
     NetworkConfig network = config.getNetworkConfig();
     network.setPort(place.port(place.index(), 0)).setPortAutoIncrement(false);
-    network.getInterfaces().setEnabled(true).addInterface(HOST);
+    network.getInterfaces().setEnabled(true).addInterface(Place.HOST);
     JoinConfig join = network.getJoin();
     join.getAutoDetectionConfig().setEnabled(false);
     join.getMulticastConfig().setEnabled(false);

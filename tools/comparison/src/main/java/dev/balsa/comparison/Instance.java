@@ -2,13 +2,12 @@ package dev.balsa.comparison;
 
 import dev.balsa.comparison.Coordinator.Mutex;
 import dev.balsa.comparison.Coordinator.Operation;
+import dev.balsa.comparison.process.Place;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -36,10 +35,9 @@ public final class Instance {
     shared = coordinator.mutex("lock");
   }
 
-  /** Takes the system, the member's index, its directory, and the ports of all members. */
+  /** Takes the system, and the words of a {@link Place}. */
   public static void main(String[] args) throws Exception {
-    var ports = Arrays.stream(args).skip(3).map(Integer::valueOf).toList();
-    var place = new Coordinator.Place(Integer.parseInt(args[1]), ports, Path.of(args[2]));
+    Place place = Place.parse(List.of(args).subList(1, args.length));
     var commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     try {
       Instance instance = new Instance(start(Product.valueOf(args[0]), place), place.index());
@@ -55,7 +53,7 @@ public final class Instance {
     Runtime.getRuntime().halt(0);
   }
 
-  private static Coordinator start(Product product, Coordinator.Place place) throws Exception {
+  private static Coordinator start(Product product, Place place) throws Exception {
     return switch (product) {
       case BALSA -> new BalsaCoordinator(place);
       case ZOOKEEPER -> new ZooKeeperCoordinator(place);

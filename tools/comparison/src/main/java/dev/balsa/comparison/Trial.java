@@ -1,9 +1,8 @@
 package dev.balsa.comparison;
 
+import dev.balsa.comparison.process.InstanceProcess;
+import dev.balsa.comparison.process.ThreeInstances;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Measures one system on a new cluster of three processes. */
 final class Trial implements AutoCloseable {
@@ -36,7 +34,7 @@ final class Trial implements AutoCloseable {
 
   private final Product product;
   private final Path work;
-  private final List<InstanceProcess> instances = new ArrayList<>();
+  private final ThreeInstances instances = new ThreeInstances();
   private long increments;
 
   Trial(Product product, Path work) {
@@ -52,19 +50,22 @@ final class Trial implements AutoCloseable {
     Map<Row, Double> results = new EnumMap<>(Row.class);
     results.put(Row.START, start());
     if (rows.contains(Row.FIRST)) {
-      results.put(Row.FIRST, leaderLast().get(0).ask("first " + FIRST_LOCKS) / 1e6 / FIRST_LOCKS);
+      results.put(
+          Row.FIRST, instances.leaderLast().get(0).ask("first " + FIRST_LOCKS) / 1e6 / FIRST_LOCKS);
     }
     List<Row> warm = WARM.stream().filter(rows::contains).toList();
     if (!warmUp.isZero() && !warm.isEmpty()) {
       warmUp(warm, warmUp);
     }
     results.putAll(medians(warm, duration));
-    if (rows.contains(Row.INCREMENTS) && instances.get(0).ask("counter") != increments) {
+    if (rows.contains(Row.INCREMENTS)
+        && instances.leaderLast().get(0).ask("counter") != increments) {
       throw new IOException("the counter differs from the " + increments + " increments");
     }
     if (rows.contains(Row.KILL)) {
       results.put(Row.KILL, killHolder());
     }
+    results.keySet().retainAll(rows);
     return results;
   }
 
@@ -74,7 +75,7 @@ final class Trial implements AutoCloseable {
     double cores;
     do {
       long roundNanos = System.nanoTime();
-      long before = compilerMillis();
+      double before = compilerMillis();
       for (Row row : rows) {
         sample(row, WARM_UP_ROUND_MILLIS / rows.size());
       }
@@ -89,52 +90,15 @@ final class Trial implements AutoCloseable {
         100 * cores);
   }
 
-  private long compilerMillis() throws IOException {
-    long millis = 0;
-    for (InstanceProcess each : instances) {
-      millis += each.ask("compiled");
-    }
-    return millis;
+  private double compilerMillis() throws IOException {
+    return instances.sum(each -> each.ask("compiled"));
   }
 
   private double start() throws IOException {
-    List<Integer> ports = freePorts(9);
-    long startNanos = System.nanoTime();
-    for (int i = 0; i < 3; i++) {
-      instances.add(new InstanceProcess(product, i, ports, work));
-    }
-    for (InstanceProcess each : instances) {
-      each.answer(0);
-    }
-    return secondsSince(startNanos);
-  }
-
-  /** Chooses them below the ephemeral range, so that no connection takes one meanwhile. */
-  private static List<Integer> freePorts(int count) throws IOException {
-    InetAddress host = InetAddress.getByName(Coordinator.HOST);
-    List<Integer> ports = new ArrayList<>();
-    for (int port = ThreadLocalRandom.current().nextInt(10_000, 20_000);
-        ports.size() < count;
-        port++) {
-      try (ServerSocket probe = new ServerSocket(port, 1, host)) {
-        ports.add(probe.getLocalPort());
-      } catch (BindException taken) {
-        // Try the next one.
-      }
-    }
-    return ports;
-  }
-
-  private List<InstanceProcess> leaderLast() throws IOException {
-    for (InstanceProcess each : instances) {
-      if (each.ask("leads") == 1) {
-        List<InstanceProcess> ordered = new ArrayList<>(instances);
-        ordered.remove(each);
-        ordered.add(each);
-        return ordered;
-      }
-    }
-    throw new IOException("no instance leads; see the logs in " + work);
+    String libraries =
+        System.getProperty(product == Product.BALSA ? "libraries.balsa" : "libraries.others");
+    return instances.start(
+        Path.of(libraries), List.of(Instance.class.getName(), product.name()), work);
   }
 
   private Map<Row, Double> medians(List<Row> rows, Duration duration) throws IOException {
@@ -163,7 +127,7 @@ final class Trial implements AutoCloseable {
 
   /** Returns the operations a second with so many threads in each instance, followers first. */
   private double rate(String operation, List<Integer> threads, long millis) throws IOException {
-    List<InstanceProcess> loaded = leaderLast().subList(0, threads.size());
+    List<InstanceProcess> loaded = instances.leaderLast().subList(0, threads.size());
     long startNanos = System.nanoTime();
     for (int i = 0; i < loaded.size(); i++) {
       loaded.get(i).send(operation + " " + threads.get(i) + " " + millis);
@@ -178,7 +142,7 @@ final class Trial implements AutoCloseable {
 
   /** A follower asks for the lock at the moment when its holder is killed. */
   private double killHolder() throws IOException {
-    List<InstanceProcess> ordered = leaderLast();
+    List<InstanceProcess> ordered = instances.leaderLast();
     ordered.get(2).ask("hold");
     ordered.get(0).send("hold");
     long startNanos = System.nanoTime();
@@ -193,6 +157,6 @@ final class Trial implements AutoCloseable {
 
   @Override
   public void close() {
-    instances.forEach(InstanceProcess::close);
+    instances.close();
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.comparison;
 
+import dev.balsa.comparison.process.Place;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Properties;
@@ -54,11 +55,11 @@ final class ZooKeeperCoordinator implements Coordinator {
     settings.setProperty("initLimit", "10");
     settings.setProperty("syncLimit", "5");
     settings.setProperty("dataDir", place.directory().toString());
-    settings.setProperty("clientPortAddress", HOST);
+    settings.setProperty("clientPortAddress", Place.HOST);
     settings.setProperty("clientPort", Integer.toString(place.port(place.index(), 0)));
     for (int i = 0; i < 3; i++) {
       settings.setProperty(
-          "server." + (i + 1), HOST + ":" + place.port(i, 1) + ":" + place.port(i, 2));
+          "server." + (i + 1), Place.HOST + ":" + place.port(i, 1) + ":" + place.port(i, 2));
     }
     QuorumPeerConfig config = new QuorumPeerConfig();
     config.parseProperties(settings);

@@ -1,0 +1,2 @@
+/** The processes of a trial, and their ports and directories. */
+package dev.balsa.comparison.process;

@@ -1,0 +1,40 @@
+package dev.balsa.comparison.stores;
+
+import dev.balsa.client.Kv;
+import dev.balsa.comparison.process.Place;
+import dev.balsa.embedded.EmbeddedBalsa;
+import java.util.concurrent.CompletionStage;
+
+/** An embedded member of Balsa with its default settings. */
+final class BalsaStore implements Store {
+
+  private final String value = "x".repeat(VALUE_BYTES);
+  private final EmbeddedBalsa balsa;
+  private final Kv kv;
+
+  BalsaStore(Place place) {
+    balsa =
+        EmbeddedBalsa.builder()
+            .join(String.join(",", place.addresses()))
+            .port(place.port(place.index(), 0))
+            .clientPort(place.port(place.index(), 1))
+            .directory(place.directory())
+            .start();
+    kv = balsa.client().kv();
+  }
+
+  @Override
+  public boolean isLeader() {
+    return balsa.member(0).isLeader();
+  }
+
+  @Override
+  public CompletionStage<?> put(String key) {
+    return kv.put(key, value);
+  }
+
+  @Override
+  public CompletionStage<?> get(String key) {
+    return kv.get(key);
+  }
+}

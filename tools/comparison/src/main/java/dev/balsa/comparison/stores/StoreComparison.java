@@ -1,0 +1,121 @@
+package dev.balsa.comparison.stores;
+
+import dev.balsa.comparison.process.WorkDirectory;
+import dev.balsa.comparison.stores.StoreTrial.Column;
+import dev.balsa.comparison.table.RatioTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Measures the stores in turn, and prints a table in Markdown. */
+public final class StoreComparison {
+
+  private static final String USAGE =
+      """
+      usage: run stores [--earlier CHECKOUT] [--runs N] [--start-only] [--warmup SECONDS] [--keep]
+        --earlier     a built checkout of Balsa, for another column
+        --runs        of each store, in turn; the table has the medians; default: 1
+        --start-only  end with the first write
+        --warmup      limit of the wait for idle compilers; default: 300
+        --keep        keep the members' logs and data, and the lists of their classes
+      Needs Linux. One run of one store takes up to 7 minutes.""";
+
+  private final List<Column> columns = new ArrayList<>();
+  private int runs = 1;
+  private boolean startOnly;
+  private Duration warmUp = Duration.ofSeconds(300);
+  private boolean keep;
+
+  private StoreComparison(List<String> arguments) {
+    columns.add(new Column("Balsa", StoreInstance.BALSA, libraries("balsa")));
+    columns.add(new Column("RheaKV", StoreInstance.RHEAKV, libraries("rheakv")));
+    for (var words = arguments.iterator(); words.hasNext(); ) {
+      String option = words.next();
+      String value =
+          option.matches("--earlier|--runs|--warmup") && words.hasNext() ? words.next() : "";
+      switch (option) {
+        case "--earlier" -> columns.add(earlier(Path.of(value)));
+        case "--runs" -> runs = positive(option, value);
+        case "--start-only" -> startOnly = true;
+        case "--warmup" -> warmUp = Duration.ofSeconds(positive(option, value));
+        case "--keep" -> keep = true;
+        default -> throw new IllegalArgumentException("unknown option " + option);
+      }
+    }
+  }
+
+  private static Path libraries(String name) {
+    return Path.of(System.getProperty("libraries." + name));
+  }
+
+  private static Column earlier(Path checkout) {
+    Path libraries = checkout.resolve("server/target/launch/lib");
+    if (checkout.toString().isEmpty() || !Files.isDirectory(libraries)) {
+      throw new IllegalArgumentException("'" + checkout + "' is not a built checkout");
+    }
+    String name = checkout.toAbsolutePath().normalize().getFileName().toString();
+    return new Column(name, StoreInstance.BALSA, libraries);
+  }
+
+  private static int positive(String option, String value) {
+    if (!value.matches("[1-9][0-9]{0,5}")) {
+      throw new IllegalArgumentException(option + " takes a positive number, not '" + value + "'");
+    }
+    return Integer.parseInt(value);
+  }
+
+  /** Exits with 1 if a store failed, and with 2 if the arguments are wrong. */
+  public static void main(String[] args) throws IOException {
+    if (List.of(args).contains("--help")) {
+      System.out.println(USAGE);
+      return;
+    }
+    StoreComparison comparison;
+    try {
+      comparison = new StoreComparison(List.of(args));
+    } catch (IllegalArgumentException e) {
+      System.err.println(e.getMessage() + "\n" + USAGE);
+      System.exit(2);
+      return;
+    }
+    System.exit(comparison.run() ? 0 : 1);
+  }
+
+  private boolean run() throws IOException {
+    WorkDirectory work = WorkDirectory.create();
+    Map<Column, List<Map<StoreRow, Double>>> results = new LinkedHashMap<>();
+    boolean complete = true;
+    for (int run = 1; run <= runs; run++) {
+      for (Column column : columns) {
+        System.err.println("measuring " + column.title());
+        try (StoreTrial trial = new StoreTrial(column, work.folder(column.title() + "-" + run))) {
+          var measured = startOnly ? trial.measureStart() : trial.measureAll(warmUp);
+          results.computeIfAbsent(column, any -> new ArrayList<>()).add(measured);
+        } catch (IOException e) {
+          System.err.println(column.title() + ": " + e.getMessage());
+          complete = false;
+        }
+      }
+    }
+    RatioTable<StoreRow> table = new RatioTable<>(columns.get(0).title(), StoreRow::title);
+    results.forEach((column, all) -> table.add(column.title(), medians(all)));
+    System.out.println(table);
+    work.finish(keep || !complete);
+    return complete;
+  }
+
+  private static Map<StoreRow, Double> medians(List<Map<StoreRow, Double>> runs) {
+    Map<StoreRow, Double> medians = new EnumMap<>(StoreRow.class);
+    for (StoreRow row : runs.get(0).keySet()) {
+      List<Double> sorted = runs.stream().map(each -> each.get(row)).sorted().toList();
+      medians.put(row, (sorted.get((runs.size() - 1) / 2) + sorted.get(runs.size() / 2)) / 2);
+    }
+    return medians;
+  }
+}

@@ -1,0 +1,129 @@
+package dev.balsa.comparison.stores;
+
+import dev.balsa.comparison.process.InstanceProcess;
+import dev.balsa.comparison.process.ThreeInstances;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Measures one store on a new cluster of three processes. */
+final class StoreTrial implements AutoCloseable {
+
+  /**
+   * A column of the table.
+   *
+   * @param system the first argument of {@link StoreInstance}
+   * @param libraries the directory with its jars
+   */
+  record Column(String title, String system, Path libraries) {}
+
+  private static final int IN_FLIGHT = 256;
+  private static final int ROUNDS_IN_A_MINUTE = 6;
+  private static final long SAMPLE_MILLIS = 5_000;
+
+  /** The share of one core that the compilers of all instances may take when they count as idle. */
+  private static final double IDLE_COMPILERS = 0.1;
+
+  private final Column column;
+  private final Path work;
+  private final ThreeInstances instances = new ThreeInstances();
+  private final Map<StoreRow, Double> results = new EnumMap<>(StoreRow.class);
+
+  StoreTrial(Column column, Path work) {
+    this.column = column;
+    this.work = work;
+  }
+
+  /** Measures the rows up to {@link StoreRow#LAMBDAS}. */
+  Map<StoreRow, Double> measureStart() throws IOException {
+    List<String> program =
+        List.of(
+            "-Xlog:class+load:file=" + work.resolve("classes-%p.log") + ":none:filecount=0",
+            "-XX:-UseDynamicNumberOfCompilerThreads", // a thread's CPU time ends with it
+            StoreInstance.class.getName(),
+            column.system());
+    results.put(StoreRow.START, instances.start(column.libraries(), program, work));
+    results.put(StoreRow.START_CPU, instances.sum(InstanceProcess::cpuSeconds));
+    results.put(StoreRow.CLASSES, instances.sum(each -> classes(each, "")) / 3);
+    results.put(StoreRow.LAMBDAS, instances.sum(each -> classes(each, "$$Lambda")) / 3);
+    return results;
+  }
+
+  private long classes(InstanceProcess instance, String part) throws IOException {
+    return Files.readAllLines(work.resolve("classes-" + instance.pid() + ".log")).stream()
+        .filter(line -> line.split(" ", 2)[0].contains(part))
+        .count();
+  }
+
+  /**
+   * @param warmUp the limit of the wait for the compilers
+   */
+  Map<StoreRow, Double> measureAll(Duration warmUp) throws IOException {
+    measureStart();
+    results.put(StoreRow.FIRST_PUTS, instances.askAll("latency 20", 10_000) / 3e6);
+    for (int round = 0; round < ROUNDS_IN_A_MINUTE; round++) {
+      mixedLoad();
+    }
+    results.put(StoreRow.MINUTE_PUT, putMillis(SAMPLE_MILLIS));
+    results.put(StoreRow.MINUTE_PUTS, rate("put", SAMPLE_MILLIS));
+    results.put(StoreRow.COMPILER, awaitIdleCompilers(warmUp));
+    results.put(StoreRow.WARM_PUT, putMillis(SAMPLE_MILLIS));
+    results.put(StoreRow.WARM_PUTS, rate("put", SAMPLE_MILLIS));
+    results.put(StoreRow.WARM_GETS, rate("get", SAMPLE_MILLIS));
+    return results;
+  }
+
+  /** Takes ten seconds. */
+  private void mixedLoad() throws IOException {
+    instances.askAll("latency 0", 4_000);
+    rate("put", 3_000);
+    rate("get", 3_000);
+  }
+
+  /** Returns their CPU time since the start. */
+  private double awaitIdleCompilers(Duration limit) throws IOException {
+    long startNanos = System.nanoTime();
+    double seconds = instances.sum(InstanceProcess::compilerSeconds);
+    double cores;
+    do {
+      long roundNanos = System.nanoTime();
+      double before = seconds;
+      mixedLoad();
+      seconds = instances.sum(InstanceProcess::compilerSeconds);
+      cores = (seconds - before) / secondsSince(roundNanos);
+    } while (cores > IDLE_COMPILERS && secondsSince(startNanos) < limit.toSeconds());
+    System.err.printf(
+        Locale.ROOT,
+        "%s: after another %.0f s, the compilers %s: they ran %.0f %% of the time%n",
+        column.title(),
+        secondsSince(startNanos),
+        cores > IDLE_COMPILERS ? "are STILL BUSY" : "are idle",
+        100 * cores);
+    return seconds;
+  }
+
+  private double putMillis(long millis) throws IOException {
+    InstanceProcess follower = instances.leaderLast().get(0);
+    follower.send("latency 0 " + millis);
+    return follower.answer(millis) / 1e6;
+  }
+
+  private double rate(String request, long millis) throws IOException {
+    long startNanos = System.nanoTime();
+    return instances.askAll(request + " " + IN_FLIGHT, millis) / secondsSince(startNanos);
+  }
+
+  private static double secondsSince(long startNanos) {
+    return (System.nanoTime() - startNanos) / 1e9;
+  }
+
+  @Override
+  public void close() {
+    instances.close();
+  }
+}

@@ -1,0 +1,2 @@
+/** The table that a comparison prints. */
+package dev.balsa.comparison.table;
