@@ -103,6 +103,27 @@ class WriteCopiesTest {
   }
 
   @Test
+  void aLargeWriteThatMayStillBeUploadingIsNotCopiedBecauseASmallOnePassesIt() {
+    FakeCluster cluster = new FakeCluster(1);
+    cluster.epoch = 7;
+    try (BalsaClient client = cluster.client(cluster.urls()).build()) {
+      cluster.time.pass(1_510);
+      var unused = client.kv().put("k", "first");
+      cluster.time.pass(100);
+      var large = client.kv().put("k", "v".repeat(500_000));
+      cluster.call("Put").forgotten = true;
+      cluster.members.get(0).suffer(FakeCluster.Fault.FROZEN);
+      var read = client.kv().get("k");
+      cluster.time.pass(700);
+      cluster.members.get(0).suffer(FakeCluster.Fault.NONE);
+      var small = client.kv().put("k", "small");
+      cluster.time.pass(2_000);
+      assertTrue(read.isDone() && small.isDone() && !large.isDone());
+      assertEquals(List.of("first", "small"), cluster.stored);
+    }
+  }
+
+  @Test
   void aWriteThatASoundMemberHasLostIsRepeatedOnceALaterOneIsAnswered() {
     FakeCluster cluster = new FakeCluster(1);
     cluster.epoch = 7;

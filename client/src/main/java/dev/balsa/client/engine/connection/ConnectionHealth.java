@@ -221,8 +221,8 @@ public final class ConnectionHealth {
       // A member that has recovered has the write, and a copy would only add to its backlog.
       waited -= clock.writeAllowance(askedAt);
       overtaken = clock.hasAnsweredWriteAfter(askedAt);
-      // But if a later write has passed it since, it was lost on its way to the leader.
-      disturbed |= overtaken && recoveredAt >= askedAt;
+      // If a later write passes it, it was lost on its way to the leader, or is still uploading.
+      disturbed |= overtaken && recoveredAt >= askedAt && FailoverPolicy.isUploaded(bytes, waited);
     } else {
       disturbed |= recoveredAt >= askedAt;
     }

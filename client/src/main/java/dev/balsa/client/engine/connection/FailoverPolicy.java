@@ -119,7 +119,8 @@ public record FailoverPolicy(long silenceLimit, long latency) {
    * @param waited since the question, or the last part of a large message on the connection
    * @param copies how often this work has been sent; at least 1
    * @param disturbed whether the connection is suspect, has seen an election since, or leads to
-   *     several members; except for a write, also whether it has been suspect since
+   *     several members; also whether it has been suspect since, except for a write that may still
+   *     be queued or uploading
    * @param balanced whether the connection leads to several members
    * @param overtaken whether a later write has been answered
    * @param answering whether the answer has begun to arrive
@@ -245,6 +246,11 @@ public record FailoverPolicy(long silenceLimit, long latency) {
     return copies == 1 || balanced
         ? bytes / USUAL_BYTES_PER_MILLI * rounds(copies)
         : bytes / SLOW_BYTES_PER_MILLI;
+  }
+
+  /** Whether even the slowest link has carried a request in this time. */
+  static boolean isUploaded(long bytes, long waited) {
+    return waited >= bytes / SLOW_BYTES_PER_MILLI;
   }
 
   /** Grows slowly, because a proxy may send the first copies to the same silent member. */
