@@ -137,7 +137,8 @@ final class TxnText {
     List<String> arguments = new ArrayList<>();
     for (Word word : words.subList(1, words.size())) {
       if (word.text().matches("--(prefix|from-key|prev-kv|lease=.*)")) {
-        if (known != null && known.getCommandSpec().findOption(word.text().split("=")[0]) != null) {
+        String flag = word.text().replaceFirst("=.*", "");
+        if (known != null && known.getCommandSpec().findOption(flag) != null) {
           line.add(word.text());
         }
       } else if (!word.quoted() && word.text().matches("--\\p{Alpha}.*")) {
