@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.ResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -42,7 +41,7 @@ final class FieldsOutput {
 
   /** Adds the ID of a lease. */
   FieldsOutput lease(String name, long id) {
-    lines.add(style -> line(name, style.hex() ? String.format(Locale.ROOT, "%016x", id) : id));
+    lines.add(style -> line(name, style.hex() ? style.leaseId(id) : id));
     return this;
   }
 

@@ -21,7 +21,6 @@ import dev.balsa.client.BalsaException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -55,8 +54,8 @@ final class LeaseCommand extends CtlCommand {
             .json(() -> json));
   }
 
-  private static String lease(long id, String how) {
-    return String.format(Locale.ROOT, "lease %016x %s", id, how);
+  private String lease(long id, String how) {
+    return "lease " + style().leaseId(id) + " " + how;
   }
 
   /**
@@ -117,7 +116,7 @@ final class LeaseCommand extends CtlCommand {
     }
   }
 
-  private static String timeToLive(LeaseTimeToLiveResponse response, boolean keys) {
+  private String timeToLive(LeaseTimeToLiveResponse response, boolean keys) {
     if (response.getTTL() == -1) {
       return lease(response.getID(), "already expired");
     }
@@ -165,7 +164,7 @@ final class LeaseCommand extends CtlCommand {
     lines.add("found " + response.getLeasesCount() + " leases");
     for (LeaseStatus each : response.getLeasesList()) {
       fields.lease("ID", each.getID());
-      lines.add(String.format(Locale.ROOT, "%016x", each.getID()));
+      lines.add(style().leaseId(each.getID()));
       JsonObject lease = new JsonObject();
       lease.addProperty("id", each.getID());
       leases.add(lease);

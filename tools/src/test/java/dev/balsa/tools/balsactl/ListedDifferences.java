@@ -59,7 +59,7 @@ final class ListedDifferences {
     boolean wrongUsage = ours.exit() == 128 || ours.exit() == 2;
     boolean inTransaction =
         etcd.err().contains("invalid txn request")
-            && Pattern.compile("\\s['\"]?-\\d|--[a-z-]+=['\"]?\\s").matcher(etcd.err()).find();
+            && Pattern.compile("\\s['\"]?-\\d|--[\\w\\\\-]+=['\"]?\\s").matcher(etcd.err()).find();
     boolean repeatedUrls =
         line.words().stream().filter(word -> word.startsWith("--peer-urls")).count() > 1;
     boolean needsLess =
