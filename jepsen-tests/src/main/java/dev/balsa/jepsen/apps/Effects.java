@@ -5,7 +5,9 @@ import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.UnavailableException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Compares what the client says about writes with what they did, then or at any later time. */
@@ -16,6 +18,7 @@ final class Effects {
   // Only accessed by key.
   private final Map<String, BooleanSupplier> happened = new HashMap<>();
   private final Map<String, String> denied = new HashMap<>();
+  private final Set<String> undecidedInBackup = new HashSet<>();
 
   Effects(AppRun run) {
     this.run = run;
@@ -60,10 +63,19 @@ final class Effects {
     denied.remove(write);
   }
 
+  /**
+   * Notes that a write was under way during the backup. A copy of the disks may have it in a log,
+   * and commit it after the restore, whatever the history that was discarded has answered.
+   */
+  void spannedBackup(String write) {
+    undecidedInBackup.add(write);
+  }
+
   private void check(String write) {
     // A retry rightly finds no trace of an attempt that a restore has undone.
     boolean hasEffect = happened.containsKey(write) && happened.get(write).getAsBoolean();
-    if (hasEffect && denied.containsKey(write)) {
+    boolean decidedAnew = undecidedInBackup.contains(write) && run.store.isRestored();
+    if (hasEffect && denied.containsKey(write) && !decidedAnew) {
       run.violated("no-effect", write + " took effect, but " + denied.get(write));
     }
   }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Threads compete for keys with {@code putIfAbsent}, and write keys and counters that expire. Each
@@ -59,6 +60,7 @@ final class ExpiryWorkload implements Workload {
       int round = calls++ / CALLS_PER_KEY;
       Duration ttl = Duration.ofSeconds(actor.random.between(2, 3));
       long end = run.now() + (long) (ttl.toNanos() * (1 - 2 * run.cluster.maxDrift()));
+      BooleanSupplier spansBackup = run.store.spansBackup();
       switch (actor.random.nextInt(4)) {
         case 0 -> {
           earliestEnd.put(write, Long.MAX_VALUE);
@@ -83,6 +85,9 @@ final class ExpiryWorkload implements Workload {
           earliestEnd.merge(COUNTER + round, end, Math::min);
           actor.call("increment", () -> kv.counter(COUNTER + round, ttl).incrementAndGet());
         }
+      }
+      if (spansBackup.getAsBoolean()) {
+        effects.spannedBackup(write);
       }
     }
   }

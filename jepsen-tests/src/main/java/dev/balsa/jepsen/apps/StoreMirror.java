@@ -38,6 +38,8 @@ final class StoreMirror {
   /** The revision to which the run's one restore has gone back; negative before that. */
   private long restoredRevision = -1;
 
+  private boolean saved;
+
   private final Set<String> removedByRestore = new TreeSet<>();
 
   StoreMirror(ApplicationCluster cluster) {
@@ -105,6 +107,16 @@ final class StoreMirror {
     return () -> afterRestore || restoredRevision < 0 || now <= restoredRevision;
   }
 
+  /** Tells later whether a backup was taken since now, and is yet to be restored. */
+  BooleanSupplier spansBackup() {
+    boolean savedBefore = saved;
+    return () -> saved && !savedBefore && !isRestored();
+  }
+
+  boolean isRestored() {
+    return restoredRevision >= 0;
+  }
+
   /** Whether the restore has removed a key, which listeners are not told. */
   boolean restoreHasRemoved(String key) {
     return removedByRestore.contains(key);
@@ -114,6 +126,7 @@ final class StoreMirror {
   Runnable save() {
     NavigableMap<String, Stored> savedContent = new TreeMap<>(content);
     long savedRevision = revision;
+    saved = true;
     return () -> {
       removedByRestore.addAll(content.keySet());
       removedByRestore.removeAll(savedContent.keySet());
