@@ -68,6 +68,9 @@ final class ListedDifferences {
             : line.command().equals("auth enable") && etcd.err().contains("already exists");
     return repeatedUrls
         || needsLess
+        || (line.toString().contains("$DOWN") && etcd.exit() == 2 && hasFailedToLogIn(etcd, ours))
+        || (line.command().equals("lease keep-alive") && etcd.exit() == 143 && isDenied(ours))
+        || (ours.exit() == 0 && becomesAWatch(line, etcd))
         || (List.of(0, 4).contains(ours.exit()) && line.toString().contains("$DOWN,"))
         || (etcd.err().contains("flag: time: ") && repeatsADuration(line))
         || (line.command().matches("endpoint .*|defrag|move-leader|snapshot save")
@@ -81,6 +84,26 @@ final class ListedDifferences {
         || (etcd.exit() != 0 && (STILL_ACCEPTED.matcher(etcd.err()).find() || inTransaction))
         || (wrongUsage && etcd.exit() != ours.exit() && REFUSED.matcher(ours.err()).find())
         || (wrongUsage && etcd.exit() == 1 && WRONG_USAGE.matcher(etcd.err()).find());
+  }
+
+  /** Whether only etcdctl has given up because one endpoint was down when it logged in. */
+  private static boolean hasFailedToLogIn(Output etcd, Output ours) {
+    return etcd.err().matches("(?s).*Auth/Authenticate.*Error: context deadline exceeded.*")
+        && ours.exit() == 1
+        && !ours.out().isEmpty();
+  }
+
+  private static boolean isDenied(Output ours) {
+    return ours.exit() == 2 && ours.err().matches("(?s).*(user name is empty|permission denied).*");
+  }
+
+  /**
+   * In {@code --prefix get watch}, both programs take {@code get} for the key of a watch. etcdctl
+   * refuses that if no word follows.
+   */
+  private static boolean becomesAWatch(GeneratedLine line, Output etcd) {
+    return line.toString().matches("(?s).*'--[a-z-]+' '" + line.command() + "' 'watch'.*")
+        && (etcd.exit() == 143 || etcd.err().contains("bad number of arguments"));
   }
 
   private static boolean repeatsADuration(GeneratedLine line) {
@@ -147,6 +170,8 @@ final class ListedDifferences {
     } else if (line.command().equals("watch")) {
       return text.replaceAll(
           "\"Header\":\\{.*?}|\"(ClusterID|MemberID|RaftTerm|Revision)\" .*\n", "");
+    } else if (line.command().matches("elect|lock") && line.toString().contains("protobuf")) {
+      return text.replaceAll("(?s)/#.*", "/#"); // the random lease follows the key, in binary
     } else if (line.command().matches("elect|lock")) {
       return text.replaceAll("\"key\":\"[^\"]*\"|(\\\\x..){16,}", "#");
     } else if (line.command().matches("member .*|endpoint health|lease list")) {
