@@ -120,7 +120,7 @@ final class ListedDifferences {
     boolean ownDefault =
         ours.exit() == 0
             && etcd.err().matches("(?s).*Error: .*initial.cluster.*")
-            && line.words().stream().noneMatch(word -> word.matches("--initial-cluster(=.*)?"));
+            && !line.toString().matches("(?s).*'--initial-cluster(=|' ')[^'].*");
     if (ownDefault || (etcd.err().startsWith("panic: ") && ours.exit() == 1)) {
       return true;
     }
@@ -133,6 +133,9 @@ final class ListedDifferences {
   private static boolean namesAnotherMistake(Output etcd, Output ours) {
     if (etcd.exit() == 5 && ours.exit() == 5) { // balsactl looks at a snapshot's file first
       return ours.err().contains("is a directory; name a file");
+    }
+    if (etcd.exit() == 2 && ours.exit() == 3) { // balsactl reads a transaction before it logs in
+      return etcd.err().contains("authentication failed") && ours.err().contains("txn");
     }
     Matcher theirs = Pattern.compile("Error: (.{0,16})").matcher(etcd.err());
     return List.of(3, 4, 128).contains(etcd.exit())
