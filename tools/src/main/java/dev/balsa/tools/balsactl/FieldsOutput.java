@@ -57,6 +57,13 @@ final class FieldsOutput {
     return add(name, RawBytes.quoted(value));
   }
 
+  /** Adds a list of names. In etcd's form, no space follows the colon of an empty one. */
+  FieldsOutput names(String name, List<String> values) {
+    String line = line(name, String.join(" ", values.stream().map(RawBytes::quoted).toList()));
+    lines.add(style -> style.etcd() ? line.stripTrailing() : line);
+    return this;
+  }
+
   /** Adds an empty line, as etcdctl does after some groups. */
   FieldsOutput blank() {
     lines.add(style -> "");

@@ -46,12 +46,10 @@ final class RoleCommand extends CtlCommand {
     AuthRoleListResponse response =
         read(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
     FieldsOutput fields = FieldsOutput.of(response.getHeader());
-    String names =
-        String.join(" ", response.getRolesList().stream().map(RawBytes::quoted).toList());
     return print(
         CommandOutput.of(response)
             .simple(() -> response.getRolesList().stream().map(RawBytes::of).toList())
-            .fields(fields.add("Roles", names)));
+            .fields(fields.names("Roles", response.getRolesList())));
   }
 
   @Command(name = "get", description = "Prints the permissions of a role.")

@@ -137,6 +137,9 @@ final class ListedDifferences {
     if (etcd.exit() == 2 && ours.exit() == 3) { // balsactl reads a transaction before it logs in
       return etcd.err().contains("authentication failed") && ours.err().contains("txn");
     }
+    if (etcd.exit() == 128 && ours.exit() == 1) { // and at a member's URLs before the TLS files
+      return etcd.err().contains("empty string") && ours.err().contains("member URLs are invalid");
+    }
     Matcher theirs = Pattern.compile("Error: (.{0,16})").matcher(etcd.err());
     return List.of(3, 4, 128).contains(etcd.exit())
         && List.of(3, 4, 5, 128).contains(ours.exit())
