@@ -97,10 +97,14 @@ final class PipelinedWrites {
     }
   }
 
-  /** A proxy may reorder calls, and members may lose what they forward to their leader. */
+  /**
+   * A proxy may reorder calls, and what members forward to their leader may be lost or refused. A
+   * backup kills the leader, too.
+   */
   private boolean keepsOrder(Application application) {
+    boolean leaderMayFail = run.settings.has(AppFault.CLUSTER) || run.store.isBackedUp();
     return application.proxy == null
         && application.client.endpoints().size() == 1
-        && (run.cluster.urls().size() == 1 || !run.settings.has(AppFault.CLUSTER));
+        && (run.cluster.urls().size() == 1 || !leaderMayFail);
   }
 }

@@ -113,6 +113,10 @@ final class StoreMirror {
     return () -> saved && !savedBefore && !isRestored();
   }
 
+  boolean isBackedUp() {
+    return saved;
+  }
+
   boolean isRestored() {
     return restoredRevision >= 0;
   }
