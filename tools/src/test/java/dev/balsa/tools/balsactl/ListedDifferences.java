@@ -45,6 +45,10 @@ final class ListedDifferences {
               + "|bad number of arguments|as its argument|unknown command|no password was given"
               + "|set by an environment variable|expected a duration");
 
+  /** The header of events in {@code -w protobuf}. */
+  private static final Pattern BINARY_WATCH_HEADER =
+      Pattern.compile("(?s)\n.(?:\\x08.{1,10}\\x10.{1,10})?\\x18.(?: .)?(?=Z)");
+
   private ListedDifferences() {}
 
   static String withoutVarying(String text) {
@@ -174,6 +178,7 @@ final class ListedDifferences {
     if (line.command().equals("snapshot restore")) {
       return "";
     } else if (line.command().equals("watch")) {
+      text = BINARY_WATCH_HEADER.matcher(text).replaceAll("");
       return text.replaceAll(
           "\"Header\":\\{.*?}|\"(ClusterID|MemberID|RaftTerm|Revision)\" .*\n", "");
     } else if (line.command().matches("elect|lock") && line.toString().contains("protobuf")) {
