@@ -1,10 +1,13 @@
 package dev.balsa.api;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -58,10 +61,16 @@ public record WriteId(long epoch, long position, long slot, long sequence) {
 
   /** Encodes this ID. */
   public ByteString encode() {
-    ByteBuffer out = ByteBuffer.allocate(NUMBERS * NUMBER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    byte[] bytes = new byte[NUMBERS * NUMBER_BYTES];
+    writeAtEnd(bytes);
+    return UnsafeByteOperations.unsafeWrap(bytes);
+  }
+
+  private void writeAtEnd(byte[] bytes) {
+    ByteBuffer out = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    out.position(bytes.length - NUMBERS * NUMBER_BYTES);
     out.put(tag(1)).putLong(epoch).put(tag(2)).putLong(position);
     out.put(tag(3)).putLong(slot).put(tag(4)).putLong(sequence);
-    return UnsafeByteOperations.unsafeWrap(out.array());
   }
 
   private static byte tag(int field) {
@@ -73,5 +82,26 @@ public record WriteId(long epoch, long position, long slot, long sequence) {
     Message.Builder copy = request.toBuilder();
     WireExtension.PUT_WRITE_ID.set(copy, encode());
     return copy.build();
+  }
+
+  /** Encodes a request that has no ID as {@link #addTo} would return it. */
+  public byte[] encodeWith(MessageLite request) {
+    byte[] bytes = new byte[request.getSerializedSize() + FIELD_BYTES];
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    try {
+      request.writeTo(out);
+      out.writeTag(FIELD, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      out.writeUInt32NoTag(NUMBERS * NUMBER_BYTES);
+    } catch (IOException e) {
+      throw new IllegalStateException("a request is longer than its serialized size", e);
+    }
+    writeAtEnd(bytes);
+    return bytes;
+  }
+
+  /** A gRPC call that encodes its request itself, and so needs no copy of it with the ID. */
+  public interface Carrier {
+    /** Gives the ID to the request that the call will send. */
+    void carry(WriteId id);
   }
 }

@@ -24,8 +24,12 @@ public final class WriteIdInterceptor implements ClientInterceptor {
     if (id == null) {
       return next.newCall(method, options);
     }
-    return new ForwardingClientCall.SimpleForwardingClientCall<>(
-        next.newCall(aliasOf(method), options)) {
+    ClientCall<Q, A> call = next.newCall(aliasOf(method), options);
+    if (call instanceof WriteId.Carrier carrier) {
+      carrier.carry(id);
+      return call;
+    }
+    return new ForwardingClientCall.SimpleForwardingClientCall<>(call) {
       @Override
       @SuppressWarnings("unchecked") // a copy has the type of its original
       public void sendMessage(Q request) {

@@ -3,6 +3,7 @@ package dev.balsa.server.api.transport;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.NoEffectTrailer;
+import dev.balsa.api.WriteId;
 import dev.balsa.server.api.calls.ParsedRequest;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -34,7 +35,7 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
  * @param <Q> the type of the request
  * @param <A> the type of the response
  */
-final class DirectCall<Q, A> extends ClientCall<Q, A> {
+final class DirectCall<Q, A> extends ClientCall<Q, A> implements WriteId.Carrier {
 
   @SuppressWarnings("rawtypes")
   private static final AtomicIntegerFieldUpdater<DirectCall> STATE =
@@ -58,6 +59,9 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
   /** Encoded only when it is served, so that a call that waits takes no memory of the member. */
   private MessageLite request;
 
+  /** Null if the request has none. */
+  private WriteId writeId;
+
   /** Null for writes, whose handlers use only the bytes. */
   private Q parsed;
 
@@ -77,6 +81,11 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
     this.method = method;
     this.options = options;
     this.connection = connection;
+  }
+
+  @Override
+  public void carry(WriteId id) {
+    writeId = id;
   }
 
   @Override
@@ -105,7 +114,7 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
       return;
     }
     traceSending();
-    int requestBytes = request.getSerializedSize();
+    int requestBytes = request.getSerializedSize() + (writeId == null ? 0 : WriteId.FIELD_BYTES);
     if (method.takesTurns()) {
       own(calls.admission().turn(requestBytes));
     }
@@ -158,7 +167,7 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
     if (state == ENDED) {
       return;
     }
-    byte[] message = request.toByteArray();
+    byte[] message = writeId == null ? request.toByteArray() : writeId.encodeWith(request);
     request = null;
     server = method.server().getServerCallHandler().startCall(new ServerSide(), headers);
     server.onMessage(message);

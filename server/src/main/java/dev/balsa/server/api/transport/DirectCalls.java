@@ -4,11 +4,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.PutResponse;
 import dev.balsa.api.ResponseHeader;
 import dev.balsa.api.WriteMethods;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.wire.KvResponses;
+import dev.balsa.server.api.wire.ResponseHeaderBytes;
 import dev.balsa.server.api.wire.Slices;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.logging.Log;
@@ -58,7 +60,7 @@ final class DirectCalls {
   private volatile boolean draining;
   private volatile boolean aborted;
 
-  /** Shared by all gets at the same revision and term; null before the first. */
+  /** Shared by all responses at the same revision and term; null before the first. */
   private volatile ResponseHeader lastHeader;
 
   DirectCalls(ApiServices api, InProcessCalls thread, InProcessAdmission admission) {
@@ -107,22 +109,30 @@ final class DirectCalls {
     return null;
   }
 
-  /** Converts a response to the client's message; that of a get without encoding it. */
+  /** Converts a response to the client's message; that of a get or plain put without encoding. */
   MessageLite toMessage(Method method, WireMessage response) throws InvalidProtocolBufferException {
     if (response instanceof Slices large) {
       return method.responses().parseFrom(large.open());
+    } else if (response instanceof KvResponses.Range range) {
+      return range.toMessage(toMessage(range.header()));
+    } else if (response instanceof KvResponses.Put put && put.prev() == null) {
+      return PutResponse.newBuilder().setHeader(toMessage(put.header())).build();
     }
-    if (!(response instanceof KvResponses.Range range)) {
-      return method.responses().parseFrom(response.toByteArray());
-    }
+    return method.responses().parseFrom(response.toByteArray());
+  }
+
+  private ResponseHeader toMessage(ResponseHeaderBytes bytes)
+      throws InvalidProtocolBufferException {
     ResponseHeader header = lastHeader;
-    if (header == null
-        || header.getRevision() != range.header().revision()
-        || header.getRaftTerm() != range.header().term()) {
-      header = ResponseHeader.parseFrom(range.header().toByteArray());
-      lastHeader = header;
+    if (header == null) {
+      header = ResponseHeader.parseFrom(bytes.toByteArray());
+    } else if (header.getRevision() == bytes.revision() && header.getRaftTerm() == bytes.term()) {
+      return header;
+    } else {
+      header = header.toBuilder().setRevision(bytes.revision()).setRaftTerm(bytes.term()).build();
     }
-    return range.toMessage(header);
+    lastHeader = header;
+    return header;
   }
 
   /** The member's thread for in-process calls. */

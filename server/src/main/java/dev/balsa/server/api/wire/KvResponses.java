@@ -176,7 +176,12 @@ public final class KvResponses {
     }
   }
 
-  private record Put(ResponseHeaderBytes header, KeyValue prev, long size) implements WireMessage {
+  /**
+   * {@code PutResponse}.
+   *
+   * @param prev null unless the request has asked for the previous key-value, and there is one
+   */
+  public record Put(ResponseHeaderBytes header, KeyValue prev, long size) implements WireMessage {
 
     Put(ResponseHeaderBytes header, KeyValue prev) {
       this(
