@@ -7,8 +7,10 @@ import dev.balsa.client.Reply;
 import dev.balsa.jepsen.apps.StoreMirror.Stored;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 
 /**
  * A thread that puts one key again and again, with several puts under way. They take effect in the
@@ -25,6 +27,9 @@ final class PipelinedWrites {
   /** By their values. Only accessed by key. */
   private final Map<String, Write> writes = new HashMap<>();
 
+  /** Those whose member has found the new leader after the kill for the backup. */
+  private final Set<Application> recovered = new HashSet<>();
+
   private static final class Write {
     private final Application application;
     private final int number;
@@ -32,6 +37,8 @@ final class PipelinedWrites {
     /** Whether the client had only one endpoint at the time of the call. */
     private boolean oneEndpoint;
 
+    private boolean calledAfterBackup;
+    private boolean calledAfterRecovery;
     private boolean stored;
 
     private Write(Application application, int number) {
@@ -68,6 +75,8 @@ final class PipelinedWrites {
     Write write = new Write(actor.application, writes.size());
     String value = "pipelined " + write.number;
     write.oneEndpoint = actor.client.endpoints().size() == 1;
+    write.calledAfterBackup = run.store.isBackedUp();
+    write.calledAfterRecovery = recovered.contains(actor.application);
     writes.put(value, write);
     Reply<PutResult> put = actor.client.kv().put(PREFIX + actor.application.name, value);
     var unused =
@@ -87,11 +96,14 @@ final class PipelinedWrites {
       run.violated("write-twice", after.value() + " has taken effect twice");
     }
     write.stored = true;
+    if (write.calledAfterBackup) {
+      recovered.add(write.application);
+    }
     Write later = before == null ? write : writes.get(before.value());
     if (later.number > write.number
         && write.oneEndpoint
         && later.oneEndpoint
-        && keepsOrder(write.application)
+        && keepsOrder(write)
         && !write.application.attempts.mayBeOvertaken(after.value(), before.value())) {
       run.violated("write-order", before.value() + " has overtaken " + after.value());
     }
@@ -101,8 +113,11 @@ final class PipelinedWrites {
    * A proxy may reorder calls, and what members forward to their leader may be lost or refused. A
    * backup kills the leader, too.
    */
-  private boolean keepsOrder(Application application) {
-    boolean leaderMayFail = run.settings.has(AppFault.CLUSTER) || run.store.isBackedUp();
+  private boolean keepsOrder(Write write) {
+    Application application = write.application;
+    boolean leaderMayFail =
+        run.settings.has(AppFault.CLUSTER)
+            || (run.store.isBackedUp() && !write.calledAfterRecovery);
     return application.proxy == null
         && application.client.endpoints().size() == 1
         && (run.cluster.urls().size() == 1 || !leaderMayFail);

@@ -53,7 +53,10 @@ final class SimNetwork {
   private final Map<Integer, PeerHost> hosts = new TreeMap<>();
   private final Wire[][] wires;
 
-  /** Whether proposals share one stream, as between real members. Raft does not need that. */
+  /**
+   * Whether proposals and their refusals share one stream, as between real members. Raft does not
+   * need that.
+   */
   boolean ordersProposals;
 
   SimNetwork(SimWorld world, long seed, int capacity) {
@@ -174,7 +177,11 @@ final class SimNetwork {
 
   /** Members that retry a proposal rely on refused or lost ones not arriving later. */
   private static boolean mayRepeat(Message message) {
-    return message.type() != MessageType.PROPOSE && message.type() != MessageType.PROPOSE_REFUSED;
+    return !concernsProposal(message);
+  }
+
+  private static boolean concernsProposal(Message message) {
+    return message.type() == MessageType.PROPOSE || message.type() == MessageType.PROPOSE_REFUSED;
   }
 
   /** The arrival time of a message; never if it is lost. */
@@ -186,7 +193,7 @@ final class SimNetwork {
     }
     boolean bulk =
         sizeBytes(message) >= world.settings.bulkBytes
-            || (ordersProposals && message.type() == MessageType.PROPOSE);
+            || (ordersProposals && concernsProposal(message));
     int lane = bulk ? 1 : 0;
     long earliest = world.schedule.nowNanos() + (lane == 1 ? 2 * delay : delay);
     if (quirks.mayOvertake()) {
