@@ -49,6 +49,10 @@ final class ListedDifferences {
   private static final Pattern BINARY_WATCH_HEADER =
       Pattern.compile("(?s)\n.(?:\\x08.{1,10}\\x10.{1,10})?\\x18.(?: .)?(?=Z)");
 
+  /** The random lease of a key in {@code -w protobuf}, at the end of the key-value. */
+  private static final Pattern BINARY_LEASE =
+      Pattern.compile("0\\P{ASCII}{1,9}\\p{ASCII}(?= \\x01)");
+
   private ListedDifferences() {}
 
   static String withoutVarying(String text) {
@@ -73,7 +77,7 @@ final class ListedDifferences {
     return repeatedUrls
         || needsLess
         || (line.toString().contains("$DOWN") && etcd.exit() == 2 && hasFailedToLogIn(etcd, ours))
-        || (line.command().equals("lease keep-alive") && etcd.exit() == 143 && isDenied(ours))
+        || (line.command().equals("lease keep-alive") && isSilent(etcd) && isDenied(ours))
         || (ours.exit() == 0 && becomesAWatch(line, etcd))
         || (List.of(0, 4).contains(ours.exit()) && line.toString().contains("$DOWN,"))
         || (etcd.err().contains("flag: time: ") && repeatsADuration(line))
@@ -97,6 +101,10 @@ final class ListedDifferences {
         && !ours.out().isEmpty();
   }
 
+  private static boolean isSilent(Output etcd) {
+    return etcd.exit() == 143 && etcd.out().isEmpty();
+  }
+
   private static boolean isDenied(Output ours) {
     return ours.exit() == 2 && ours.err().matches("(?s).*(user name is empty|permission denied).*");
   }
@@ -106,8 +114,11 @@ final class ListedDifferences {
    * refuses that if no word follows.
    */
   private static boolean becomesAWatch(GeneratedLine line, Output etcd) {
-    return line.toString().matches("(?s).*'--[a-z-]+' '" + line.command() + "' 'watch'.*")
-        && (etcd.exit() == 143 || etcd.err().contains("bad number of arguments"));
+    return hasKeyBeforeWatch(line) && etcd.err().contains("bad number of arguments");
+  }
+
+  private static boolean hasKeyBeforeWatch(GeneratedLine line) {
+    return line.toString().matches("(?s).*'--[a-z-]+' '" + line.command() + "' 'watch'.*");
   }
 
   private static boolean repeatsADuration(GeneratedLine line) {
@@ -153,7 +164,8 @@ final class ListedDifferences {
 
   /** The name of what differs; null if nothing does. */
   static String difference(GeneratedLine line, Output etcd, Output ours) {
-    boolean stoppedWatch = line.command().matches("watch|lease keep-alive") && etcd.exit() == 143;
+    boolean lasts = line.command().matches("watch|lease keep-alive") || hasKeyBeforeWatch(line);
+    boolean stoppedWatch = lasts && etcd.exit() == 143;
     if (ours.exit() != (stoppedWatch ? 0 : etcd.exit())) {
       return "exit code";
     } else if (!comparable(line, etcd.out()).equals(comparable(line, ours.out()))) {
@@ -182,13 +194,17 @@ final class ListedDifferences {
       return text.replaceAll(
           "\"Header\":\\{.*?}|\"(ClusterID|MemberID|RaftTerm|Revision)\" .*\n", "");
     } else if (line.command().matches("elect|lock") && line.toString().contains("protobuf")) {
-      return text.replaceAll("(?s)/#.*", "/#"); // the random lease follows the key, in binary
+      return BINARY_LEASE.matcher(text).replaceAll("#");
     } else if (line.command().matches("elect|lock")) {
       return text.replaceAll("\"key\":\"[^\"]*\"|(\\\\x..){16,}", "#");
     } else if (line.command().matches("member .*|endpoint health|lease list")) {
       return String.join(
           "\n",
-          text.lines().flatMap(Pattern.compile("[,{}\"\\[\\]]")::splitAsStream).sorted().toList());
+          text.lines()
+              .flatMap(Pattern.compile("[,{}\"\\[\\]]")::splitAsStream)
+              .filter(part -> !part.isEmpty())
+              .sorted()
+              .toList());
     }
     return text;
   }
