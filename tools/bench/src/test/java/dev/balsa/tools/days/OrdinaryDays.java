@@ -144,7 +144,9 @@ public final class OrdinaryDays implements Callable<Integer> {
     List<Workload> failed = all.stream().filter(each -> !own.get(each).isServed()).toList();
     List<Workload> unexplained =
         failed.stream().filter(each -> !hasStaleToken(library, day, each, own.get(each))).toList();
-    List<Workload> compared = day == Day.QUIET && !quick ? all : failed;
+    // After an event, the workloads compete: one waits while another's 500 clients log in.
+    boolean needsAll = day == Day.QUIET ? !quick : !unexplained.isEmpty();
+    List<Workload> compared = needsAll ? all : failed;
     Map<Workload, Outcome> ofRelease =
         earlier == null || compared.isEmpty()
             ? Map.of()
@@ -152,7 +154,7 @@ public final class OrdinaryDays implements Callable<Integer> {
     Map<Workload, Outcome> ofEtcd =
         etcd == null || unexplained.isEmpty()
             ? Map.of()
-            : run(library, day, unexplained, etcd, etcd);
+            : run(library, day, day == Day.QUIET ? unexplained : all, etcd, etcd);
     own.forEach(
         (workload, outcome) -> {
           Optional<Outcome> before = Optional.ofNullable(ofRelease.get(workload));
