@@ -167,7 +167,7 @@ class GeneratedLinesTest {
   private static boolean leavesServersEqual(GeneratedLine line, Output expected, Output actual) {
     boolean failsLate =
         (line.command().matches("lock|elect|auth enable") && actual.exit() != 128)
-            || actual.err().contains("not supported as output format");
+            || (expected.err() + actual.err()).contains("not supported as output format");
     boolean refused = actual.exit() != 0 && expected.exit() != 0 && !failsLate;
     boolean changes = line.command().matches("compaction|lease (grant|revoke)|user .*|role .*");
     return (refused || !line.command().matches(ENDS_ROUND))

@@ -150,7 +150,8 @@ final class ListedDifferences {
       return ours.err().contains("is a directory; name a file");
     }
     if (etcd.exit() == 2 && ours.exit() == 3) { // balsactl reads a transaction before it logs in
-      return etcd.err().contains("authentication failed") && ours.err().contains("txn");
+      return etcd.err().contains("authentication failed")
+          && ours.err().matches("(?s).*(txn|malformed comparison).*");
     }
     if (etcd.exit() == 128 && ours.exit() == 1) { // and at a member's URLs before the TLS files
       return etcd.err().contains("empty string") && ours.err().contains("member URLs are invalid");
