@@ -1,5 +1,6 @@
 package dev.balsa.raft;
 
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
@@ -28,6 +29,11 @@ class RandomScheduleTest {
     for (int i = 0; i < REPEAT; i++) {
       RandomSchedule.large(given == null ? seed * REPEAT + i : given).run(STEPS);
     }
+  }
+
+  @Example
+  void aLeaderThatADelayedVoteElectsAfterALaterTermHasCommittedDoesNoHarm() {
+    RandomSchedule.small(-64540243).run(SHORT_STEPS);
   }
 
   /** Many short schedules, because it is the state at their end that has to recover. */

@@ -13,12 +13,15 @@ import java.util.TreeMap;
  */
 final class SafetyChecks {
 
+  /** An entry of this term was committed by the leader of {@code inTerm}, which may be later. */
+  private record Commit(long index, long term, long inTerm) {}
+
   private final Map<Long, Long> leaderOfTerm = new HashMap<>();
   private final Map<List<Long>, Entry> entryAt = new HashMap<>();
   private final Map<List<Long>, Long> termBefore = new HashMap<>();
   private final Map<Long, Entry> appliedAt = new HashMap<>();
   private final Map<Long, Members> membersAt = new HashMap<>();
-  private final Map<Long, Long> committedTerm = new TreeMap<>();
+  private final Map<Long, Commit> commits = new TreeMap<>();
   private final Map<Long, Long> seenCommit = new HashMap<>();
   private long globalCommit;
 
@@ -42,10 +45,17 @@ final class SafetyChecks {
     long commit = core.commitIndex();
     for (long index = Math.max(before, core.firstIndex() - 1) + 1; index <= commit; index++) {
       long term = core.log().termAt(index);
-      Long known = committedTerm.putIfAbsent(index, term);
-      require(
-          known == null || known == term,
-          "index " + index + " is committed in term " + term + " and in term " + known);
+      Commit seen = new Commit(index, term, core.term());
+      Commit known = commits.putIfAbsent(index, seen);
+      if (known == null) {
+        all.stream()
+            .filter(other -> other.isUp() && other.core.isLeader())
+            .forEach(leader -> requireAtLeader(seen, leader.core));
+      } else {
+        require(
+            known.term() == term,
+            "index " + index + " is committed in term " + term + " and in term " + known.term());
+      }
     }
     if (core.isLeader() && commit > globalCommit) {
       requireOnQuorum(core, commit, all);
@@ -69,16 +79,19 @@ final class SafetyChecks {
     if (known != null) {
       return;
     }
-    committedTerm.forEach(
-        (index, term) ->
-            require(
-                index < core.firstIndex() || core.log().termAt(index) == term,
-                "leader completeness: the leader of term "
-                    + core.term()
-                    + " lacks "
-                    + term
-                    + "/"
-                    + index));
+    commits.values().forEach(commit -> requireAtLeader(commit, core));
+  }
+
+  /**
+   * Leader completeness. It says nothing about earlier terms, which a delayed vote can still give a
+   * leader.
+   */
+  private static void requireAtLeader(Commit commit, RaftCore leader) {
+    require(
+        leader.term() < commit.inTerm()
+            || commit.index() < leader.firstIndex()
+            || leader.log().termAt(commit.index()) == commit.term(),
+        "leader completeness: the leader of term " + leader.term() + " lacks " + commit);
   }
 
   /** An acknowledged write is on a quorum of disks. */
