@@ -21,7 +21,6 @@ public final class GrpcProviders {
     balancer("pick_first", "io.grpc.internal.PickFirstLoadBalancerProvider");
     balancer("round_robin", "io.grpc.util.SecretRoundRobinLoadBalancerProvider$Provider");
     resolver("dns", "io.grpc.internal.DnsNameResolverProvider");
-    resolver("unix", "io.grpc.netty.shaded.io.grpc.netty.UdsNameResolverProvider");
   }
 
   private static void balancer(String policy, String className) {

@@ -2,9 +2,9 @@ package dev.balsa.embedded;
 
 import dev.balsa.client.BalsaClient;
 import io.grpc.ConnectivityState;
-import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -75,7 +75,7 @@ public final class ClusterApplication {
    */
   private static void balanceOver(String target) throws Exception {
     ManagedChannel channel =
-        Grpc.newChannelBuilder(target, InsecureChannelCredentials.create())
+        NettyChannelBuilder.forTarget(target, InsecureChannelCredentials.create())
             .defaultLoadBalancingPolicy("round_robin")
             .build();
     try {

@@ -222,16 +222,25 @@ class OtherVersionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/grpc-core-", "/grpc-(util|netty-shaded)-.*(Resolver|Balancer)Provider"})
+  @ValueSource(
+      strings = {
+        "/grpc-core-",
+        "/grpc-(util|netty-shaded)-.*(Resolver|Balancer)Provider",
+        "/grpc-"
+      })
   @Tag("extended")
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a Unix domain socket")
   void aClusterFormsWhicheverServiceFilesWereLost(String lost, @TempDir Path directory)
       throws Exception {
     String path = String.join(File.pathSeparator, ownClassPath());
+    ClassLoader before = Thread.currentThread().getContextClassLoader();
     try (URLClassLoader loader = new ServiceFilesLost(path, lost)) {
+      Thread.currentThread().setContextClassLoader(loader); // where gRPC looks if it finds no file
       Method main =
           loader.loadClass(ClusterApplication.class.getName()).getMethod("main", String[].class);
       assertDoesNotThrow(() -> main.invoke(null, (Object) new String[] {directory.toString()}));
+    } finally {
+      Thread.currentThread().setContextClassLoader(before);
     }
   }
 

@@ -10,13 +10,14 @@ import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.env.Recovery;
 import dev.balsa.client.tls.OddServers;
 import io.grpc.ChannelCredentials;
-import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import java.net.URI;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -120,18 +121,19 @@ public final class ChannelBuilder implements AutoCloseable {
           .startingAt(firstAddress)
           .into(eventLoops().into(NettyChannelBuilder.forTarget(target, credentials), sockets));
     }
-    String target =
-        URI.create("unix://" + Path.of(address.socket()).toUri().getRawPath()).toString();
-    if (Grpc.newChannelBuilder(target, credentials) instanceof NettyChannelBuilder builder) {
-      // A path cannot be the host name in a certificate. gRPC sets SO_KEEPALIVE, which only TCP
-      // has.
-      return eventLoops()
-          .configureDomainSocket(builder)
-          .overrideAuthority(SOCKET_AUTHORITY)
-          .withOption(ChannelOption.SO_KEEPALIVE, null);
+    if (!Epoll.isAvailable()) {
+      throw new UnsupportedOperationException(
+          "Unix domain sockets are not supported on this platform: " + address,
+          Epoll.unavailabilityCause());
     }
-    throw new UnsupportedOperationException(
-        "Unix domain sockets are not supported on this platform: " + address);
+    // Not through gRPC's registry of transports, from which a fat jar may have lost this one.
+    var socket = new DomainSocketAddress(Path.of(address.socket()).toAbsolutePath().toString());
+    // A path cannot be the host name in a certificate. gRPC sets SO_KEEPALIVE, which only TCP has.
+    return eventLoops()
+        .configureDomainSocket(NettyChannelBuilder.forAddress(socket, credentials))
+        .channelType(EpollDomainSocketChannel.class)
+        .overrideAuthority(SOCKET_AUTHORITY)
+        .withOption(ChannelOption.SO_KEEPALIVE, null);
   }
 
   private synchronized ClientEventLoops eventLoops() {

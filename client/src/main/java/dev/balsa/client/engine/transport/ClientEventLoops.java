@@ -53,7 +53,7 @@ final class ClientEventLoops implements AutoCloseable {
     return configureDomainSocket(channel).channelFactory(sockets::create);
   }
 
-  /** Makes a channel to a Unix domain socket, whose type is set already, use these event loops. */
+  /** Makes a channel to a Unix domain socket use these event loops. */
   NettyChannelBuilder configureDomainSocket(NettyChannelBuilder channel) {
     return channel.eventLoopGroup(group).intercept(new LateCallGuard());
   }
