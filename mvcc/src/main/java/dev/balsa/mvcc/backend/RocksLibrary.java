@@ -56,7 +56,10 @@ final class RocksLibrary {
       throw new MvccException(
           Kind.STORAGE,
           "the JVM denies the storage engine native access: start it with --enable-native-access="
-              + (module.isNamed() ? module.getName() : "ALL-UNNAMED"),
+              + (module.isNamed()
+                  ? module.getName()
+                      + ",io.grpc.netty.shaded (the latter only for a server or client)"
+                  : "ALL-UNNAMED"),
           e);
     } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
       String file = Environment.getJniLibraryFileName("rocksdb");
