@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.AlarmRequest.AlarmAction;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
+import dev.balsa.server.member.RaftProbe;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.state.apply.Alarm;
@@ -186,10 +187,12 @@ class HealingAdviceTest extends HealingCluster {
     if (differs) {
       CorruptionTest.falsify(data("c"), "k1");
     }
+    long firstMissed = RaftProbe.statusOf(cluster("a")).lastIndex() + 1;
     for (int i = 0; i < 60; i++) {
       put("a", "missed");
     }
     writes++;
+    await("a to cut its log", () -> RaftProbe.statusOf(cluster("a")).firstIndex() > firstMissed);
     for (String name : named) {
       change("a", new Alarm(cluster(name).memberId(), Alarm.CORRUPT), AlarmAction.ACTIVATE);
     }
