@@ -2,6 +2,7 @@ package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.client.recipes.JobStatus;
@@ -41,6 +42,7 @@ class MixedRecipesTest extends OnEachServer {
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private ClassLoader previous;
+  private boolean previousKnowsSteering;
 
   // Guarded by this.
   private final List<Instant> times = new ArrayList<>();
@@ -60,6 +62,7 @@ class MixedRecipesTest extends OnEachServer {
       previous =
           new LastingLoader(classes + File.pathSeparator + System.getProperty("java.class.path"));
     }
+    previousKnowsSteering = Files.exists(classes.resolve("dev/balsa/client/recipes/Jobs.class"));
     times.clear();
     violations.clear();
   }
@@ -144,7 +147,30 @@ class MixedRecipesTest extends OnEachServer {
   }
 
   @Test
+  void anOlderLeaderThatKnowsSteeringIsPausedAndResumed() throws Exception {
+    assumeTrue(previousKnowsSteering, "the previous release cannot pause jobs");
+    start("old");
+    awaitProgress("old");
+    start("new");
+    awaitProgress("old", "new");
+    Jobs.of(client).pause("job");
+    JobStatus paused =
+        awaitStatus(job -> job.instances().size() == 2 && job.state() == JobStatus.State.PAUSED);
+    assertEquals(0, paused.olderInstances());
+    Instant later = Instant.now().plusMillis(3L * OlderInstance.PERIOD_MILLIS);
+    while (!Instant.now().isAfter(later)) {
+      Thread.onSpinWait();
+    }
+    assertEquals(paused.lastSuccess(), awaitStatus(job -> true).lastSuccess());
+
+    Jobs.of(client).resume("job");
+    awaitProgress("old", "new");
+    assertEquals("old", lastRunner);
+  }
+
+  @Test
   void anOlderLeaderRunsAPausedJobAndTheStatusSaysWhy() throws Exception {
+    assumeFalse(previousKnowsSteering, "the previous release can pause jobs");
     AutoCloseable old = start("old");
     awaitProgress("old");
     start("new");
