@@ -22,7 +22,9 @@ class DeniedUnsafeTest {
 
   @Test
   void theFatalMessageNamesTheOptionWithWhichTheServerStarts(@TempDir Path data) throws Exception {
-    assumeTrue(System.getProperty("live.java") != null || Runtime.version().feature() >= 23);
+    assumeTrue(
+        System.getProperty("live.java") != null || Runtime.version().feature() >= 23,
+        "needs Java 23 or newer");
     try (ServerProcess server = new ServerProcess(SERVER, data, environment("deny"))) {
       server.launch();
       assertTrue(server.awaitSaid("\"fatal\"", 60) && server.awaitExit(60), server::log);

@@ -54,7 +54,7 @@ class EtcdFileKeysTest {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void everyEmptyValueWithWhichEtcdStartsIsAccepted() throws IOException {
-    assumeTrue(printed("--version").contains("etcd Version: 3.7"));
+    assumeTrue(printed("--version").contains("etcd Version: 3.7"), "needs etcd 3.7");
     TreeSet<String> lines = new TreeSet<>();
     Pattern.compile("(?m)^ +--([a-z0-9-]+)")
         .matcher(printed("--help"))

@@ -69,7 +69,7 @@ class GeneratedLinesTest {
   @BeforeEach
   void needsVersion37() throws Exception {
     String version = HelpFlags.printed(Program.ETCDCTL.path(), directory, "version");
-    assumeTrue(version.contains("API version: 3.7"), version);
+    assumeTrue(version.contains("API version: 3.7"), "needs etcdctl 3.7, not " + version);
     down.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free()));
     peer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free()));
   }

@@ -163,7 +163,7 @@ class GatewayReadersTest {
 
   @Test
   void aListThatIsReadAt30KilobytesASecondArrives() throws IOException {
-    Assumptions.assumeTrue(Epoll.isAvailable());
+    Assumptions.assumeTrue(Epoll.isAvailable(), "needs epoll");
     for (int i = 0; i < 9; i++) {
       put("a" + i, 1_000_000);
     }

@@ -114,7 +114,7 @@ class LogFileTest {
   @Test
   void aDeviceTakesAllLinesAlthoughItCannotBeSynced() throws IOException {
     Path device = Path.of("/dev/null");
-    assumeTrue(Files.exists(device));
+    assumeTrue(Files.exists(device), "needs /dev/null");
     try (LogFile file = new LogFile(device, Rotation.NEVER, () -> now, false, Runnable::run)) {
       for (int i = 0; i < 3; i++) {
         assertEquals(2 << 20, file.write(ByteBuffer.allocate(2 << 20)));

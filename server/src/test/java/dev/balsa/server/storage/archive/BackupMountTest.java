@@ -24,7 +24,9 @@ class BackupMountTest {
 
   @BeforeEach
   void needsUnix() throws IOException {
-    assumeTrue(FileSystems.getDefault().supportedFileAttributeViews().contains("unix"));
+    assumeTrue(
+        FileSystems.getDefault().supportedFileAttributeViews().contains("unix"),
+        "needs a Unix file system");
     drive = drive.toRealPath();
     note = data.resolve(BackupMount.Remembered.FILE);
   }
@@ -57,7 +59,7 @@ class BackupMountTest {
   @Test
   void aDriveThatIsMountedIsRemembered() throws IOException {
     Path elsewhere = Path.of("/proc");
-    assumeTrue(Files.isDirectory(elsewhere));
+    assumeTrue(Files.isDirectory(elsewhere), "needs /proc");
     BackupMount.of(elsewhere, data).check();
     assertEquals("/proc\n/proc\n", Files.readString(note));
     Files.delete(note);
