@@ -1,24 +1,51 @@
 package dev.balsa.embedded;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Ports;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that joins a cluster, and takes its operator's commands on a Unix socket. */
 @Timeout(120)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Unix sockets")
 class SocketFileTest {
+
+  @ParameterizedTest
+  @ValueSource(strings = {"josé", "日本 100%"})
+  @Tag("extended")
+  void aClientReachesASocketWhateverLettersItsPathContains(String name, @TempDir Path directory)
+      throws IOException {
+    assumeTrue("UTF-8".equals(System.getProperty("sun.jnu.encoding")), "needs a UTF-8 locale");
+    Path real = Files.createDirectory(directory.resolve("real"));
+    Path link = Files.createSymbolicLink(directory.resolve(name), real);
+    try (EmbeddedBalsa member =
+            EmbeddedBalsa.builder()
+                .flag("listen-client-urls", "unix://" + real.resolve("s"))
+                .log(new Said())
+                .start();
+        BalsaClient client = BalsaClient.connect("unix://" + link.resolve("s"))) {
+      long revision = client.kv().put("a", "1").await().revision();
+      assertEquals(revision + 1, member.client().kv().put("a", "2").await().revision());
+    }
+  }
 
   @Test
   void aPathThatCannotBeASocketIsNamed(@TempDir Path directory) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.PeerTlsSettings;
@@ -14,17 +15,19 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three members that connect through Unix domain sockets. */
 class SocketPeersTest extends ServerCluster {
 
   private String scheme = "unix";
+  private String prefix = "m";
   private TestAuthority authority;
   private TlsConfig.KeyFiles member;
 
   private Path socket(int i) {
-    return directory.resolve("m" + i + ".sock");
+    return directory.resolve(prefix + i + ".sock");
   }
 
   @Override
@@ -59,6 +62,15 @@ class SocketPeersTest extends ServerCluster {
     scheme = "unixs";
     authority = TestAuthority.in(directory.resolve("certificates"), "known");
     member = authority.issue("member", Wish.of("member", "localhost"));
+    form();
+    agreeAndTakeBackOne();
+  }
+
+  @Test
+  @Tag("extended")
+  void membersReplicateWhateverLettersThePathsContain() throws Exception {
+    assumeTrue("UTF-8".equals(System.getProperty("sun.jnu.encoding")), "needs a UTF-8 locale");
+    prefix = "josé";
     form();
     agreeAndTakeBackOne();
   }

@@ -3,6 +3,7 @@ package dev.balsa.client.engine.transport;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.balsa.api.GrpcVersions;
 import dev.balsa.api.NettyDefaults;
+import dev.balsa.api.SocketFileAddress;
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.client.dns.MachineName;
@@ -17,7 +18,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -127,7 +127,7 @@ public final class ChannelBuilder implements AutoCloseable {
           Epoll.unavailabilityCause());
     }
     // Not through gRPC's registry of transports, from which a fat jar may have lost this one.
-    var socket = new DomainSocketAddress(Path.of(address.socket()).toAbsolutePath().toString());
+    var socket = new SocketFileAddress(Path.of(address.socket()).toAbsolutePath());
     // A path cannot be the host name in a certificate. gRPC sets SO_KEEPALIVE, which only TCP has.
     return eventLoops()
         .configureDomainSocket(NettyChannelBuilder.forAddress(socket, credentials))

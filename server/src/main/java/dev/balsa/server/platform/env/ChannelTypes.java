@@ -1,5 +1,6 @@
 package dev.balsa.server.platform.env;
 
+import dev.balsa.api.SocketFileAddress;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
@@ -61,7 +62,7 @@ public final class ChannelTypes {
   /** Returns the address in the form that these channel classes require. */
   public static SocketAddress forChannel(SocketAddress address) {
     return Epoll.isAvailable() && address instanceof UnixDomainSocketAddress file
-        ? new DomainSocketAddress(file.getPath().toString())
+        ? new SocketFileAddress(file.getPath())
         : address;
   }
 }
