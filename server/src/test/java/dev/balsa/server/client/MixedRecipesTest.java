@@ -149,13 +149,20 @@ class MixedRecipesTest extends OnEachServer {
   @Test
   void anOlderLeaderThatKnowsSteeringIsPausedAndResumed() throws Exception {
     assumeTrue(previousKnowsSteering, "the previous release cannot pause jobs");
-    start("old");
-    awaitProgress("old");
+    start("old"); // alone at first, because a hash chooses the leader of several
+    pauseAndResume("old");
     start("new");
-    awaitProgress("old", "new");
+    pauseAndResume("old", "new");
+  }
+
+  private void pauseAndResume(String... instances) throws InterruptedException {
+    awaitProgress(instances);
     Jobs.of(client).pause("job");
     JobStatus paused =
-        awaitStatus(job -> job.instances().size() == 2 && job.state() == JobStatus.State.PAUSED);
+        awaitStatus(
+            job ->
+                job.instances().size() == instances.length
+                    && job.state() == JobStatus.State.PAUSED);
     assertEquals(0, paused.olderInstances());
     Instant later = Instant.now().plusMillis(3L * OlderInstance.PERIOD_MILLIS);
     while (!Instant.now().isAfter(later)) {
@@ -164,8 +171,7 @@ class MixedRecipesTest extends OnEachServer {
     assertEquals(paused.lastSuccess(), awaitStatus(job -> true).lastSuccess());
 
     Jobs.of(client).resume("job");
-    awaitProgress("old", "new");
-    assertEquals("old", lastRunner);
+    awaitProgress(instances);
   }
 
   @Test
