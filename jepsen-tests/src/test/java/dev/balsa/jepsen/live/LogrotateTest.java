@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class LogrotateTest {
     Path log = directory.resolve("server.log");
     try (ServerProcess server =
         new ServerProcess(
-            SERVER,
+            launcherThatReceivesHangUps(),
             directory.resolve("data"),
             "--balsa-audit-log=" + audit,
             "--balsa-audit-strict",
@@ -81,6 +82,15 @@ class LogrotateTest {
       assertTrue(server.awaitSaid("the audit log is written again", 20), server::log);
       assertTrue(Files.readString(audit).contains("\"key\":\"key\""));
     }
+  }
+
+  /** Under nohup, the server would inherit an ignored SIGHUP, and the JVM would leave it so. */
+  private Path launcherThatReceivesHangUps() throws IOException {
+    Path launcher =
+        Files.writeString(
+            directory.resolve("balsa"),
+            "#!/bin/sh\nexec env --default-signal=HUP '" + SERVER + "' \"$@\"\n");
+    return Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
   }
 
   private void rotate(String options, long pid) throws IOException, InterruptedException {
