@@ -23,6 +23,9 @@ class AddressTest {
         Set.of("http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:2379"),
         endpoints(" HTTP://127.0.0.1:1/, 127.0.0.1:2,\n", "127.0.0.1"));
     assertEquals(Set.of("unix:///no,where"), endpoints("unix:///no,where"));
+    assertEquals(
+        Set.of("unix:///no,where", "unix:///else,where"),
+        endpoints("unix:///no,where, unix:///else,where"));
     try (BalsaClient client = BalsaClient.connect("127.0.0.1:1")) {
       client.setEndpoints(List.of("127.0.0.1:2, 127.0.0.1:3"));
       assertEquals(

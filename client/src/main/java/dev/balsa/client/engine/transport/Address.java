@@ -26,8 +26,9 @@ public record Address(String host, int port, String socket, boolean secure) {
     if (list == null) {
       throw new IllegalArgumentException("endpoint must not be null");
     }
-    // A path may contain a comma.
-    return (isPath(list.strip()) ? Stream.of(list) : Arrays.stream(list.split(",")))
+    // A path may contain a comma, so it ends only where another URL begins.
+    return Arrays.stream(list.split(",(?=\\s*(unixs?:|(?i)https?://))"))
+        .flatMap(part -> isPath(part.strip()) ? Stream.of(part) : Arrays.stream(part.split(",")))
         .map(String::strip)
         .filter(each -> !each.isEmpty());
   }
