@@ -54,6 +54,10 @@ record PeerHandshake(
   private static final Metadata.Key<String> TO_KEY = key("balsa-to");
   private static final Metadata.Key<String> URLS_KEY = key("balsa-urls");
 
+  /** The URLs in UTF-8, if a socket's path has letters that {@link #URLS_KEY} cannot carry. */
+  private static final Metadata.Key<byte[]> EXACT_URLS_KEY =
+      Metadata.Key.of("balsa-urls-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
   /** Trailer of a rejection: the caller was removed from the cluster. */
   static final Metadata.Key<String> REMOVED_KEY = key("balsa-removed");
 
@@ -119,7 +123,11 @@ record PeerHandshake(
     metadata.put(TO_KEY, Long.toHexString(to));
     metadata.put(HISTORY_KEY, Long.toHexString(history));
     if (!urls.isEmpty()) {
-      metadata.put(URLS_KEY, String.join(",", urls));
+      String list = String.join(",", urls);
+      metadata.put(URLS_KEY, list);
+      if (!StandardCharsets.US_ASCII.newEncoder().canEncode(list)) {
+        metadata.put(EXACT_URLS_KEY, list.getBytes(StandardCharsets.UTF_8));
+      }
     }
     if (!proof.isEmpty()) {
       metadata.put(PROOF_KEY, proof);
@@ -139,7 +147,9 @@ record PeerHandshake(
     if (protocol == null || cluster == null || from == null || to == null) {
       return null;
     }
-    String urls = metadata.get(URLS_KEY);
+    byte[] exact = metadata.get(EXACT_URLS_KEY);
+    String urls =
+        exact == null ? metadata.get(URLS_KEY) : new String(exact, StandardCharsets.UTF_8);
     String process = metadata.get(PROCESS_KEY);
     String history = metadata.get(HISTORY_KEY);
     String proof = metadata.get(PROOF_KEY);

@@ -29,6 +29,7 @@
  *                      balsa-to        member id of the callee
  *                      balsa-process   distinguishes processes with the same data; streams only
  *                      balsa-urls      the caller's peer URLs, for members that do not know it yet
+ *                      balsa-urls-bin  the same in UTF-8, only if they are not ASCII
  *                      balsa-proof     HMAC of the IDs and URLs, if the caller has a join secret
  *                      balsa-history   the caller's history ID, hexadecimal
  *                      balsa-format    the newest cluster format that the caller supports
