@@ -119,6 +119,7 @@
                 <configuration>
                   <target>
                     <exec executable="${project.basedir}/test/deb" osfamily="unix" failonerror="true"/>
+                    <exec executable="${project.basedir}/test/resuming" osfamily="unix" failonerror="true"/>
                   </target>
                 </configuration>
               </execution>

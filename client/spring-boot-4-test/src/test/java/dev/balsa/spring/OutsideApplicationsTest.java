@@ -7,6 +7,7 @@ import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,9 @@ class OutsideApplicationsTest {
   private static void assertSucceeds(String... command) throws IOException, InterruptedException {
     Result result = run(command);
     assertEquals(0, result.exitCode(), result.output());
+    List<String> skipped =
+        result.output().lines().filter(line -> line.startsWith("skips ")).toList();
+    assumeTrue(skipped.isEmpty(), "passes, but " + String.join("; ", skipped));
   }
 
   private static Result run(String... command) throws IOException, InterruptedException {
