@@ -1,0 +1,122 @@
+package dev.balsa.programs;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/**
+ * How tests wait for what no future or latch announces. It polls on the calling thread, with pauses
+ * that leave the processor to what the test waits for. The deadline only ends a test that has
+ * failed, so it is long enough for a very busy machine.
+ *
+ * <pre>{@code
+ * Eventually.until("the lock is lost", () -> !lock.isHeld());
+ * Eventually.equal(3, () -> members().size());
+ * String page = Eventually.value("a leader", this::status, text -> text.contains("leader"));
+ * Eventually.passes(() -> assertEquals(List.of("a"), keys()));
+ * }</pre>
+ *
+ * <p>An exception ends the wait, except in {@link #succeeds}. Checked ones are wrapped.
+ */
+public final class Eventually {
+  private static final Duration DEADLINE = Duration.ofMinutes(3);
+  private static final long SHORTEST_PAUSE_NANOS = 500_000;
+  private static final long LONGEST_PAUSE_NANOS = 200_000_000;
+
+  /** Code with assertions. */
+  @FunctionalInterface
+  public interface Check {
+    /** Throws an {@link AssertionError} if it is too early. */
+    void run() throws Exception;
+  }
+
+  private Eventually() {}
+
+  /** Waits until the condition holds. Prefer the other methods, which can say what they saw. */
+  public static void until(String what, Callable<Boolean> condition) {
+    value(what, condition, holds -> holds);
+  }
+
+  /** Waits until the probe returns this value. */
+  public static <T> void equal(T expected, Callable<T> probe) {
+    value(String.valueOf(expected), probe, seen -> Objects.equals(expected, seen));
+  }
+
+  /** Returns the probe's first value that is accepted. */
+  public static <T> T value(String what, Callable<T> probe, Predicate<? super T> accepted) {
+    return value(what, DEADLINE, probe, accepted);
+  }
+
+  /** Likewise, for what takes minutes even on a quiet machine. */
+  public static <T> T value(
+      String what, Duration deadline, Callable<T> probe, Predicate<? super T> accepted) {
+    long start = System.nanoTime();
+    while (true) {
+      // Read before the probe, which thus has another chance after a stall of this process.
+      long waited = System.nanoTime() - start;
+      T seen = call(probe);
+      if (accepted.test(seen)) {
+        return seen;
+      }
+      // JUnit's timeouts interrupt the thread.
+      if (waited >= deadline.toNanos() || Thread.currentThread().isInterrupted()) {
+        long seconds = Duration.ofNanos(waited).toSeconds();
+        String message = "waited " + seconds + " s for: " + what + "; last saw: " + seen;
+        throw new AssertionError(message, seen instanceof Attempt<?> last ? last.failure() : null);
+      }
+      // A pause lengthens the wait by a tenth at most.
+      long pause = Math.max(SHORTEST_PAUSE_NANOS, (System.nanoTime() - start) / 10);
+      LockSupport.parkNanos(Math.min(pause, LONGEST_PAUSE_NANOS));
+    }
+  }
+
+  /** Repeats the check until its assertions pass. */
+  public static void passes(Check check) {
+    succeeds(
+        AssertionError.class,
+        () -> {
+          check.run();
+          return true;
+        });
+  }
+
+  /** Repeats the action as long as it fails in this way, and returns its result. */
+  public static <T> T succeeds(Class<? extends Throwable> tolerated, Callable<T> action) {
+    Callable<Attempt<T>> probe = () -> attempt(tolerated, action);
+    return value("success", probe, attempt -> attempt.failure() == null).result();
+  }
+
+  private record Attempt<T>(T result, Throwable failure) {
+    @Override
+    public String toString() {
+      return String.valueOf(failure);
+    }
+  }
+
+  private static <T> Attempt<T> attempt(Class<? extends Throwable> tolerated, Callable<T> action)
+      throws Exception {
+    try {
+      return new Attempt<>(action.call(), null);
+    } catch (Exception | AssertionError e) {
+      if (e instanceof InterruptedException || !tolerated.isInstance(e)) {
+        throw e;
+      }
+      return new Attempt<>(null, e);
+    }
+  }
+
+  private static <T> T call(Callable<T> probe) {
+    try {
+      return probe.call();
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while waiting", e);
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}
