@@ -65,7 +65,7 @@ final class PromisedNames {
     NEEDED.forEach(names::add);
     PublicNames.of(names.classes).stream()
         .filter(name -> !name.contains(MemberApi.class.getName()))
-        .filter(name -> !name.startsWith("dev.balsa.client.env.")) // released as internal
+        .filter(name -> !name.matches("dev\\.balsa\\.client\\.(env|engine)\\..*")) // internal
         .forEach(System.out::println);
     flags().forEach(System.out::println);
   }
