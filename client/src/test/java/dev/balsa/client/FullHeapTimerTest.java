@@ -86,7 +86,7 @@ class FullHeapTimerTest {
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
       int wanted = runs.get() + 2;
       while (runs.get() < wanted && System.nanoTime() - end < 0) {
-        Thread.onSpinWait();
+        Thread.onSpinWait(); // Eventually would load classes that the timer must do without
       }
       return runs.get() >= wanted;
     }

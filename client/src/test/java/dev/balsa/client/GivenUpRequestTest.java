@@ -14,6 +14,7 @@ import dev.balsa.client.engine.connection.EndpointPool;
 import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -136,10 +137,9 @@ class GivenUpRequestTest {
       assertEquals(lease.id(), slow.renewed.take());
       Duration left = lease.remaining();
       assertEquals(lease.id(), slow.renewed.take()); // again, because there was no answer
-      while (lease.remaining().compareTo(left) <= 0) {
-        assertTrue(lease.isAlive());
-        Thread.onSpinWait();
-      }
+      Eventually.until(
+          "a renewal", () -> !lease.isAlive() || lease.remaining().compareTo(left) > 0);
+      assertTrue(lease.isAlive());
     } finally {
       slow.close();
     }

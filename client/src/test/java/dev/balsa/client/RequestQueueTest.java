@@ -9,6 +9,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.client.FakeCluster.Fault;
+import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,10 +108,9 @@ final class RequestQueueTest {
   private Thread blockedCaller(CompletableFuture<Reply<?>> entered) {
     Thread late = new Thread(() -> entered.complete(client.kv().put("k", "late")), "late");
     late.start();
-    while (late.getState() != Thread.State.WAITING) {
-      assertFalse(entered.isDone());
-      Thread.onSpinWait();
-    }
+    Eventually.until(
+        "the caller blocks", () -> entered.isDone() || late.getState() == Thread.State.WAITING);
+    assertFalse(entered.isDone());
     return late;
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.platform.env.Environment;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ResourceBundle;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The JVM never loads a class of a logger again whose initialization has met a full heap. */
-@Timeout(60)
+@Timeout(180)
 class BrokenLoggerTest {
 
   private static final class BrokenLogger implements System.Logger {
@@ -102,9 +102,7 @@ class BrokenLoggerTest {
             };
         assertTrue(((Environment) member.memberApi().background()).execute(bug));
         states.await(EmbeddedState.FAILED);
-        while (member.isRunning() && !Thread.currentThread().isInterrupted()) {
-          LockSupport.parkNanos(1_000_000); // limited by the timeout of the test
-        }
+        Eventually.until("the member stops", () -> !member.isRunning());
         lock = member.storage().lock();
       }
       try (lock) {

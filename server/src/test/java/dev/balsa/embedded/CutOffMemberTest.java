@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Watch;
 import dev.balsa.client.WatchIterator;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.client.Proxy;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,9 +46,8 @@ class CutOffMemberTest {
       assertEquals(3, client.cluster().members().await().size());
       changes.watcher().started().await();
       toFirst.cut();
-      while (first.member(0).memberApi().cluster().status().hasLeader()) {
-        LockSupport.parkNanos(1_000_000);
-      }
+      Eventually.until(
+          "the leader is lost", () -> !first.member(0).memberApi().cluster().status().hasLeader());
 
       long revision = client.kv().put("k", "v").await().revision();
 

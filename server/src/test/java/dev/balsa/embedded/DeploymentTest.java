@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.Put;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -63,10 +63,7 @@ class DeploymentTest {
       assertEquals(
           "1", next.ready().join().client().kv().get("a").await().orElseThrow().valueText());
     }
-    while (first.get(0).client().cluster().members().await().size() != 3) {
-      assertFalse(Thread.interrupted(), "the test has timed out");
-      LockSupport.parkNanos(10_000_000);
-    }
+    Eventually.equal(3, () -> first.get(0).client().cluster().members().await().size());
   }
 
   @Test

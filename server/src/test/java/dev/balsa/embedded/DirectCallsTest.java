@@ -22,6 +22,7 @@ import dev.balsa.client.Put;
 import dev.balsa.client.PutResult;
 import dev.balsa.client.Reply;
 import dev.balsa.client.UnavailableException;
+import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -41,7 +42,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -250,9 +250,9 @@ class DirectCallsTest {
         assertEquals("1", value(client.kv(), Get.key("a").maxStaleness(Duration.ofHours(1))));
         balsa.member(1).stopWithCluster();
         balsa.member(2).stopWithCluster();
-        while (member.memberApi().cluster().status().hasLeader()) { // would fail pending writes
-          LockSupport.parkNanos(1_000_000);
-        }
+        // Losing the leader later would fail the pending writes.
+        Eventually.until(
+            "the leader is lost", () -> !member.memberApi().cluster().status().hasLeader());
         assertAnsweredAtOnce(client.kv(), Get.key("a").serializable());
         assertAnsweredAtOnce(client.kv(), Get.key("a").maxStaleness(Duration.ofHours(1)));
 

@@ -11,6 +11,7 @@ import dev.balsa.client.Get;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
+import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
 import java.util.List;
@@ -72,14 +73,19 @@ class FaultsTest {
 
   /** Puts keys until a condition holds, so that the cluster keeps making progress. */
   private void await(BooleanSupplier so) {
-    while (!so.getAsBoolean()) {
-      put("moment", "passes");
-    }
+    Eventually.until(
+        "the cluster's progress",
+        () -> {
+          if (so.getAsBoolean()) {
+            return true;
+          }
+          put("moment", "passes");
+          return false;
+        });
   }
 
   private EmbeddedMember leader() {
-    await(() -> balsa.leader().isPresent());
-    return balsa.leader().orElseThrow();
+    return Eventually.present("a leader", balsa::leader);
   }
 
   @Test

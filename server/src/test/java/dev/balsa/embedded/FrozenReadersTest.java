@@ -3,11 +3,11 @@ package dev.balsa.embedded;
 import static dev.balsa.server.api.services.Calls.putOf;
 import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -19,8 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -56,11 +54,13 @@ class FrozenReadersTest {
     while (unread.waitingCalls() == 0) {
       long before = unread.bytes();
       leaveUnread();
-      until(() -> unread.bytes() > before || unread.waitingCalls() > 0);
+      Eventually.until(
+          "the response is counted", () -> unread.bytes() > before || unread.waitingCalls() > 0);
     }
 
     Future<RangeResponse> healthy = KVGrpc.newFutureStub(connect()).range(GET);
-    until(
+    Eventually.until(
+        "the healthy reader is served",
         () -> {
           balsa.faults().advanceClock(Duration.ofSeconds(10));
           return healthy.isDone();
@@ -84,12 +84,5 @@ class FrozenReadersTest {
             .build();
     channels.add(channel);
     return channel;
-  }
-
-  private static void until(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertFalse(Thread.interrupted());
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 }

@@ -59,8 +59,10 @@ final class FullHeapCloser {
 
   private void releaseLater() {
     while (!full) {
+      // Polls without allocating, because the heap is full.
       LockSupport.parkNanos(1_000_000);
     }
+    // How long the heap stays full.
     LockSupport.parkNanos(FULL_NANOS);
     ballast = null;
   }

@@ -1,7 +1,6 @@
 package dev.balsa.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +12,7 @@ import dev.balsa.client.KeyRange;
 import dev.balsa.client.Put;
 import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.CommandKind;
@@ -25,7 +25,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,10 +77,7 @@ class FullHistoryTest {
   }
 
   private static void awaitNoAlarm(EmbeddedBalsa balsa) {
-    while (!balsa.member(0).memberApi().cluster().alarms().isEmpty()) {
-      LockSupport.parkNanos(10_000_000); // limited by the timeout of the test
-      assertFalse(Thread.currentThread().isInterrupted());
-    }
+    Eventually.until("no alarm", () -> balsa.member(0).memberApi().cluster().alarms().isEmpty());
   }
 
   @Test

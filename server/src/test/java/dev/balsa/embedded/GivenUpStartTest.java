@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,10 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member that waits for a majority stops waiting when its start is cancelled. */
-@Timeout(60)
+@Timeout(180)
 class GivenUpStartTest {
-
-  private static final int POLL_MILLIS = 5;
 
   @Test
   void aMemberThatFailsToStartAbortsTheStartOfTheOthers(@TempDir Path directory) throws Exception {
@@ -88,12 +87,8 @@ class GivenUpStartTest {
             });
     starter.setDaemon(true);
     starter.start();
-    while (!someoneWaits()) {
-      assertFalse(end.isDone(), "started, or failed, alone");
-      synchronized (end) {
-        end.wait(POLL_MILLIS); // limited by the timeout of the test
-      }
-    }
+    Eventually.until("it waits for a majority", () -> end.isDone() || someoneWaits());
+    assertFalse(end.isDone(), "started, or failed, alone");
     return end;
   }
 

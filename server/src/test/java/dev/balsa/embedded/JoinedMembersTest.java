@@ -16,6 +16,7 @@ import dev.balsa.client.PutResult;
 import dev.balsa.client.Reply;
 import dev.balsa.client.UnavailableException;
 import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.FileDamage;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.config.AutoCompaction;
@@ -32,7 +33,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -45,8 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Instances of an application, each with a member, form a cluster with {@code join()}. */
 @Timeout(180)
 class JoinedMembersTest {
-
-  private static final long POLL_NANOS = 100_000_000;
 
   @TempDir Path directory;
 
@@ -117,15 +115,16 @@ class JoinedMembersTest {
     startThree(secured());
     EmbeddedBalsa first = instances.get(0);
     awaitClientUrls(first);
-    while (first
-        .client()
-        .raw()
-        .read(WriteMethods.getTicketMethod(), Empty.getDefaultInstance())
-        .await()
-        .getValue()
-        .isEmpty()) {
-      LockSupport.parkNanos(POLL_NANOS);
-    }
+    Eventually.until(
+        "a write ticket",
+        () ->
+            !first
+                .client()
+                .raw()
+                .read(WriteMethods.getTicketMethod(), Empty.getDefaultInstance())
+                .await()
+                .getValue()
+                .isEmpty());
     try (BalsaClient client = first.clientBuilder().requestTimeout(Duration.ofMinutes(1)).build()) {
       List<Reply<PutResult>> puts = new ArrayList<>();
       for (int i = 0; i < 300; i++) {
@@ -146,9 +145,8 @@ class JoinedMembersTest {
     startThree(settings);
     long startNanos = System.nanoTime();
     long lease = instances.get(0).client().leases().grantUnattended(Duration.ofHours(1)).await();
-    while (secondsLeft(lease) > 3_590) {
-      LockSupport.parkNanos(POLL_NANOS);
-    }
+    Eventually.value(
+        "ten seconds of the lease pass", () -> secondsLeft(lease), seen -> seen <= 3_590);
     for (int i = 0; i < 3; i++) {
       instances.get(i).close();
       instances.set(i, settings.apply(withDirectory(i)).start());
@@ -235,10 +233,12 @@ class JoinedMembersTest {
     put(victim.client(), "before", "1");
     long formerId = victim.member(0).id();
     FileDamage.FLIPPED_BYTE.inflict(FileDamage.largest(directory.resolve("app-0"), ".wal"));
-    while (victim.member(0).id() == formerId || !victim.member(0).isVoter()) {
-      put(victim.client(), "meanwhile", "2");
-      LockSupport.parkNanos(POLL_NANOS);
-    }
+    Eventually.until(
+        "it votes with a new ID",
+        () -> {
+          put(victim.client(), "meanwhile", "2");
+          return victim.member(0).id() != formerId && victim.member(0).isVoter();
+        });
     assertEquals("1", get(victim, "before"));
     assertTrue(Files.isDirectory(directory.resolve("app-0/removed-damaged")));
   }
@@ -332,10 +332,8 @@ class JoinedMembersTest {
   }
 
   private static void awaitThreeMembers(BalsaClient client) {
-    while (client.cluster().members().await().size() > 3) {
-      LockSupport.parkNanos(POLL_NANOS); // limited by the timeout of the test
-      assertFalse(Thread.currentThread().isInterrupted());
-    }
+    Eventually.value(
+        "three members", () -> client.cluster().members().await(), all -> all.size() <= 3);
   }
 
   @Test

@@ -2,10 +2,10 @@ package dev.balsa.embedded;
 
 import static dev.balsa.server.api.services.Calls.fails;
 import static dev.balsa.server.api.services.Calls.rangeOf;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Channel;
@@ -13,7 +13,6 @@ import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -35,9 +34,9 @@ class LateLogInTest {
 
   @Test
   void anExpiredTokenStaysExpiredOnTheOtherMembers() {
-    EmbeddedMember leader = balsa.leader().orElseThrow();
+    EmbeddedMember leader = Eventually.present("a leader", balsa::leader);
     EmbeddedMember frozen =
-        balsa.members().stream().filter(member -> !member.isLeader()).findAny().orElseThrow();
+        balsa.members().stream().filter(member -> member != leader).findAny().orElseThrow();
     Channel other = connect(leader);
     Channel late = connect(frozen);
     TestUsers people = new TestUsers(other);
@@ -53,10 +52,7 @@ class LateLogInTest {
     long applied = appliedBy(leader);
     assertTrue(reads(late, expired));
     assertTrue(reads(late, valid));
-    while (appliedBy(leader) == applied) { // until the uses are reported
-      assertFalse(Thread.interrupted());
-      LockSupport.parkNanos(1_000_000);
-    }
+    Eventually.value("the uses are reported", () -> appliedBy(leader), seen -> seen != applied);
 
     fails(EtcdError.INVALID_AUTH_TOKEN, () -> reads(other, expired));
   }

@@ -1,7 +1,6 @@
 package dev.balsa.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Get;
 import dev.balsa.client.Put;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.BalsaServer;
 import java.io.IOException;
@@ -18,8 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -62,13 +60,6 @@ class LostQuorumTest {
     return balsa;
   }
 
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertFalse(Thread.currentThread().isInterrupted(), "timed out");
-      LockSupport.parkNanos(20_000_000);
-    }
-  }
-
   private static List<String> linesWith(String words, Said log) {
     return log.lines().stream().filter(line -> line.contains(words)).toList();
   }
@@ -89,7 +80,7 @@ class LostQuorumTest {
     assertEquals(List.of(), linesWith("starting pre-vote", log));
 
     other.stop();
-    await(() -> !linesWith(lossOf(1), log).isEmpty());
+    Eventually.until("the loss is logged", () -> !linesWith(lossOf(1), log).isEmpty());
     try (BalsaClient client = survivor.clientBuilder().requestTimeout(TIMEOUT).build()) {
       // However long the outage has lasted, a request waits for its end.
       assertEquals(
@@ -105,7 +96,8 @@ class LostQuorumTest {
     assertEquals(1, survivor.client().kv().get(Get.key("stock").serializable()).await().count());
 
     other.start();
-    await(() -> !linesWith("has a quorum again", log).isEmpty());
+    Eventually.until(
+        "the recovery is logged", () -> !linesWith("has a quorum again", log).isEmpty());
     survivor.client().kv().put(Put.of("stock", "9").idempotent()).await();
     assertEquals(1, linesWith("no quorum", log).size(), log::toString);
   }
@@ -119,15 +111,20 @@ class LostQuorumTest {
     start(2, log).ready().join();
     int outages = 0;
     for (boolean leader : List.of(true, false)) {
-      await(() -> instances.stream().anyMatch(each -> each.member(0).isLeader()));
+      Eventually.until(
+          "a leader", () -> instances.stream().anyMatch(each -> each.member(0).isLeader()));
       int index = instances.get(0).member(0).isLeader() == leader ? 0 : 1;
       int count = ++outages;
       instances.get(index).member(0).stopHere(BalsaServer::closeWithCluster); // keeps its vote
-      await(() -> linesWith("no quorum", log).size() == count);
+      Eventually.value(
+          "the losses are logged", () -> linesWith("no quorum", log).size(), seen -> seen == count);
       assertTrue(
           linesWith("no quorum", log).get(count - 1).startsWith(lossOf(index)), log::toString);
       instances.get(index).member(0).start();
-      await(() -> linesWith("has a quorum again", log).size() == count);
+      Eventually.value(
+          "the recoveries are logged",
+          () -> linesWith("has a quorum again", log).size(),
+          seen -> seen == count);
     }
   }
 

@@ -7,6 +7,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Get;
 import dev.balsa.client.Put;
+import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,10 +26,11 @@ class MaxStalenessTest {
   @Test
   void anIsolatedMemberServesReadsUntilItsDataIsTooStale() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).breakable().start()) {
+      EmbeddedMember leading = Eventually.present("a leader", balsa::leader);
       EmbeddedMember follower =
-          balsa.members().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();
+          balsa.members().stream().filter(each -> each != leading).findFirst().orElseThrow();
       try (BalsaClient client = clientOf(follower);
-          BalsaClient leader = clientOf(balsa.leader().orElseThrow())) {
+          BalsaClient leader = clientOf(leading)) {
         Get bounded = Get.key("a").maxStaleness(BOUND);
         leader.kv().put("a", "1").await();
         assertEquals("1", get(client, bounded), "the first read asks the leader");
@@ -36,7 +38,8 @@ class MaxStalenessTest {
         leader.kv().put("a", "2").await();
         assertEquals("1", get(client, bounded));
         balsa.faults().advanceClock(BOUND.plusSeconds(1));
-        assertThrows(BalsaException.class, () -> get(client, bounded));
+        assertThrows(
+            BalsaException.class, () -> client.kv().get(bounded).await(Duration.ofSeconds(2)));
         assertEquals("1", get(client, bounded.serializable()), "however old");
       }
     }
@@ -45,9 +48,10 @@ class MaxStalenessTest {
   @Test
   void aStaleReadIsNotTakenForARestoredCluster() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).breakable().start()) {
+      EmbeddedMember leader = Eventually.present("a leader", balsa::leader);
       EmbeddedMember lagging =
-          balsa.members().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();
-      EmbeddedMember leader = balsa.leader().orElseThrow();
+          balsa.members().stream().filter(each -> each != leader).findFirst().orElseThrow();
+
       try (BalsaClient client =
           BalsaClient.builder()
               .endpoints(lagging.name())
@@ -70,7 +74,7 @@ class MaxStalenessTest {
     return BalsaClient.builder()
         .endpoints(member.name())
         .channels(name -> member.channelBuilder())
-        .requestTimeout(Duration.ofSeconds(2))
+        .requestTimeout(Duration.ofMinutes(1))
         .build();
   }
 }

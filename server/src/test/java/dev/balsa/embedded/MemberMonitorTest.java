@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.RetryLaterException;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.BalsaServer;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -46,11 +47,14 @@ class MemberMonitorTest {
   @Test
   void anAlarmNamesItsKindOnce() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().flag("quota-backend-bytes", "1").start()) {
-      List<String> alarms = List.of();
-      while (alarms.isEmpty()) {
-        assertThrows(RetryLaterException.class, balsa.client().kv().put("a", "1")::await);
-        alarms = balsa.member(0).monitor().status().orElseThrow().alarms();
-      }
+      List<String> alarms =
+          Eventually.value(
+              "an alarm",
+              () -> {
+                assertThrows(RetryLaterException.class, balsa.client().kv().put("a", "1")::await);
+                return balsa.member(0).monitor().status().orElseThrow().alarms();
+              },
+              raised -> !raised.isEmpty());
       assertTrue(alarms.get(0).startsWith("NOSPACE: the store of member "), alarms.get(0));
     }
   }

@@ -1,7 +1,6 @@
 package dev.balsa.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.LeaderRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.client.Reply;
+import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -21,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -61,9 +60,10 @@ class MemoryBudgetTest {
           .toList()
           .forEach(Reply::await);
       assertEquals(30, balsa.client().kv().get("a").await().orElseThrow().version());
-      while (bytes(balsa.members().get(0), "used", "work") != 0) {
-        assertFalse(Thread.interrupted(), "the account is not empty");
-      }
+      Eventually.value(
+          "an empty account",
+          () -> bytes(balsa.members().get(0), "used", "work"),
+          seen -> seen == 0);
     }
   }
 
@@ -80,9 +80,8 @@ class MemoryBudgetTest {
         open.start(new ClientCall.Listener<>() {}, new Metadata());
         open.sendMessage(LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build());
         open.halfClose();
-        while (bytes(balsa.member(0), "used", "work") == 0) {
-          assertFalse(Thread.interrupted(), "the call is not counted");
-        }
+        Eventually.value(
+            "the call is counted", () -> bytes(balsa.member(0), "used", "work"), seen -> seen != 0);
         var kv = KVGrpc.newBlockingStub(channel);
         PutRequest huge = putOf(8 << 20);
         String error = assertThrows(StatusRuntimeException.class, () -> kv.put(huge)).getMessage();
@@ -104,7 +103,7 @@ class MemoryBudgetTest {
             .flag("heartbeat-interval", "5") // the leader decides every few ticks what to keep
             .flag("max-wals", "100")
             .start()) {
-      EmbeddedMember leader = balsa.leader().orElseThrow();
+      EmbeddedMember leader = Eventually.present("a leader", balsa::leader);
       EmbeddedMember follower =
           balsa.members().stream().filter(member -> !member.isLeader()).findAny().orElseThrow();
       ManagedChannel channel = leader.channelBuilder().build();
@@ -127,10 +126,10 @@ class MemoryBudgetTest {
   }
 
   private static void awaitRevision(EmbeddedMember member, long revision) {
-    while (member.metrics().get("etcd_debugging_mvcc_current_revision") < revision) {
-      assertFalse(Thread.interrupted(), "the member has not caught up");
-      LockSupport.parkNanos(1_000_000);
-    }
+    Eventually.value(
+        "the member catches up",
+        () -> member.metrics().get("etcd_debugging_mvcc_current_revision"),
+        seen -> seen >= revision);
   }
 
   private static PutRequest putOf(int valueBytes) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Watch;
+import dev.balsa.programs.Eventually;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 class NothingIsLeftTest {
 
   private static final int SERVERS = 10;
-  private static final int POLL_MILLIS = 20;
   private static final Path OPEN_FILES = Path.of("/proc/self/fd");
   private static final Path MEMORY = Path.of("/proc/self/smaps");
   private static final long MAX_NATIVE_BYTES_PER_SERVER = 2 << 20;
@@ -141,12 +141,14 @@ class NothingIsLeftTest {
     for (Supplier<EmbeddedBalsa> kind : kinds()) {
       List<WeakReference<?>> gone = startUseAndForget(kind);
       for (WeakReference<?> each : gone) {
-        while (each.get() != null) {
-          System.gc();
-          synchronized (gone) {
-            gone.wait(POLL_MILLIS);
-          }
-        }
+        Eventually.until(
+            "it is collected",
+            () -> {
+              if (each.get() != null) {
+                System.gc();
+              }
+              return each.get() == null;
+            });
       }
     }
   }
@@ -169,17 +171,14 @@ class NothingIsLeftTest {
 
   private static void awaitNoneBeyond(Set<String> before, Census census, String what)
       throws Exception {
-    while (true) {
-      Set<String> left = new TreeSet<>(census.take());
-      left.removeAll(before);
-      if (left.isEmpty()) {
-        return;
-      }
-      System.out.println(what + " not gone yet: " + left);
-      synchronized (before) {
-        before.wait(POLL_MILLIS); // limited by the timeout of the test
-      }
-    }
+    Eventually.value(
+        "no " + what + " left",
+        () -> {
+          Set<String> left = new TreeSet<>(census.take());
+          left.removeAll(before);
+          return left;
+        },
+        Set::isEmpty);
   }
 
   private static Set<String> threads() {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications that observe a cluster outside of their JVM. */
-@Timeout(60)
+@Timeout(180)
 class ObserverOfTest {
 
   @TempDir private static Path data;

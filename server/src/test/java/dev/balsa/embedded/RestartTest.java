@@ -11,6 +11,7 @@ import dev.balsa.client.KeyRange;
 import dev.balsa.client.Put;
 import dev.balsa.client.UnavailableException;
 import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.server.platform.env.Environment;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,10 +85,12 @@ class RestartTest {
       failInTheBackground(balsa);
       states.await(EmbeddedState.FAILED);
       states.await(EmbeddedState.RUNNING);
-      while (failed.get() != null) {
-        assertFalse(Thread.interrupted(), "the failed server is still reachable");
-        System.gc();
-      }
+      Eventually.until(
+          "the failed server is collected",
+          () -> {
+            System.gc();
+            return failed.get() == null;
+          });
     }
   }
 
@@ -122,10 +124,7 @@ class RestartTest {
       synchronized (balsa.member(0)) { // keeps the restart from taking the directory first
         failInTheBackground(balsa);
         assertSame(passing, states.await(EmbeddedState.FAILED).cause().orElseThrow());
-        while (balsa.member(0).isRunning()) {
-          assertFalse(Thread.interrupted(), "the test has timed out");
-          LockSupport.parkNanos(1_000_000);
-        }
+        Eventually.until("the member stops", () -> !balsa.member(0).isRunning());
         lock = balsa.member(0).storage().lock();
       }
       try (lock) {

@@ -18,6 +18,7 @@ import dev.balsa.client.NamedLock;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Tls;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.platform.tls.TestAuthority;
 import java.nio.file.Path;
@@ -130,10 +131,11 @@ class SecuredLocksTest {
   }
 
   private <T extends CompletableFuture<?>> T queued(T acquisition, int length) {
-    while (!acquisition.isDone()
-        && holder.kv().get(Get.prefix("job/").countOnly()).await().count() < length) {
-      Thread.onSpinWait();
-    }
+    Eventually.until(
+        length + " keys in the queue",
+        () ->
+            acquisition.isDone()
+                || holder.kv().get(Get.prefix("job/").countOnly()).await().count() >= length);
     assertFalse(acquisition.isDone(), acquisition::toString);
     return acquisition;
   }

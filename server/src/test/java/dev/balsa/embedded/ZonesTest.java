@@ -11,6 +11,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Put;
 import dev.balsa.client.Watch;
 import dev.balsa.client.Watcher;
+import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -74,10 +75,13 @@ class ZonesTest {
           assertEquals(near, readAt(client));
         }
         Set<EmbeddedMember> writers = ConcurrentHashMap.newKeySet();
-        while (writers.size() < 3) { // writes go to any member
-          client.kv().put("a", "1").await();
-          writers.add(last.get("Put"));
-        }
+        Eventually.equal(
+            3,
+            () -> {
+              client.kv().put("a", "1").await(); // writes go to any member
+              writers.add(last.get("Put"));
+              return writers.size();
+            });
         near.stop();
         client.kv().get("a").await(Duration.ofSeconds(5));
         assertDeliveredOnce(client, "2");
@@ -94,10 +98,13 @@ class ZonesTest {
   }
 
   private void awaitCallsAt(EmbeddedMember near, BalsaClient client) {
-    int inARow = 0;
-    while (inARow < 4 || !near.equals(last.get("Watch"))) {
-      inARow = near.equals(readAt(client)) ? inARow + 1 : 0;
-    }
+    Eventually.passes(
+        () -> {
+          for (int inARow = 0; inARow < 4; inARow++) {
+            assertEquals(near, readAt(client));
+          }
+          assertEquals(near, last.get("Watch"));
+        });
   }
 
   private void assertDeliveredOnce(BalsaClient client, String text) throws InterruptedException {

@@ -3,6 +3,7 @@ package dev.balsa.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
@@ -39,7 +40,7 @@ class CertificateExpiryTest extends ServerCluster {
   }
 
   private void awaitStatus(int failuresTolerated, String... notices) {
-    await(
+    Eventually.until(
         failuresTolerated + " failures tolerated, and the notices " + List.of(notices),
         () -> {
           ClusterStatus status = statusAt("a");
@@ -59,7 +60,7 @@ class CertificateExpiryTest extends ServerCluster {
     awaitVoters("a", "b", "c");
     awaitStatus(1);
     String metric = "balsa_certificate_expiry_timestamp_seconds{port=\"peer\"}";
-    await("the metric", () -> page("b", "/metrics").contains(metric));
+    Eventually.until("the metric", () -> page("b", "/metrics").contains(metric));
 
     authority.issue("b", new Wish("member", VALID.names(), VALID.kind(), 1, Form.PKCS8));
     awaitStatus(1, "peer-certificate");

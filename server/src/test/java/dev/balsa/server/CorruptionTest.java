@@ -16,6 +16,7 @@ import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.services.Calls;
 import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.BalsaConfig;
@@ -26,15 +27,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member whose files were changed while it was stopped. */
 class CorruptionTest extends ServerCluster {
 
-  private final CountDownLatch pace = new CountDownLatch(1);
   private Duration checkTime = Duration.ZERO;
   private boolean initialCheck;
   private boolean compactCheck;
@@ -94,16 +92,13 @@ class CorruptionTest extends ServerCluster {
   }
 
   private List<AlarmMember> awaitAlarm() throws InterruptedException {
-    while (true) {
-      List<AlarmMember> alarms =
-          MaintenanceGrpc.newBlockingStub(channel(0))
-              .alarm(AlarmRequest.getDefaultInstance())
-              .getAlarmsList();
-      if (!alarms.isEmpty()) {
-        return alarms;
-      }
-      assertTrue(!pace.await(50, TimeUnit.MILLISECONDS));
-    }
+    return Eventually.value(
+        "an alarm",
+        () ->
+            MaintenanceGrpc.newBlockingStub(channel(0))
+                .alarm(AlarmRequest.getDefaultInstance())
+                .getAlarmsList(),
+        alarms -> !alarms.isEmpty());
   }
 
   @Test
@@ -131,9 +126,7 @@ class CorruptionTest extends ServerCluster {
 
   private void assertCorruptEverywhere() throws Exception {
     for (int i = 0; i < SIZE; i++) {
-      while (server(i).memberApi().cluster().alarms().isEmpty()) {
-        assertTrue(!pace.await(20, TimeUnit.MILLISECONDS));
-      }
+      Eventually.value("an alarm", server(i).memberApi().cluster()::alarms, all -> !all.isEmpty());
       assertEquals(Status.Code.DATA_LOSS, putRefused(i).getCode());
       assertEquals("etcdserver: corrupt cluster", putRefused(i).getDescription());
       assertTrue(page(i, "/readyz").contains("[-]data_corruption failed"), page(i, "/readyz"));
@@ -204,7 +197,7 @@ class CorruptionTest extends ServerCluster {
     initialCheck = true;
     start(sound);
     List<Alarm> tie = List.of(new Alarm(0, Alarm.CORRUPT));
-    await("the alarm", () -> server(sound).memberApi().cluster().alarms().equals(tie));
+    Eventually.until("the alarm", () -> server(sound).memberApi().cluster().alarms().equals(tie));
   }
 
   @Test

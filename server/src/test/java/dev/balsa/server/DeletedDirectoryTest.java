@@ -13,6 +13,7 @@ import dev.balsa.client.Get;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.member.damage.Remedy;
 import java.io.ByteArrayOutputStream;
@@ -59,7 +60,8 @@ class DeletedDirectoryTest extends ServerCluster {
   /** The process has the last copy, so it stays until the operator has done what it says. */
   private void writeInVainAndSave() {
     var write = KVGrpc.newFutureStub(channel(0)).put(putOf("other", "after").build());
-    await("the record of the loss", () -> Files.exists(data(0).resolve("member/damaged")));
+    Eventually.until(
+        "the record of the loss", () -> Files.exists(data(0).resolve("member/damaged")));
     awaitReason("m0", Remedy.SAVE.words());
     assertEquals("before", get("m0"));
     ByteArrayOutputStream saved = new ByteArrayOutputStream();
@@ -85,7 +87,7 @@ class DeletedDirectoryTest extends ServerCluster {
       early.kv().put("key", "before").await();
       Scratch.delete(Files.move(directory.resolve(lost), directory.resolve("gone")));
       var unused = early.kv().put("other", "perhaps never written");
-      await("the loss", server(0).memberApi().maintenance()::hasLostFiles);
+      Eventually.until("the loss", server(0).memberApi().maintenance()::hasLostFiles);
     }
 
     try (BalsaClient guesser = logIn("wrong")) {
@@ -181,7 +183,7 @@ class DeletedDirectoryTest extends ServerCluster {
     if (writes) {
       put(all.get((all.indexOf(victim) + 1) % all.size()), "value");
     }
-    await("the member to stop", server(victim)::hasEnded);
+    Eventually.until("the member to stop", server(victim)::hasEnded);
     start(victim, all.indexOf(victim));
     awaitVoters("a", "b", "c");
     assertNotEquals(formerId, cluster(victim).memberId());
@@ -200,7 +202,8 @@ class DeletedDirectoryTest extends ServerCluster {
     founders = 1;
     startBalsa(0);
     put("m0", "value");
-    await("an idle log", () -> status(0).getRaftAppliedIndex() == status(0).getRaftIndex());
+    Eventually.until(
+        "an idle log", () -> status(0).getRaftAppliedIndex() == status(0).getRaftIndex());
     Scratch.delete(Files.move(directory.resolve(lost), directory.resolve("gone")));
     awaitReason("m0", reason);
     assertEquals("value", get("m0"));

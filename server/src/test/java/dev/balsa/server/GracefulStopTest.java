@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Lease;
+import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,7 @@ class GracefulStopTest extends ServerCluster {
 
   private void awaitMoreWrites(List<CompletableFuture<Void>> writers) {
     long wanted = writes.get() + 50;
-    await(
+    Eventually.until(
         "more writes",
         () -> writes.get() >= wanted || writers.stream().anyMatch(CompletableFuture::isDone));
   }

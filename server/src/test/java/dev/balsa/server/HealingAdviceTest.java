@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.AlarmRequest.AlarmAction;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.member.RaftProbe;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.LogTap;
@@ -54,7 +55,8 @@ class HealingAdviceTest extends HealingCluster {
 
   private void disarm() {
     cluster("c").alarms().forEach(alarm -> change(alarm, AlarmAction.DEACTIVATE));
-    await("no alarm", () -> ALL.stream().allMatch(name -> cluster(name).alarms().isEmpty()));
+    Eventually.until(
+        "no alarm", () -> ALL.stream().allMatch(name -> cluster(name).alarms().isEmpty()));
   }
 
   private String firstValue(String name) {
@@ -71,7 +73,7 @@ class HealingAdviceTest extends HealingCluster {
     server("a").close();
     CorruptionTest.falsify(data("a"), "k1");
     startAgain("a");
-    await("a to lead", () -> cluster("a").status().leader());
+    Eventually.until("a to lead", () -> cluster("a").status().leader());
     for (int i = 0; i < 100; i++) { // the log becomes larger than a snapshot
       put("a", "x".repeat(10_000));
       if (i % 10 == 0) {
@@ -128,7 +130,7 @@ class HealingAdviceTest extends HealingCluster {
     server("a").close();
     try (LogTap log = new LogTap("dev.balsa.server.member.hashes.HashCheckResponse")) {
       start("a", 0, CHECK);
-      await(
+      Eventually.until(
           "a second look at the difference",
           () -> log.lines.stream().filter(line -> line.contains("hashes differ")).count() > 1);
     }
@@ -170,7 +172,7 @@ class HealingAdviceTest extends HealingCluster {
     kill("c");
     start("d", 3);
     BooleanSupplier isMember = () -> cluster("a").members().stream().anyMatch(it -> it.id() == id);
-    await(
+    Eventually.until(
         "the observer timeout",
         () -> !isMember.getAsBoolean() || status("a").contains("the tie of hashes to end"));
     assertTrue(isMember.getAsBoolean(), "the member with the only right value was removed");
@@ -181,8 +183,9 @@ class HealingAdviceTest extends HealingCluster {
   /** c returns and needs a snapshot, while a leads and alarms name these members. */
   private void returnToADisputedLeader(boolean differs, List<String> named) {
     startWithData("--balsa-leader-priority=a=2");
-    await("a to lead", () -> cluster("a").status().leader());
-    await("every write", () -> server("c").memberApi().reads().view().keyCount() == writes);
+    Eventually.until("a to lead", () -> cluster("a").status().leader());
+    Eventually.until(
+        "every write", () -> server("c").memberApi().reads().view().keyCount() == writes);
     server("c").close();
     if (differs) {
       CorruptionTest.falsify(data("c"), "k1");
@@ -192,12 +195,13 @@ class HealingAdviceTest extends HealingCluster {
       put("a", "missed");
     }
     writes++;
-    await("a to cut its log", () -> RaftProbe.statusOf(cluster("a")).firstIndex() > firstMissed);
+    Eventually.until(
+        "a to cut its log", () -> RaftProbe.statusOf(cluster("a")).firstIndex() > firstMissed);
     for (String name : named) {
       change("a", new Alarm(cluster(name).memberId(), Alarm.CORRUPT), AlarmAction.ACTIVATE);
     }
     for (String name : List.of("a", "b")) {
-      await("the alarms", () -> cluster(name).alarms().size() == named.size());
+      Eventually.until("the alarms", () -> cluster(name).alarms().size() == named.size());
     }
     startAgain("c");
   }
@@ -210,7 +214,8 @@ class HealingAdviceTest extends HealingCluster {
     awaitReason("c", TIE);
     Supplier<List<Notice>> notices =
         () -> server("a").memberApi().membership().clusterStatus().getNoticesList();
-    await("a to hear of it", () -> notices.get().toString().contains("the last right copy"));
+    Eventually.until(
+        "a to hear of it", () -> notices.get().toString().contains("the last right copy"));
     for (Notice notice : notices.get()) {
       assertTrue(!notice.getAlarm() || notice.getText().contains(TIE), notice::getText);
     }
@@ -253,7 +258,7 @@ class HealingAdviceTest extends HealingCluster {
     wipe("c");
     startAgain("c");
     assertEquals("falsified", firstValue("c"));
-    await(
+    Eventually.until(
         "the former ID to go",
         () -> cluster("c").members().stream().noneMatch(each -> each.id() == formerId));
     disarm();
@@ -265,7 +270,8 @@ class HealingAdviceTest extends HealingCluster {
   void aStoreThatAnOperatorHasCopiedIsNoWitness() throws Exception {
     startWithData();
     for (String name : ALL) {
-      await("every write", () -> server(name).memberApi().reads().view().keyCount() == writes);
+      Eventually.until(
+          "every write", () -> server(name).memberApi().reads().view().keyCount() == writes);
     }
     ALL.forEach(name -> server(name).close());
     CorruptionTest.falsify(data("a"), "k1");
@@ -288,7 +294,7 @@ class HealingAdviceTest extends HealingCluster {
     try (LogTap log = new LogTap("dev.balsa.server.member.hashes.SelfHashCheck")) {
       change(new Alarm(ids.get(0), Alarm.CORRUPT), AlarmAction.ACTIVATE);
       change(new Alarm(ids.get(1), Alarm.CORRUPT), AlarmAction.ACTIVATE);
-      await("some comparisons", () -> log.lines.size() >= 4 || server("a").hasEnded());
+      Eventually.until("some comparisons", () -> log.lines.size() >= 4 || server("a").hasEnded());
     }
     assertFalse(server("a").hasEnded() || server("b").hasEnded(), "a voter has stopped");
     awaitStatus("c", "shows one hash, run balsactl alarm disarm");
@@ -310,7 +316,7 @@ class HealingAdviceTest extends HealingCluster {
     write(1);
 
     start("d", 3);
-    await("a rebuild", () -> server("a").hasEnded() || server("b").hasEnded());
+    Eventually.until("a rebuild", () -> server("a").hasEnded() || server("b").hasEnded());
     List<String> order = server("a").hasEnded() ? List.of("a", "b") : List.of("b", "a");
     order.forEach(this::restartAfterDamage);
     awaitHealthy("a", "b", "c", "d");
@@ -321,7 +327,7 @@ class HealingAdviceTest extends HealingCluster {
   void aDamagedMemberIsRebuiltOnceTheOperatorResumes() throws Exception {
     startWithData();
     server("c").memberApi().membership().setPaused(true, outcome -> {});
-    await("the pause", () -> cluster("a").autopilot().paused());
+    Eventually.until("the pause", () -> cluster("a").autopilot().paused());
     damageWhileRunning("a");
     awaitStatus("c", "run balsactl cluster resume");
     server("c").memberApi().membership().setPaused(false, outcome -> {});
@@ -370,10 +376,10 @@ class HealingAdviceTest extends HealingCluster {
   void aClusterWithoutAnUndamagedMemberIsRestored() throws Exception {
     Path backups = directory.resolve("backups");
     startWithData("--balsa-backup-dir=" + backups, "--balsa-backup-lag=1s");
-    await("a backup", () -> has(backups, name -> name.endsWith(".db")));
+    Eventually.until("a backup", () -> has(backups, name -> name.endsWith(".db")));
     write(1);
     long index = cluster(leaderName()).status().appliedIndex();
-    await(
+    Eventually.until(
         "a backup of every write",
         () -> has(backups, name -> name.endsWith(".seg") && lastIndex(name) >= index));
     kill("a", "b");
@@ -455,7 +461,8 @@ class HealingAdviceTest extends HealingCluster {
     startOneVoter();
     flags.add(joinList(0, 1));
     start("b", 1);
-    await("every write", () -> server("b").memberApi().reads().view().keyCount() == writes);
+    Eventually.until(
+        "every write", () -> server("b").memberApi().reads().view().keyCount() == writes);
     kill("a");
     DELETION.inflict(data("a").resolve("member/store/CURRENT"));
     startAgain("a");

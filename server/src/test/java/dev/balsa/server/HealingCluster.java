@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Put;
 import dev.balsa.mvcc.HashKv;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import java.io.File;
@@ -35,7 +36,7 @@ abstract class HealingCluster extends ServerCluster {
     startThree();
     write(50);
     for (String name : ALL) {
-      await("a table file of " + name, () -> !files(name, ".*\\.sst").isEmpty());
+      Eventually.until("a table file of " + name, () -> !files(name, ".*\\.sst").isEmpty());
     }
   }
 
@@ -68,7 +69,8 @@ abstract class HealingCluster extends ServerCluster {
 
   /** Defragments first, because a table that is still being written is not verified. */
   Path largestFinishedTable(String name) {
-    await("every write", () -> server(name).memberApi().reads().view().keyCount() == writes);
+    Eventually.until(
+        "every write", () -> server(name).memberApi().reads().view().keyCount() == writes);
     CompletableFuture<Throwable> outcome = new CompletableFuture<>();
     server(name).memberApi().maintenance().defragmentFully(outcome::complete);
     assertNull(outcome.join());
@@ -80,7 +82,8 @@ abstract class HealingCluster extends ServerCluster {
   }
 
   String leaderName() {
-    await("a leader", () -> ALL.stream().anyMatch(name -> cluster(name).status().leader()));
+    Eventually.until(
+        "a leader", () -> ALL.stream().anyMatch(name -> cluster(name).status().leader()));
     return ALL.stream().filter(name -> cluster(name).status().leader()).findAny().orElse("a");
   }
 
@@ -96,7 +99,7 @@ abstract class HealingCluster extends ServerCluster {
 
   /** Does what the main class does when a member stops by itself. */
   void restartAfterDamage(String name) {
-    await(name + " to stop", server(name)::hasEnded);
+    Eventually.until(name + " to stop", server(name)::hasEnded);
     Throwable cause = server(name).failure().toCompletableFuture().join();
     assertTrue(DataDamagedException.in(cause).isPresent(), cause::toString);
     startAgain(name);
@@ -106,7 +109,7 @@ abstract class HealingCluster extends ServerCluster {
   void awaitFullStrength() {
     awaitVoters("a", "b", "c");
     write(3);
-    await(
+    Eventually.until(
         "equal data",
         () -> {
           List<HashKv> hashes =
@@ -132,7 +135,7 @@ abstract class HealingCluster extends ServerCluster {
   }
 
   void awaitStatus(String name, String words) {
-    await(
+    Eventually.until(
         "the status to say " + words,
         () -> server(name).hasEnded() || status(name).contains(words));
     assertFalse(server(name).hasEnded(), name + " has stopped");
@@ -146,7 +149,7 @@ abstract class HealingCluster extends ServerCluster {
   /** Waits until these are the members, all of them healthy and with every write. */
   void awaitHealthy(String... names) {
     for (String name : names) {
-      await(
+      Eventually.until(
           name + " to be healthy",
           () -> {
             String status = status(name);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.MemberRemoveRequest;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.member.MemberRemovedException;
 import java.nio.file.Files;
@@ -61,7 +62,7 @@ class JoinTest extends ServerCluster {
     start("b", 0);
     start("c", 3);
     assertEquals("kept", get("c"));
-    await(
+    Eventually.until(
         "the new URLs",
         () ->
             cluster("a").members().stream()
@@ -141,8 +142,8 @@ class JoinTest extends ServerCluster {
     kill("b");
 
     start("b", 1, joinList(0, 1));
-    await("the alarm on a", () -> otherCluster("a") == cluster("b").clusterId());
-    await("the alarm on b", () -> otherCluster("b") == cluster("a").clusterId());
+    Eventually.until("the alarm on a", () -> otherCluster("a") == cluster("b").clusterId());
+    Eventually.until("the alarm on b", () -> otherCluster("b") == cluster("a").clusterId());
     start("c", 2, joinList(0, 1));
     awaitReason("c", "two clusters of this name answer");
   }
@@ -192,7 +193,7 @@ class JoinTest extends ServerCluster {
       start(names.get(slot), slot, advertised(slot), secret);
       assertEquals("kept", get(names.get(slot)));
     }
-    await("the opt-out", () -> !cluster("a").autopilot().enabled());
+    Eventually.until("the opt-out", () -> !cluster("a").autopilot().enabled());
   }
 
   private String advertised(int slot) {

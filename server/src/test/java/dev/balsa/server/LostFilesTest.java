@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import java.io.IOException;
@@ -159,7 +160,8 @@ class LostFilesTest extends ServerCluster {
     Files.delete(deleted);
     Files.write(emptied, new byte[0]);
 
-    await("both", () -> deleted.toFile().length() == size && emptied.toFile().length() == size);
+    Eventually.until(
+        "both", () -> deleted.toFile().length() == size && emptied.toFile().length() == size);
     startBalsa(0, flag);
     assertEquals("acknowledged", get("m0"));
   }

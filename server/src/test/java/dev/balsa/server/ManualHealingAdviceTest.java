@@ -3,6 +3,7 @@ package dev.balsa.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Eventually;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,7 @@ class ManualHealingAdviceTest extends HealingCluster {
     assertEquals(cluster("a").memberId(), cluster("c").alarms().get(0).memberId());
     server("a").close();
     rebuild("a");
-    await("the alarm to go", () -> cluster("c").alarms().isEmpty());
+    Eventually.until("the alarm to go", () -> cluster("c").alarms().isEmpty());
     awaitFullStrength();
     awaitHealthy("a", "b", "c");
   }
@@ -79,10 +80,10 @@ class ManualHealingAdviceTest extends HealingCluster {
     startWithData();
     damageTwoWhileRunning();
     awaitStatus("c", "add members until most voters are undamaged");
-    await("c to lead", () -> cluster("c").status().leader());
+    Eventually.until("c to lead", () -> cluster("c").status().leader());
     add("d");
     add("e");
-    await("both to exit", () -> server("a").hasEnded() && server("b").hasEnded());
+    Eventually.until("both to exit", () -> server("a").hasEnded() && server("b").hasEnded());
     rebuild("a");
     rebuild("b");
     awaitHealthy("a", "b", "c", "d", "e");

@@ -2,6 +2,7 @@ package dev.balsa.server;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.ClusterSettings;
@@ -117,9 +118,12 @@ final class MovingMember {
       client.kv().put("a", "0").await();
       servers[follower].close();
       long downUntil = System.nanoTime() + DOWN_NANOS;
-      while (System.nanoTime() < downUntil) {
-        writer.kv().put("a", "1").await(); // the others now look for the stopped member
-      }
+      Eventually.until(
+          "the end of the downtime",
+          () -> {
+            writer.kv().put("a", "1").await(); // the others now look for the stopped member
+            return System.nanoTime() >= downUntil;
+          });
       String elsewhere = "127.0.0." + (20 + follower);
       CompletableFuture<Long> opened =
           CompletableFuture.supplyAsync(() -> opened(elsewhere), starters);
@@ -158,6 +162,7 @@ final class MovingMember {
         socket.connect(new InetSocketAddress(address, 2380));
         return System.nanoTime();
       } catch (IOException notYet) {
+        // The moment is measured, so the pauses must not grow.
         LockSupport.parkNanos(1_000_000);
       }
     }

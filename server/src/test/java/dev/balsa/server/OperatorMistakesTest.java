@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import java.io.IOException;
@@ -50,7 +51,8 @@ class OperatorMistakesTest extends ServerCluster {
   private void lose(String name, String witness) {
     long id = cluster(name).memberId();
     kill(name);
-    await("another leader", () -> !List.of(0L, id).contains(cluster(witness).status().leaderId()));
+    Eventually.until(
+        "another leader", () -> !List.of(0L, id).contains(cluster(witness).status().leaderId()));
   }
 
   @Test
@@ -99,7 +101,8 @@ class OperatorMistakesTest extends ServerCluster {
     server("a");
 
     start("b", 1);
-    await("the alarm", () -> status("a").contains("is the original and has writes that the other"));
+    Eventually.until(
+        "the alarm", () -> status("a").contains("is the original and has writes that the other"));
     start("c", 2);
 
     assertEquals("acknowledged", get("b"));
@@ -114,7 +117,7 @@ class OperatorMistakesTest extends ServerCluster {
     start("a", 0, FORCE);
 
     assertEquals(1, cluster("a").members().size());
-    await("the alarm", () -> status("b").contains("started with --force-new-cluster"));
+    Eventually.until("the alarm", () -> status("b").contains("started with --force-new-cluster"));
     kill("b", "c");
     start("b", 1);
     start("c", 2);
@@ -139,7 +142,7 @@ class OperatorMistakesTest extends ServerCluster {
     start("a", 0);
 
     for (String name : List.of("a", "b")) {
-      await("the alarm on " + name, () -> status(name).contains("other_cluster_id"));
+      Eventually.until("the alarm on " + name, () -> status(name).contains("other_cluster_id"));
     }
     start("c", 2);
     awaitReason("c", "two clusters of this name answer");
@@ -157,7 +160,7 @@ class OperatorMistakesTest extends ServerCluster {
     start("copy", 3);
 
     assertTrue(failureOf("copy").getMessage().contains("a copy of this member's data"));
-    await("the warning", () -> status("c").contains("a second process with its ID"));
+    Eventually.until("the warning", () -> status("c").contains("a second process with its ID"));
     kill("c");
     start("copy", 3);
     assertTrue(failureOf("copy").getMessage().contains("a copy of this member's data"));
@@ -176,7 +179,7 @@ class OperatorMistakesTest extends ServerCluster {
 
     assertTrue(failureOf("copy").getMessage().contains("a copy of this member's data"));
     put("a", "served");
-    await("the warning", () -> status("a").contains("a second process with its ID"));
+    Eventually.until("the warning", () -> status("a").contains("a second process with its ID"));
   }
 
   @Test

@@ -1,13 +1,13 @@
 package dev.balsa.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyValue;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Program;
@@ -113,9 +113,13 @@ class RegistryClusterTest extends ServerCluster {
     FutureTask<BalsaServer> start = new FutureTask<>(() -> startOfPair("a", ports[0], ports[1]));
     new Thread(start).start();
     Get registered = Get.prefix(KEYS + "pair/members/");
-    while (operator.kv().get(registered).await().count() == 0) {
-      assertFalse(start.isDone(), "the member has ended before it registered");
-    }
+    Eventually.until(
+        "the member registers",
+        () -> {
+          boolean found = operator.kv().get(registered).await().count() > 0;
+          assertTrue(found || !start.isDone(), "the member has ended before it registered");
+          return found;
+        });
     String answer = HttpCalls.get(Ports.url(ports[0]) + "/readyz").body();
     try (BalsaServer second = startOfPair("b", ports[2], ports[3]);
         BalsaServer first = start.get()) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.Recipients;
@@ -64,11 +65,11 @@ class RestoreAtFoundingTest extends ServerCluster {
         cluster(name).members().stream()
             .map(member -> Long.toHexString(member.id()))
             .collect(Collectors.joining("|", "balsa-(", ")-.*\\.db(\\.age)?"));
-    await("a backup", () -> !files(backup).isEmpty());
+    Eventually.until("a backup", () -> !files(backup).isEmpty());
     List<String> before = files(".*\\.seg");
     put(name, value);
     long index = cluster(name).status().appliedIndex();
-    await(
+    Eventually.until(
         "the archived log",
         () ->
             files(".*\\.seg").stream()
@@ -201,13 +202,13 @@ class RestoreAtFoundingTest extends ServerCluster {
     try (BalsaClient client = BalsaClient.builder().endpoints(clientUrl(0)).build()) {
       long lease = client.leases().grantUnattended(Duration.ofHours(1)).await();
       LongSupplier left = () -> client.leases().info(lease).await().remainingSeconds();
-      await("ten seconds of the lease", () -> left.getAsLong() <= 3_590);
+      Eventually.until("ten seconds of the lease", () -> left.getAsLong() <= 3_590);
       putAndArchive("a", "archived");
       lose("a");
       start("a", 0);
       assertEquals("archived", get("a"));
       assertTrue(left.getAsLong() > 3_590);
-      await("ten seconds of the restored lease", () -> left.getAsLong() <= 3_590);
+      Eventually.until("ten seconds of the restored lease", () -> left.getAsLong() <= 3_590);
       kill("a");
       start("a", 0);
       assertEquals("archived", get("a"));
@@ -314,7 +315,8 @@ class RestoreAtFoundingTest extends ServerCluster {
       String advice =
           "old (cluster %x) is the original and has writes that the other lacks (revisions 3 to 3); new (cluster %x) is the restore, from the other's backups at revision 2, and has applied no revision that the other lacks"
               .formatted(cluster("old").clusterId(), cluster("new").clusterId());
-      await("the advice", () -> log.lines.stream().anyMatch(line -> line.contains(advice)));
+      Eventually.until(
+          "the advice", () -> log.lines.stream().anyMatch(line -> line.contains(advice)));
     }
   }
 
@@ -361,7 +363,7 @@ class RestoreAtFoundingTest extends ServerCluster {
     kill("a");
     Files.delete(backups.resolve(files(".*\\.cluster").get(0))); // as without --balsa-join
     start("a", 0);
-    await("the label", () -> !files(".*\\.cluster").isEmpty());
+    Eventually.until("the label", () -> !files(".*\\.cluster").isEmpty());
     assertEquals("etcd-cluster", Files.readString(backups.resolve(files(".*\\.cluster").get(0))));
   }
 

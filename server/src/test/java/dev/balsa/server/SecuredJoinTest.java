@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.api.wire.AuthWarning;
 import dev.balsa.server.platform.logging.LogTap;
@@ -134,7 +135,8 @@ class SecuredJoinTest extends ServerCluster {
       start("a", 0);
       server("a");
       start("b", 1);
-      await("the warning", () -> log.lines.toString().contains("another member has the same name"));
+      Eventually.until(
+          "the warning", () -> log.lines.toString().contains("another member has the same name"));
     }
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.AlarmRequest;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.FileDamage;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.state.apply.Alarm;
@@ -38,7 +39,7 @@ class SelfHealingTest extends HealingCluster {
     FLIPPED_BYTE.inflict(FileDamage.largest(data("a"), ".wal"));
     startAgain("a");
     awaitReason("a", "its log is damaged; its data are kept until a majority");
-    await("the status to show it", () -> status("c").contains("its log is damaged"));
+    Eventually.until("the status to show it", () -> status("c").contains("its log is damaged"));
     assertEquals(List.of(), copies("a"));
     startAgain("b");
     awaitFullStrength();
@@ -56,7 +57,7 @@ class SelfHealingTest extends HealingCluster {
     String advice = "the best survivor is c: start it once with --force-new-cluster";
     awaitReason("a", advice);
     awaitReason("b", advice);
-    await("the status to name the survivor", () -> status("c").contains(advice));
+    Eventually.until("the status to name the survivor", () -> status("c").contains(advice));
     assertTrue(status("c").contains("failures_tolerated: -1"), status("c"));
     for (String name : List.of("a", "b")) {
       assertEquals(List.of(), copies(name));
@@ -74,7 +75,7 @@ class SelfHealingTest extends HealingCluster {
     kill("b");
     FLIPPED_BYTE.inflict(largestFinishedTable("a"));
     assertTrue(verify("a") instanceof DataDamagedException);
-    await("the reason", () -> status("c").contains("no undamaged quorum; bring back b"));
+    Eventually.until("the reason", () -> status("c").contains("no undamaged quorum; bring back b"));
     put("c", "while b is away");
     writes++;
     startAgain("b");
@@ -132,7 +133,7 @@ class SelfHealingTest extends HealingCluster {
     FLIPPED_BYTE.inflict(data("a").resolve("member/wal/join"));
     startAgain("a");
     awaitReason("a", "its disk needs replacing");
-    await("the alarm", () -> status("b").contains("the disk of a needs replacing"));
+    Eventually.until("the alarm", () -> status("b").contains("the disk of a needs replacing"));
   }
 
   @ParameterizedTest
@@ -150,7 +151,7 @@ class SelfHealingTest extends HealingCluster {
       startAgain(victim);
     }
     long checkerId = cluster(checker).memberId();
-    await(
+    Eventually.until(
         "the mismatch to be found",
         () -> {
           ALL.forEach(name -> assertEquals(List.of(), cluster(name).alarms()));
@@ -174,7 +175,7 @@ class SelfHealingTest extends HealingCluster {
     server("b").memberApi().writes().propose(CommandKind.ALARM, raise, outcome -> {});
     restartAfterDamage("a");
     awaitVoters("a", "b", "c");
-    await("the alarm to go", () -> cluster("b").alarms().isEmpty());
+    Eventually.until("the alarm to go", () -> cluster("b").alarms().isEmpty());
     awaitFullStrength();
     assertRebuilt("a", formerId);
   }

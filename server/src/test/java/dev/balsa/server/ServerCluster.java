@@ -13,6 +13,7 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.bootstrap.Lifecycle;
@@ -46,8 +47,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -434,7 +433,7 @@ public abstract class ServerCluster {
     Set<Long> ids =
         Arrays.stream(names).map(name -> cluster(name).memberId()).collect(Collectors.toSet());
     for (String name : names) {
-      await(
+      Eventually.until(
           "the voters " + List.of(names) + " on " + name,
           () -> {
             List<MemberInfo> members = cluster(name).members();
@@ -446,15 +445,10 @@ public abstract class ServerCluster {
 
   /** Waits until the readiness probe of a member that is not serving gives this reason. */
   void awaitReason(String name, String words) {
-    String[] last = {""};
-    BooleanSupplier says =
-        () -> {
-          last[0] = page(name, "/readyz?verbose");
-          return last[0].startsWith("503") && last[0].contains(words);
-        };
-    if (!holdsInTime(says)) {
-      fail(name + " does not say \"" + words + "\" but " + last[0]);
-    }
+    Eventually.value(
+        name + " says: " + words,
+        () -> page(name, "/readyz?verbose"),
+        said -> said.startsWith("503") && said.contains(words));
   }
 
   /** Returns the status and the text of a page, or the error. */
@@ -474,22 +468,5 @@ public abstract class ServerCluster {
     } catch (IOException e) {
       return e.toString();
     }
-  }
-
-  static void await(String what, BooleanSupplier condition) {
-    if (!holdsInTime(condition)) {
-      fail("timed out waiting for " + what);
-    }
-  }
-
-  private static boolean holdsInTime(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
-        return false;
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(25));
-    }
-    return true;
   }
 }

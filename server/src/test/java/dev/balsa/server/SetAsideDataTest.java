@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.env.SystemEnvironment;
@@ -97,7 +98,7 @@ class SetAsideDataTest extends ServerCluster {
   }
 
   private void awaitAdvice(String state, String remedy) throws IOException {
-    await(state + " in the status", () -> status().contains(state));
+    Eventually.until(state + " in the status", () -> status().contains(state));
     assertTrue(status().contains(remedy), status());
     assertTrue(isLogged(state) && isLogged(remedy), "in the log");
     String page = Files.readString(Path.of("docs/troubleshooting.md")).replaceAll("\\s+", " ");
@@ -131,7 +132,7 @@ class SetAsideDataTest extends ServerCluster {
       full = () -> false;
     }
     assertHealthy();
-    await("the alarm to end", () -> !status().contains("has no room"));
+    Eventually.until("the alarm to end", () -> !status().contains("has no room"));
   }
 
   @Test
@@ -185,7 +186,7 @@ class SetAsideDataTest extends ServerCluster {
     assertFalse(isLogged("all data is encrypted"));
 
     Scratch.delete(copy());
-    await("the confirmation", () -> isLogged("all data is encrypted"));
-    await("the notice to end", () -> !status().contains("is not encrypted"));
+    Eventually.until("the confirmation", () -> isLogged("all data is encrypted"));
+    Eventually.until("the notice to end", () -> !status().contains("is not encrypted"));
   }
 }

@@ -5,6 +5,7 @@ import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
@@ -32,7 +33,7 @@ class SharedTokensTest extends ServerCluster {
     String idle = people.logIn("root");
     String used = people.logIn("root");
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TTL_SECONDS + 2);
-    await(
+    Eventually.until(
         "both log-ins are older than the TTL", () -> reads(0, used) && System.nanoTime() - end > 0);
     for (int member : List.of(0, 1, 2)) {
       assertTrue(reads(member, used));

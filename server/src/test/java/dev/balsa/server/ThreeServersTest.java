@@ -18,6 +18,7 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.services.StreamProbe;
 import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -29,7 +30,6 @@ import java.net.http.HttpResponse;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of a cluster of three servers. */
@@ -112,10 +112,7 @@ class ThreeServersTest extends ServerCluster {
    * but its successor needs an election timeout to notice that it is alone.
    */
   private void awaitErrors(String expected) {
-    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    while (!List.of(expected).equals(status(0).getErrorsList())) {
-      assertTrue(System.nanoTime() - end < 0, () -> "waited in vain for " + expected);
-    }
+    Eventually.equal(List.of(expected), () -> status(0).getErrorsList());
   }
 
   private static WatchRequest watchOf(String key) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.MvccException;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.UnreadableFiles;
@@ -99,7 +100,8 @@ class UnreadableDataTest extends ServerCluster {
       MvccException failure =
           assertThrows(MvccException.class, () -> server(0).memberApi().reads().view().hash());
       assertNamesFileAndCause(DataDamagedException.in(failure).orElseThrow(), ".sst");
-      await("the report", () -> server(0).memberApi().maintenance().damage().found().isPresent());
+      Eventually.until(
+          "the report", () -> server(0).memberApi().maintenance().damage().found().isPresent());
     }
   }
 

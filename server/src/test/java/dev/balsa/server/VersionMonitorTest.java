@@ -1,10 +1,10 @@
 package dev.balsa.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.DowngradeRequest;
 import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.UnsafeSettings;
@@ -89,11 +89,6 @@ class VersionMonitorTest extends ServerCluster {
             clusterVersion.equals(server(member).memberApi().cluster().clusterVersion())
                 && ((member == SIZE - 1 && inProgress)
                     || server(member).memberApi().cluster().downgrade().enabled() == inProgress);
-    synchronized (this) {
-      for (int i = 0; i < 6_000 && !there.getAsBoolean(); i++) {
-        wait(10); // there is no notification: polls every ten milliseconds
-      }
-    }
-    assertTrue(there.getAsBoolean(), "member " + member + " and " + clusterVersion);
+    Eventually.until("member " + member + " has " + clusterVersion, there::getAsBoolean);
   }
 }

@@ -11,6 +11,7 @@ import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import dev.balsa.spring.scheduling.BalsaScheduled;
 import dev.balsa.spring.scheduling.JobsAutoConfiguration;
 import dev.balsa.testkit.BalsaTest;
@@ -254,12 +255,12 @@ class BalsaScheduledTest {
       assertEquals(Set.of(), context.getBean(ScheduledTaskHolder.class).getScheduledTasks());
 
       Jobs jobs = Jobs.of(balsa.client());
-      LocalInstances.await("WAITING", () -> jobs.status("mailing").toString());
+      Eventually.contains("WAITING", () -> jobs.status("mailing").toString());
       context
           .getBean("balsaScheduledTasks", ScheduledTaskHolder.class)
           .getScheduledTasks()
           .forEach(each -> each.getTask().getRunnable().run());
-      LocalInstances.await(
+      Eventually.contains(
           "0 attempts, last error: java.io.IOException", () -> jobs.status("mailing").toString());
       assertEquals("SUCCESS", listed.getLastExecution().getStatus().name());
       for (String outcome : List.of("ERROR", "SUCCESS")) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedState;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.state.apply.ClusterFormat;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.ByteArrayOutputStream;
@@ -21,10 +22,8 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -87,11 +86,13 @@ public class EmbeddedMemberTest {
       }
     }
     try (ConfigurableApplicationContext app = run(data(), "--balsa.embedded.finish-upgrade=true")) {
-      while (!Files.exists(
-          directory.resolve("data/member/wal/cluster-format-" + ClusterFormat.LATEST))) {
-        assertEquals(EmbeddedState.RUNNING, app.getBean(EmbeddedBalsa.class).state());
-        LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-      }
+      Eventually.until(
+          "the latest format",
+          () -> {
+            assertEquals(EmbeddedState.RUNNING, app.getBean(EmbeddedBalsa.class).state());
+            return Files.exists(
+                directory.resolve("data/member/wal/cluster-format-" + ClusterFormat.LATEST));
+          });
     }
   }
 

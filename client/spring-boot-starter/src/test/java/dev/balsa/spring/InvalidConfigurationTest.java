@@ -1,6 +1,5 @@
 package dev.balsa.spring;
 
-import static dev.balsa.spring.LocalInstances.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import dev.balsa.spring.config.StoreConfigAutoConfiguration;
 import dev.balsa.spring.embedded.EmbeddedAutoConfiguration;
 import dev.balsa.spring.scheduling.BalsaScheduled;
@@ -171,9 +171,9 @@ public class InvalidConfigurationTest {
     try (LocalInstances instances = new LocalInstances(directory, 1)) {
       try (var app = run(instances)) {
         put(app, "orders/limit", "40000");
-        await("40000", () -> String.valueOf(app.getBean(Orders.class).getLimit()));
+        Eventually.contains("40000", () -> String.valueOf(app.getBean(Orders.class).getLimit()));
         put(app, "orders/region", "north");
-        await("pendingRestart=[orders.region]", () -> health(app));
+        Eventually.contains("pendingRestart=[orders.region]", () -> health(app));
 
         put(app, "pool/size", "-1");
         put(app, "retries", "three");
@@ -181,7 +181,7 @@ public class InvalidConfigurationTest {
         put(app, "more.yaml", "a: [");
         put(app, "orders/limit", "5O000");
         String health =
-            await(
+            Eventually.contains(
                 "rejectedProperties=[${delay:1s}, ${retries:3}, config/more.yaml, orders.limit, pool]",
                 () -> health(app));
         assertTrue(health.startsWith("UP") && !health.contains("5O000"), health);
@@ -190,7 +190,7 @@ public class InvalidConfigurationTest {
         for (String key : List.of("pool/size", "retries", "delay", "more.yaml")) {
           app.getBean(BalsaClient.class).kv().delete("config/" + key).await();
         }
-        await("rejectedProperties=[orders.limit]", () -> health(app));
+        Eventually.contains("rejectedProperties=[orders.limit]", () -> health(app));
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         app.getBean("balsaConfigurationMetrics", MeterBinder.class).bindTo(meters);
         assertEquals(1, meters.get("balsa.config.rejected").gauge().value());
@@ -211,13 +211,13 @@ public class InvalidConfigurationTest {
         put(app, "hourly", "0 * * * *");
         put(app, "balsa/embedded/voters", "5");
         put(app, "a.yaml", "spring.config.activate.on-profile: a & b | c");
-        await(
+        Eventually.contains(
             "rejectedProperties=[${hourly:-}, ${nightly:-}, balsa.embedded.voters, config/a.yaml]",
             () -> health(app));
         for (String key : List.of("nightly", "hourly", "balsa/embedded/voters", "a.yaml")) {
           app.getBean(BalsaClient.class).kv().delete("config/" + key).await();
         }
-        await("false", () -> String.valueOf(health(app).contains("rejected")));
+        Eventually.contains("false", () -> String.valueOf(health(app).contains("rejected")));
         put(app, "nightly", "0 4 * * *");
         put(app, "version", "7");
       }
@@ -261,7 +261,8 @@ public class InvalidConfigurationTest {
     Thread main = new Thread(() -> start.complete(run(instances, more)));
     main.setUncaughtExceptionHandler((thread, failure) -> start.completeExceptionally(failure));
     main.start();
-    await("runUntil", () -> start.isDone() ? "runUntil" : List.of(main.getStackTrace()).toString());
+    Eventually.contains(
+        "runUntil", () -> start.isDone() ? "runUntil" : List.of(main.getStackTrace()).toString());
     return main;
   }
 

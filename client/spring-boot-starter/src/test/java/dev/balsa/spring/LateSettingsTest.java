@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import dev.balsa.spring.config.StoreConfigAutoConfiguration;
 import dev.balsa.spring.test.WithBalsa;
 import java.io.IOException;
@@ -111,7 +112,7 @@ public class LateSettingsTest {
       assertTrue(test.app.containsBean("onlyInTheContainer"));
       assertEquals(List.of(), test.app.getBean(ImportStatus.class).unread());
       test.app.getBean(BalsaClient.class).kv().put("config/limit", "7").await();
-      LocalInstances.await("7", () -> test.app.getEnvironment().getProperty("limit", ""));
+      Eventually.contains("7", () -> test.app.getEnvironment().getProperty("limit", ""));
     } finally {
       spring.afterTestClass();
     }

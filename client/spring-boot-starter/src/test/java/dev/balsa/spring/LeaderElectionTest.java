@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -50,17 +51,12 @@ class LeaderElectionTest {
       var settings = new BalsaProperties.Leader("boss", "me", LEASE);
       LeaderElection election = new LeaderElection(client, settings, event -> {});
       election.start();
-      while (!election.isLeader()) {
-        Thread.onSpinWait();
-      }
+      Eventually.until("it leads", election::isLeader);
       callbacks.hold(true);
       long lease = balsa.client().leases().list().await().get(0);
       balsa.client().leases().revoke(lease).await();
-      long endNanos = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-      while (election.isLeader() && System.nanoTime() < endNanos) {
-        Thread.onSpinWait();
-      }
-      assertFalse(election.isLeader());
+      Eventually.value(
+          "it no longer leads", Duration.ofSeconds(30), election::isLeader, leads -> !leads);
       callbacks.hold(false);
       election.stop();
     }

@@ -1,7 +1,5 @@
 package dev.balsa.spring;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import dev.balsa.embedded.EmbeddedBalsa;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,9 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -100,19 +95,6 @@ final class LocalInstances implements AutoCloseable {
       System.setErr(err);
     }
     return written.toString(StandardCharsets.UTF_8);
-  }
-
-  /** Waits until a text that changes contains these words, and returns it. */
-  static String await(String words, Callable<String> text) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    while (true) {
-      String now = text.call();
-      if (now.contains(words)) {
-        return now;
-      }
-      assertTrue(System.nanoTime() - deadline < 0, () -> "no " + words + " in " + now);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-    }
   }
 
   @Override

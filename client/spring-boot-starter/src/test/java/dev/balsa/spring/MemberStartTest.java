@@ -10,6 +10,7 @@ import dev.balsa.client.discovery.Discovery;
 import dev.balsa.client.discovery.Registration;
 import dev.balsa.client.discovery.ServiceEndpoint;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +133,7 @@ public class MemberStartTest {
               .getBean(ApplicationAvailability.class);
       assertEquals("CORRECT", availability.getLivenessState().name());
       instances.startPeer(1);
-      LocalInstances.await("BROKEN", () -> availability.getLivenessState().name());
+      Eventually.contains("BROKEN", () -> availability.getLivenessState().name());
     }
   }
 
@@ -194,7 +195,7 @@ public class MemberStartTest {
           instances
               .run(ASYNC, "--balsa.embedded.start-timeout=1ms")
               .getBean(ApplicationAvailability.class);
-      LocalInstances.await("BROKEN", () -> availability.getLivenessState().name());
+      Eventually.contains("BROKEN", () -> availability.getLivenessState().name());
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.balsa.spring;
 
 import static dev.balsa.spring.EmbeddedMemberTest.health;
-import static dev.balsa.spring.LocalInstances.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,6 +14,7 @@ import dev.balsa.client.Bytes;
 import dev.balsa.client.Put;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.programs.Eventually;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -187,17 +187,18 @@ public class OperatedMemberTest {
               "--balsa.embedded.flags.balsa-early-compaction=false",
               "--balsa.embedded.flags.balsa-auto-disarm=false");
       assertEquals(Optional.empty(), operation(app, OperationType.READ));
-      await("role=leader, failuresTolerated=1", () -> health(app));
+      Eventually.contains("role=leader, failuresTolerated=1", () -> health(app));
       assertEquals(1, gauge(app, "failures.tolerated"));
 
       last.close();
       fillTheStore(app);
-      await("app-2: unreachable", () -> health(app));
-      assertMatches("UP .*failuresTolerated=0.*", await("alarms=[NOSPACE", () -> health(app)));
+      Eventually.contains("app-2: unreachable", () -> health(app));
+      assertMatches(
+          "UP .*failuresTolerated=0.*", Eventually.contains("alarms=[NOSPACE", () -> health(app)));
       assertEquals(0, gauge(app, "failures.tolerated"));
       assertEquals(1, gauge(app, "alarms"));
       assertNull(ClusterCheck.of(app.getBean(BalsaClient.class), Map.of()).failure());
-      await("[]", () -> missingSeries(scrape(app)).toString());
+      Eventually.contains("[]", () -> missingSeries(scrape(app)).toString());
     }
   }
 
@@ -213,9 +214,9 @@ public class OperatedMemberTest {
               WRITABLE,
               "--balsa.embedded.leader-priority=0",
               "--balsa.embedded.snapshot-directory=" + backups);
-      await("role=voter", () -> health(app));
+      Eventually.contains("role=voter", () -> health(app));
       assertMatches("200 .*configuredVoters=1.*", post(app, "voters", "1"));
-      await("role=observer", () -> health(app));
+      Eventually.contains("role=observer", () -> health(app));
 
       assertMatches("500 .*is not a directory.*", post(app, "backup", "a.db"));
       Files.createDirectory(backups);
@@ -231,7 +232,7 @@ public class OperatedMemberTest {
       assertMatches("400 .*needs a number.*", post(app, "voters", "three"));
       assertMatches("404 .*", post(app, "restore", "a.db"));
       assertMatches("200 .*configuredVoters=2.*", post(app, "voters", "2"));
-      await("role=voter", () -> health(app));
+      Eventually.contains("role=voter", () -> health(app));
     }
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.Faults;
+import dev.balsa.programs.Eventually;
 import dev.balsa.spring.config.ConfigurationChanged;
 import dev.balsa.spring.config.StoreConfigAutoConfiguration;
 import dev.balsa.testkit.BalsaTest;
@@ -130,7 +131,7 @@ class OptionalStoreTest {
       balsa.client().kv().put("config/delay", "2").await();
       balsa.client().kv().delete("config/pool/size").await();
       balsa.client().kv().delete("config/retries").await();
-      LocalInstances.await("null", () -> String.valueOf(cluster.with(imports).failure()));
+      Eventually.contains("null", () -> String.valueOf(cluster.with(imports).failure()));
     }
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import dev.balsa.spring.config.StoreConfigAutoConfiguration;
 import dev.balsa.spring.embedded.EmbeddedAutoConfiguration;
 import java.io.IOException;
@@ -170,7 +171,7 @@ public class SettingsPrecedenceTest {
     write("application", "spring.config.import=balsa:circle/", "balsa.zone=${site:}");
     try (var app = run()) {
       staging.client().kv().put("circle/site", "${balsa.zone}").await();
-      LocalInstances.await(
+      Eventually.contains(
           "balsa.zone", () -> app.getBean(ImportStatus.class).rejected().toString());
     }
   }

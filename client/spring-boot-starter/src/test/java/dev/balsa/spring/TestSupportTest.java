@@ -7,6 +7,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.embedded.Faults;
+import dev.balsa.programs.Eventually;
 import dev.balsa.spring.test.WithBalsa;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +69,7 @@ public class TestSupportTest {
 
     public void killTheLeader() {
       client.kv().put("order/1", "paid").await();
-      faults.kill(balsa.leader().orElseThrow());
+      faults.kill(Eventually.present("a leader", balsa::leader));
       assertEquals("paid", client.kv().get("order/1").await().orElseThrow().valueText());
     }
 

@@ -21,6 +21,7 @@ import dev.balsa.client.Txn;
 import dev.balsa.client.Watch;
 import dev.balsa.client.Watcher;
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Program;
@@ -116,8 +117,8 @@ class FullHeapTest {
     }
     server.kill();
     server.start();
-    eventually(() -> client.kv().put("seen/" + UUID.randomUUID(), "", DAY));
-    eventually(() -> putLongKeys());
+    awaitAccepted(() -> client.kv().put("seen/" + UUID.randomUUID(), "", DAY));
+    awaitAccepted(() -> putLongKeys());
   }
 
   @Test
@@ -198,7 +199,7 @@ class FullHeapTest {
     }
     assertEquals(0, keyCount());
     client.kv().compact(revision, true).await();
-    eventually(() -> putLongKeys());
+    awaitAccepted(() -> putLongKeys());
   }
 
   /** Without a share, as in a release that had none. */
@@ -301,7 +302,7 @@ class FullHeapTest {
     locksAndElectionsWork(filler != Filler.WATCHERS);
     if (filler == Filler.WATCHERS) {
       watchers.subList(0, 1_000).forEach(Watcher::close);
-      eventually(() -> watch("again").started());
+      awaitAccepted(() -> watch("again").started());
       return;
     }
     server.kill();
@@ -311,7 +312,7 @@ class FullHeapTest {
     System.out.printf("%s: after a restart, measured %.2f of the count%n", filler, restarted);
     assertTrue(restarted < 1.25, "the log that was read at the start is released");
     free();
-    eventually(() -> putLongKeys());
+    awaitAccepted(() -> putLongKeys());
     assertTrue(server.isAlive(), server.log());
   }
 
@@ -400,15 +401,14 @@ class FullHeapTest {
   }
 
   /** Waits until three requests in a row pass, because a compaction alone lets one through. */
-  private static void eventually(Supplier<Reply<?>> request) {
-    for (int passed = 0; passed < 3; ) {
-      try {
-        request.get().await();
-        passed++;
-      } catch (RetryLaterException refused) {
-        passed = 0;
-      }
-    }
+  private static void awaitAccepted(Supplier<Reply<?>> request) {
+    Eventually.succeeds(
+        RetryLaterException.class,
+        () -> {
+          request.get().await();
+          request.get().await();
+          return request.get().await();
+        });
   }
 
   private void start(Path program, String heap, String... flags)

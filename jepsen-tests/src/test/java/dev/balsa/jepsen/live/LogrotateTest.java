@@ -1,10 +1,10 @@
 package dev.balsa.jepsen.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,11 +50,12 @@ class LogrotateTest {
           unused = client.kv().put("after", "1").await();
         }
       }
-      while (!Files.exists(log) || !Files.readString(log).contains("SIGHUP")) {
-        assertTrue(server.isAlive(), server::log);
-        assertFalse(Thread.interrupted(), "the test has timed out");
-        LockSupport.parkNanos(10_000_000);
-      }
+      Eventually.contains(
+          "SIGHUP",
+          () -> {
+            assertTrue(server.isAlive(), server::log);
+            return Files.exists(log) ? Files.readString(log) : "";
+          });
       server.terminate();
     }
     assertEquals(15, Files.readAllLines(audit).stream().filter(l -> l.contains("after")).count());

@@ -14,6 +14,7 @@ import dev.balsa.jepsen.history.RecordedReply;
 import dev.balsa.jepsen.history.Request;
 import dev.balsa.jepsen.live.client.LiveConnections;
 import dev.balsa.jepsen.live.cluster.LoopDisk;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Scratch;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.programs.cluster.LiveCluster;
@@ -77,14 +78,17 @@ class ProcessLifeTest {
   }
 
   private static void put(ManagedChannel member, String key) {
-    while (true) {
-      try {
-        send(member, Request.Put.of(key, key));
-        return;
-      } catch (StatusRuntimeException electing) {
-        assertEquals(Status.Code.UNAVAILABLE, electing.getStatus().getCode());
-      }
-    }
+    Eventually.until(
+        "a leader",
+        () -> {
+          try {
+            send(member, Request.Put.of(key, key));
+            return true;
+          } catch (StatusRuntimeException electing) {
+            assertEquals(Status.Code.UNAVAILABLE, electing.getStatus().getCode());
+            return false;
+          }
+        });
   }
 
   // The test cannot control how long closing takes. A signal after that finds no process, so there

@@ -11,6 +11,7 @@ import dev.balsa.client.PutResult;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Watch;
 import dev.balsa.client.Watcher;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Program;
@@ -156,9 +157,12 @@ class RealNetworksTest {
     Relay nat = open(new Relay(() -> proxy));
     BalsaClient client = connect(List.of(nat.port()));
     var event = watch(client);
-    while (nat.connections() == 1) {
-      client.kv().get(key).await();
-    }
+    Eventually.until(
+        "another connection",
+        () -> {
+          client.kv().get(key).await();
+          return nat.connections() != 1;
+        });
     nat.forget(0);
     assertArrives(event, client);
   }

@@ -30,7 +30,7 @@ class RequestsTest {
   @Test
   @Tag("extended")
   void noRequestOrToolStopsAMemberOfACluster() {
-    long seed = System.currentTimeMillis();
+    long seed = Long.getLong("requests.seed", System.currentTimeMillis());
     run(new Setup(CHECKOUT, 3, 96, 2.5, Setup.featuresOf(seed)), seed, List.of(), 1_000);
   }
 

@@ -46,6 +46,7 @@ class CompactionCancellationTest {
     RocksBackend backend = twoFiles(directory);
     CompletableFuture<Void> merge = CompletableFuture.runAsync(() -> backend.defragment(RECORDS));
     while (!merge.isDone() && backend.statistics().get("num-running-compactions") == 0) {
+      // The close races with a merge that a pause could miss.
       Thread.onSpinWait();
     }
     if (discarded) {

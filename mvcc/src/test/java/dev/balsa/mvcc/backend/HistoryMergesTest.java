@@ -2,11 +2,10 @@ package dev.balsa.mvcc.backend;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,19 +25,14 @@ class HistoryMergesTest {
     return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
   }
 
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
-      LockSupport.parkNanos(1_000_000);
-    }
-  }
-
   private static void settle(RocksBackend backend) {
     backend.flush();
-    await(
+    Eventually.value(
+        "no merge is left",
         () ->
             backend.statistics().get("num-running-compactions")
-                    + backend.statistics().get("estimate-pending-compaction-bytes")
-                == 0);
+                + backend.statistics().get("estimate-pending-compaction-bytes"),
+        seen -> seen == 0);
   }
 
   @Test
@@ -67,7 +61,7 @@ class HistoryMergesTest {
       }
       backend.write(batch);
       settle(backend);
-      await(() -> backend.sizeBytes() < full / 2);
+      Eventually.value("half the size", backend::sizeBytes, seen -> seen < full / 2);
       assertTrue(backend.sizeBytes() < full / 2, backend.sizeBytes() + " of " + full);
     }
   }

@@ -20,6 +20,7 @@ import dev.balsa.client.MemberInfo;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Watch;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.transport.HttpCalls;
 import java.io.ByteArrayOutputStream;
 import java.security.MessageDigest;
@@ -51,12 +52,7 @@ class AdminTest extends OnEachServer {
     Set<String> expected = new TreeSet<>();
     Arrays.stream(server.endpoints()).forEach(endpoint -> expected.add("http://" + endpoint));
     // A member tells its URL to the others after it has begun to serve.
-    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-    Set<String> urls = clientUrls();
-    while (urls.size() < expected.size() && System.nanoTime() < endNanos) {
-      urls = clientUrls();
-    }
-    assertEquals(expected, urls);
+    Eventually.equal(expected, this::clientUrls);
     assertEquals(expected.size(), client.cluster().members().await().size());
   }
 

@@ -137,11 +137,8 @@ class CutOffTest {
     ways.forEach(Proxy::restore);
     assertEquals(expected, seen.awaitChanges(expected.size()));
     assertTrue(lives.isAlive());
-    Duration remaining = lives.remaining();
-    while (lives.remaining().compareTo(remaining) <= 0 && lives.isAlive()) {
-      remaining = lives.remaining();
-      far.kv().get("lives").await();
-    }
+    Renewals.awaitNext(lives);
+    far.kv().get("lives").await();
     assertEquals("yes", near.kv().get("lives").await().orElseThrow().valueText());
     seen.watcher().close();
     assertEquals(expected, seen.changes());

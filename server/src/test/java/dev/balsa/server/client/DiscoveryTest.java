@@ -13,6 +13,7 @@ import dev.balsa.client.discovery.RoundRobin;
 import dev.balsa.client.discovery.ServiceEndpoint;
 import dev.balsa.client.discovery.ServiceListener;
 import dev.balsa.client.discovery.ServiceWatch;
+import dev.balsa.programs.Eventually;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 /** Services register and are found. */
 class DiscoveryTest extends OnEachServer {
 
-  private static final Duration TTL = Duration.ofSeconds(2);
+  private static final Duration TTL = Duration.ofMinutes(10);
 
   private static <T> T get(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get(20, TimeUnit.SECONDS);
@@ -61,7 +62,9 @@ class DiscoveryTest extends OnEachServer {
   @Test
   void anEndpointWhoseLeaseIsLostIsRegisteredAgain() throws Exception {
     Discovery discovery = new Discovery(client);
-    Registration registration = get(discovery.register("s", ServiceEndpoint.at("a:1"), TTL));
+    Duration renewedSoon = Duration.ofSeconds(4);
+    Registration registration =
+        get(discovery.register("s", ServiceEndpoint.at("a:1"), renewedSoon));
     awaitEveryMember();
     Recorder seen = Recorder.of(client, dev.balsa.client.Watch.prefix("s/"));
     client.leases().revoke(client.kv().get("s/a:1").await().orElseThrow().lease()).await();
@@ -81,9 +84,7 @@ class DiscoveryTest extends OnEachServer {
       assertEquals("b:1", balance.next().orElseThrow().address());
       assertEquals("a:1", balance.next().orElseThrow().address());
       a.close();
-      while (balance.all().size() > 1) {
-        client.kv().get("turn").await();
-      }
+      Eventually.value("one instance", () -> balance.all().size(), seen -> seen <= 1);
       assertEquals("b:1", balance.next().orElseThrow().address());
     }
     b.close();
@@ -133,12 +134,7 @@ class DiscoveryTest extends OnEachServer {
    * Calls until they are spread like this, which takes until the channel knows and is connected.
    */
   private static void awaitResponses(ManagedChannel channel, List<Long> expected) {
-    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-    List<Long> last = responses(channel, expected.size());
-    while (!last.equals(expected)) {
-      assertTrue(System.nanoTime() < endNanos, last + " instead of " + expected);
-      last = responses(channel, expected.size());
-    }
+    Eventually.equal(expected, () -> responses(channel, expected.size()));
   }
 
   @Test

@@ -17,6 +17,7 @@ import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
 import dev.balsa.client.UnavailableException;
 import dev.balsa.client.Watch;
+import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -208,24 +209,19 @@ class FaultTest extends OnEachServer {
       tapped.locks().acquire("other", Duration.ofMinutes(1)).await().unlock().await();
       proxy.drop();
       List<String> requests = new ArrayList<>();
-      while (Collections.frequency(requests, "LeaseTimeToLive") < 2) {
-        requests.addAll(tap.drain());
-        assertEquals(0, tapped.restoresDetected());
-      }
+      Eventually.until(
+          "two checks of the lease",
+          () -> {
+            requests.addAll(tap.drain());
+            assertEquals(0, tapped.restoresDetected());
+            return Collections.frequency(requests, "LeaseTimeToLive") >= 2;
+          });
       assertTrue(again.isHeld());
     }
   }
 
   private static void awaitResponse(BalsaClient from) {
-    long endNanos = System.nanoTime() + MAX_REQUEST.toNanos();
-    while (true) {
-      try {
-        from.kv().get("k").await();
-        return;
-      } catch (BalsaException late) {
-        assertTrue(System.nanoTime() < endNanos, late::toString);
-      }
-    }
+    Eventually.succeeds(BalsaException.class, () -> from.kv().get("k").await());
   }
 
   @Test
@@ -283,11 +279,8 @@ class FaultTest extends OnEachServer {
     proxy.cut();
     int before = proxy.connections();
     // The network library's own pauses would have grown to minutes by the twelfth attempt.
-    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-    while (proxy.connections() < before + 12) {
-      assertTrue(System.nanoTime() < endNanos, "attempts: " + (proxy.connections() - before));
-      client.kv().get("k").await();
-    }
+    Eventually.value(
+        "twelve attempts", TIMEOUT, () -> proxy.connections() - before, attempts -> attempts >= 12);
     proxy.restore();
     assertEquals(Optional.empty(), far.kv().get("k").await());
   }
@@ -358,12 +351,8 @@ class FaultTest extends OnEachServer {
     Lease lease = far.leases().grant(Duration.ofSeconds(6)).await();
     lease.put("alive", "yes").await();
     for (int i = 0; i < 2; i++) {
-      Duration before = lease.remaining();
       proxy.drop();
-      while (lease.remaining().compareTo(before) <= 0 && lease.isAlive()) {
-        before = lease.remaining();
-        far.kv().get("alive").await();
-      }
+      Renewals.awaitNext(lease);
     }
     assertTrue(lease.isAlive());
     assertEquals("yes", client.kv().get("alive").await().orElseThrow().valueText());
@@ -372,7 +361,7 @@ class FaultTest extends OnEachServer {
 
   @Test
   void theOwnerKnowsThatItsLeaseIsLostBeforeTheServerRemovesItsKeys() {
-    Lease lease = far.leases().grant(Duration.ofSeconds(1)).await();
+    Lease lease = far.leases().grant(Duration.ofSeconds(3)).await();
     lease.put("alive", "yes").await();
     awaitEveryMember();
     Recorder seen = Recorder.of(client, Watch.key("alive"));

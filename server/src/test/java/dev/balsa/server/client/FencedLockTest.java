@@ -17,6 +17,7 @@ import dev.balsa.client.KeyValue;
 import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
+import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,11 +52,7 @@ class FencedLockTest extends OnEachServer {
   }
 
   private List<KeyValue> awaitQueue(int size) {
-    List<KeyValue> keys = queue();
-    while (keys.size() != size) {
-      keys = queue();
-    }
-    return keys;
+    return Eventually.value(size + " keys", this::queue, keys -> keys.size() == size);
   }
 
   @Test

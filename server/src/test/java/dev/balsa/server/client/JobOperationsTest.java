@@ -15,6 +15,7 @@ import dev.balsa.client.recipes.JobStatus.State;
 import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.programs.Eventually;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -238,9 +239,7 @@ class JobOperationsTest extends OnEachServer {
     assertTimeoutPreemptively(
         TIMEOUT,
         () -> {
-          while (web.status().leader().isPresent() && !Thread.interrupted()) {
-            Thread.onSpinWait();
-          }
+          Eventually.value("no leader", web::status, seen -> seen.leader().isEmpty());
         });
     web.close();
     BalsaClient worker = at("02:30");

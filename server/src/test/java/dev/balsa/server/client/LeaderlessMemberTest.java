@@ -7,6 +7,7 @@ import dev.balsa.client.Get;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.embedded.Faults;
+import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
 import org.junit.jupiter.api.Test;
 
@@ -25,10 +26,11 @@ class LeaderlessMemberTest {
     EmbeddedMember follower =
         balsa.members().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();
     faults.isolate(follower);
-    while (client.endpoints().stream()
-        .allMatch(each -> client.maintenance().status(each).await().leaderId() != 0)) {
-      Thread.onSpinWait();
-    }
+    Eventually.until(
+        "a member without a leader",
+        () ->
+            client.endpoints().stream()
+                .anyMatch(each -> client.maintenance().status(each).await().leaderId() == 0));
     for (int i = 0; i < CLIENTS; i++) {
       try (BalsaClient unaware = balsa.clientBuilder().build()) {
         for (int j = 0; j < WRITES; j++) {

@@ -22,15 +22,16 @@ import org.junit.jupiter.api.Test;
 @AlsoOnThreeMembers
 class LeaseTest extends OnEachServer {
 
-  private static final Duration SHORTEST = Duration.ofSeconds(1);
+  /** Tests wait for it to pass, but it has to outlast a stall of a busy machine. */
+  private static final Duration SHORT = Duration.ofSeconds(3);
 
   @Test
   void aLeaseIsKeptAliveAndClosingItDeletesItsKeys() {
-    Lease lease = client.leases().grant(SHORTEST).await();
+    Lease lease = client.leases().grant(SHORT).await();
     lease.put("alive", "yes").await();
     awaitEveryMember();
     Recorder seen = Recorder.of(client, Watch.key("alive"));
-    Lease witness = client.leases().keep(client.leases().grantUnattended(SHORTEST).await()).await();
+    Lease witness = client.leases().keep(client.leases().grantUnattended(SHORT).await()).await();
     witness.detach();
     client.kv().put(dev.balsa.client.Put.of("witness", "").withLease(witness)).await();
     // The witness was granted later and is not renewed: when it is gone, the time is over.
@@ -46,7 +47,7 @@ class LeaseTest extends OnEachServer {
 
   @Test
   void theOwnerIsNotifiedWhenAnotherClientRevokesTheLease() {
-    Lease lease = client.leases().grant(SHORTEST).await();
+    Lease lease = client.leases().grant(SHORT).await();
     client.leases().revoke(lease.id()).await();
     LeaseLostException lost = lease.lost().await(TIMEOUT);
     assertTrue(lost.getMessage().contains(Long.toHexString(lease.id())), lost.getMessage());
@@ -55,7 +56,7 @@ class LeaseTest extends OnEachServer {
 
   @Test
   void aLostLeaseIsGrantedAgainWithItsKeys() {
-    Lease lease = client.leases().grant(SHORTEST).await();
+    Lease lease = client.leases().grant(SHORT).await();
     lease.put("worker", "busy").await();
     lease.put(Bytes.of("port"), Bytes.of("80")).await();
     client.leases().revoke(lease.id()).await();

@@ -18,6 +18,7 @@ import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.Txn;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.Faults;
+import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -66,9 +67,10 @@ class LeavingQueuesTest {
       Lease mine = client.leases().grant(TTL).await();
       Leadership leader = other.elections().campaign("boss", theirs, "they").await();
       Reply<?> waiting = client.elections().campaign("boss", mine, "me");
-      while (other.kv().get(Get.prefix("boss/").countOnly()).await().count() < 2) {
-        Thread.onSpinWait();
-      }
+      Eventually.value(
+          "two candidates",
+          () -> other.kv().get(Get.prefix("boss/").countOnly()).await().count(),
+          seen -> seen >= 2);
       faults.kill(balsa.member(0));
       waiting.cancel(true);
       assertThrows(BalsaException.class, () -> client.kv().get("boss").await());

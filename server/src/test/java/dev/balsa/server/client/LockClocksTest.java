@@ -10,6 +10,7 @@ import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Reply;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.client.FaultInterceptor.Step;
 import dev.balsa.testkit.BalsaTest;
 import io.grpc.CallOptions;
@@ -67,9 +68,7 @@ class LockClocksTest {
   }
 
   private static void awaitMoreThan(Duration remaining, Lease lease) {
-    while (lease.remaining().compareTo(remaining) <= 0) {
-      assertFalse(Thread.interrupted(), "the lease was not renewed");
-    }
+    Eventually.value("a renewal", lease::remaining, left -> left.compareTo(remaining) > 0);
   }
 
   @ParameterizedTest

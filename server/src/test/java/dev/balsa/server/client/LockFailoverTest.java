@@ -9,6 +9,7 @@ import dev.balsa.client.Get;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.embedded.Faults;
+import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,9 +89,10 @@ class LockFailoverTest {
       }
       over = true;
       threads.forEach(CompletableFuture::join);
-      while (balsa.client().kv().get(Get.prefix("job/").countOnly()).await().count() > 0) {
-        Thread.onSpinWait();
-      }
+      Eventually.value(
+          "an empty queue",
+          () -> balsa.client().kv().get(Get.prefix("job/").countOnly()).await().count(),
+          seen -> seen == 0);
     } finally {
       over = true;
       clients.forEach(BalsaClient::close);

@@ -27,6 +27,7 @@ import dev.balsa.client.discovery.Discovery;
 import dev.balsa.client.discovery.Registration;
 import dev.balsa.client.discovery.ServiceEndpoint;
 import dev.balsa.client.recipes.LeaderWork;
+import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -81,9 +82,8 @@ class LockGuaranteesTest extends OnEachServer {
   }
 
   private void awaitKeys(String prefix, int count) {
-    while (client.kv().get(Get.prefix(prefix).countOnly()).await().count() != count) {
-      Thread.onSpinWait();
-    }
+    Eventually.equal(
+        (long) count, () -> client.kv().get(Get.prefix(prefix).countOnly()).await().count());
   }
 
   private long revision() {

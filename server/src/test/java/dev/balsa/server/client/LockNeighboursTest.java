@@ -17,6 +17,7 @@ import dev.balsa.client.NamedLock;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Txn;
+import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -66,9 +67,8 @@ class LockNeighboursTest extends OnEachServer {
   }
 
   private void awaitKeys(int count) {
-    while (client.kv().get(Get.prefix("orders/").countOnly()).await().count() != count) {
-      Thread.onSpinWait();
-    }
+    Eventually.equal(
+        (long) count, () -> client.kv().get(Get.prefix("orders/").countOnly()).await().count());
   }
 
   /** Takes each kind of lock when it is free, and when a writer holds it. */

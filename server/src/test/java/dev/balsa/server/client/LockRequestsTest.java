@@ -20,6 +20,7 @@ import dev.balsa.client.Reply;
 import dev.balsa.client.SharedCounter;
 import dev.balsa.client.Txn;
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.time.Duration;
@@ -69,9 +70,8 @@ class LockRequestsTest extends OnEachServer {
   }
 
   private void awaitKeys(int count) {
-    while (client.kv().get(Get.prefix("job/").countOnly()).await().count() != count) {
-      Thread.onSpinWait();
-    }
+    Eventually.equal(
+        (long) count, () -> client.kv().get(Get.prefix("job/").countOnly()).await().count());
   }
 
   private <T> Reply<T> queued(Reply<T> acquisition, int length) {
@@ -140,9 +140,13 @@ class LockRequestsTest extends OnEachServer {
     Reply<HeldLock> second = queued(other.locks().read("job").acquire(TTL), 3);
     Reply<HeldLock> nextWriter = queued(other.locks().write("job").acquire(TTL), 4);
     Reply<HeldLock> late = queued(other.locks().read("job").acquire(TTL), 5);
-    for (int reads = 0; reads < 3; Thread.onSpinWait()) { // each reader asks which keys are readers
-      reads += Collections.frequency(tap.drain(), "Range");
-    }
+    List<String> sent = new ArrayList<>();
+    Eventually.until(
+        "each reader asks which keys are readers",
+        () -> {
+          sent.addAll(tap.drain());
+          return Collections.frequency(sent, "Range") >= 3;
+        });
     writer.unlock().await();
     first.await();
     second.await();

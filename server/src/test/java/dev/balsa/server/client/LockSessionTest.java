@@ -20,6 +20,7 @@ import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
 import io.grpc.Status;
 import java.time.Duration;
@@ -99,9 +100,7 @@ class LockSessionTest {
     assertTrue(isTrue(kept.held()));
 
     kept.unlock();
-    while (leases().contains(first)) {
-      Thread.onSpinWait();
-    }
+    Eventually.until("the first lease ends", () -> !leases().contains(first));
   }
 
   @Test
@@ -202,9 +201,10 @@ class LockSessionTest {
       job.lock();
       assertThrows(NotAllowedException.class, ada.locks().reentrant("theirs", TTL)::lock);
       var next = ada.locks().acquire("job", TTL);
-      while (ada.kv().get(Get.prefix("job/").countOnly()).await().count() < 2) {
-        Thread.onSpinWait();
-      }
+      Eventually.value(
+          "two keys",
+          () -> ada.kv().get(Get.prefix("job/").countOnly()).await().count(),
+          seen -> seen >= 2);
       assertFalse(next.isDone());
       long fence = job.fence();
       job.unlock();
@@ -259,9 +259,8 @@ class LockSessionTest {
   }
 
   private void awaitKeys(int count) {
-    while (other.kv().get(Get.prefix("job/").countOnly()).await().count() != count) {
-      Thread.onSpinWait();
-    }
+    Eventually.equal(
+        (long) count, () -> other.kv().get(Get.prefix("job/").countOnly()).await().count());
   }
 
   @Test
@@ -282,9 +281,7 @@ class LockSessionTest {
     assertEquals(2, leases().size());
     client.close();
     held.lost().await();
-    while (leases().size() > 1) {
-      Thread.onSpinWait();
-    }
+    Eventually.value("one lease", () -> leases().size(), seen -> seen <= 1);
     assertTrue(isTrue(held.held()));
   }
 }

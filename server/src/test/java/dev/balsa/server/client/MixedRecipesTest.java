@@ -9,6 +9,7 @@ import dev.balsa.client.recipes.JobStatus;
 import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.embedded.LastingLoader;
+import dev.balsa.programs.Eventually;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -165,9 +166,7 @@ class MixedRecipesTest extends OnEachServer {
                     && job.state() == JobStatus.State.PAUSED);
     assertEquals(0, paused.olderInstances());
     Instant later = Instant.now().plusMillis(3L * OlderInstance.PERIOD_MILLIS);
-    while (!Instant.now().isAfter(later)) {
-      Thread.onSpinWait();
-    }
+    Eventually.until("three periods pass", () -> Instant.now().isAfter(later));
     assertEquals(paused.lastSuccess(), awaitStatus(job -> true).lastSuccess());
 
     Jobs.of(client).resume("job");
@@ -189,9 +188,8 @@ class MixedRecipesTest extends OnEachServer {
 
     old.close();
     Instant due = awaitStatus(job -> job.olderInstances() == 0).due().orElseThrow();
-    while (!Instant.now().isAfter(due)) { // before that, it would be an extra run
-      Thread.onSpinWait();
-    }
+    // Before that, it would be an extra run.
+    Eventually.until("the job is due", () -> Instant.now().isAfter(due));
     Jobs.of(client).runNow("job");
     JobStatus paused = awaitStatus(job -> job.lastSuccess().isPresent());
     assertEquals(JobStatus.State.PAUSED, paused.state());

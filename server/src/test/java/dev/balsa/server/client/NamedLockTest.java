@@ -20,6 +20,7 @@ import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.Txn;
 import dev.balsa.client.recipes.LeaderWork;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -54,9 +55,8 @@ class NamedLockTest {
   /** So many stand in line: of two who come at once either may be the first. */
   private static void inLine(BalsaClient client, String name, long places) {
     Get line = Get.range(KeyRange.prefix(name + "/")).countOnly();
-    while (client.kv().get(line).await().count() < places) {
-      Thread.onSpinWait();
-    }
+    Eventually.value(
+        "the queue grows", () -> client.kv().get(line).await().count(), seen -> seen >= places);
   }
 
   private static void isWaiting(Reply<?> reply) {

@@ -91,7 +91,7 @@ class PartitionGroupTest extends OnEachServer {
 
   @Test
   void aJoinOrLeaveMovesOnlyTheShareOfThatInstance() throws Exception {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("fuzz.seed", System.nanoTime());
     System.out.println("seed " + seed);
     Random random = new Random(seed);
     int partitions = 1 + random.nextInt(random.nextBoolean() ? 6 : 200);

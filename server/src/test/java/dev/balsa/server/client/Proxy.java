@@ -162,8 +162,10 @@ public final class Proxy implements AutoCloseable {
       OutputStream out = to.getOutputStream();
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         while (holds || System.nanoTime() - opensAtNanos < 0) {
+          // Holds the bytes back, for as long as the test wants.
           LockSupport.parkNanos(POLL_NANOS);
         }
+        // Limits the bandwidth.
         LockSupport.parkNanos(read * (requests ? nanosPerRequestByte : nanosPerResponseByte));
         if (!(requests ? swallowsRequests : dropsResponses) && !forgotten.contains(from)) {
           out.write(buffer, 0, read);

@@ -12,6 +12,7 @@ import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.recipes.KeyRangeCache;
 import dev.balsa.client.recipes.Stm;
+import dev.balsa.programs.Eventually;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -165,9 +166,7 @@ class RecipesTest extends OnEachServer {
             assertTrue(assertDoesNotThrow(() -> received.await(20, TimeUnit.SECONDS)));
           });
       long last = client.kv().put("c/a", "1").await().revision();
-      while (cache.revision() < last) {
-        Thread.onSpinWait();
-      }
+      Eventually.value("the cache catches up", cache::revision, seen -> seen >= last);
       var arrived = cache.awaitRevision(last).toCompletableFuture();
       assertFalse(arrived.isDone());
       received.countDown();

@@ -23,6 +23,7 @@ import dev.balsa.client.recipes.KeyRangeCache;
 import dev.balsa.client.recipes.ScheduledJob;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -379,7 +380,7 @@ class RestoredClusterTest {
     EmbeddedBalsa balsa = closeLater(EmbeddedBalsa.builder().members(3).breakable().start());
     List<EmbeddedMember> followers = new ArrayList<>(balsa.members());
     balsa.client().kv().put("config/limit", "old").await();
-    followers.remove(balsa.leader().orElseThrow());
+    followers.remove(Eventually.present("a leader", balsa::leader));
     BalsaClient client = closeLater(clientOf(followers.get(0)).requireLeader(false).build());
     Recorder seen = Recorder.of(client, Watch.prefix("config/"));
     balsa.faults().isolate(followers.get(1));

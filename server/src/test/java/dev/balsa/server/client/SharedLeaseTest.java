@@ -14,6 +14,7 @@ import dev.balsa.client.NamedLock;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Txn;
+import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -31,10 +32,11 @@ class SharedLeaseTest extends OnEachServer {
 
   /** Waits until an acquisition has joined a queue of this length, or has wrongly succeeded. */
   private void assertWaits(Reply<?> acquisition, String queue, int length) {
-    while (!acquisition.isDone()
-        && client.kv().get(Get.prefix(queue + "/").countOnly()).await().count() < length) {
-      Thread.onSpinWait();
-    }
+    Eventually.until(
+        length + " keys in the queue",
+        () ->
+            acquisition.isDone()
+                || client.kv().get(Get.prefix(queue + "/").countOnly()).await().count() >= length);
     assertFalse(acquisition.isDone());
   }
 

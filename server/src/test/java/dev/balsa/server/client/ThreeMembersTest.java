@@ -13,6 +13,7 @@ import dev.balsa.client.Watch;
 import dev.balsa.client.Watcher;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -58,10 +59,7 @@ class ThreeMembersTest {
   }
 
   private EmbeddedMember awaitLeader() {
-    while (balsa.leader().isEmpty()) {
-      client.kv().get("leader").await();
-    }
-    return balsa.leader().orElseGet(this::awaitLeader);
+    return Eventually.present("a leader", balsa::leader);
   }
 
   /** Puts, and says whether it is certain that it happened. */
@@ -98,10 +96,10 @@ class ThreeMembersTest {
     long last = client.kv().put("w/end", "").await().revision();
     Recorder history = new Recorder();
     client.watches().listen(Watch.prefix("w/").fromRevision(from), history);
-    while (history.revisions().isEmpty()
-        || history.revisions().get(history.revisions().size() - 1) < last) {
-      client.kv().get("w/end").await();
-    }
+    Eventually.value(
+        "revision " + last,
+        history::revisions,
+        all -> !all.isEmpty() && all.get(all.size() - 1) >= last);
     assertTrue(history.changes().size() > acknowledged, "acknowledged " + acknowledged);
     assertEquals(history.changes(), seen.awaitChanges(history.changes().size()));
     assertEquals(history.revisions(), seen.revisions());
@@ -121,11 +119,7 @@ class ThreeMembersTest {
             .commit(Txn.when(lock.held()).then(Put.of("state", "mine")).idempotent())
             .await()
             .succeeded());
-    Duration before = lease.remaining();
-    while (lease.remaining().compareTo(before) <= 0 && lease.isAlive()) {
-      before = lease.remaining();
-      client.kv().get("state").await();
-    }
+    Renewals.awaitNext(lease);
     assertTrue(lease.isAlive());
     leader.start();
     lock.close();
@@ -179,11 +173,8 @@ class ThreeMembersTest {
             .requestTimeout(TIMEOUT)
             .syncMembers(Duration.ofMillis(50))
             .build()) {
-      long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-      while (other.endpoints().size() < balsa.members().size()) {
-        assertTrue(System.nanoTime() < endNanos, () -> "still " + other.endpoints());
-        other.kv().get("moment").await();
-      }
+      Eventually.value(
+          "all endpoints", other::endpoints, known -> known.size() >= balsa.members().size());
     }
   }
 

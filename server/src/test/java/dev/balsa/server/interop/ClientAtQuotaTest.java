@@ -14,6 +14,7 @@ import dev.balsa.client.Leadership;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Reply;
 import dev.balsa.client.RetryLaterException;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.time.Duration;
@@ -92,9 +93,8 @@ class ClientAtQuotaTest {
       }
       assertTrue(won < WRITES);
       held.close();
-      while (client.kv().get(Get.prefix("").countOnly()).await().count() != won) {
-        Thread.onSpinWait();
-      }
+      Eventually.equal(
+          (long) won, () -> client.kv().get(Get.prefix("").countOnly()).await().count());
     }
   }
 }

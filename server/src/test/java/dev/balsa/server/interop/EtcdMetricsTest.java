@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Watch;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.server.api.transport.HttpCalls;
@@ -61,9 +62,12 @@ class EtcdMetricsTest {
       HttpCalls.post("http://" + balsa.endpoint() + "/v3/maintenance/snapshot", "{}", "");
       // Some figures follow their cause a little later. The tests below name those that never do.
       long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-      do {
-        page = Exposition.parse(get(balsa, "text/plain").body());
-      } while (!hasCountedEverything() && System.nanoTime() - deadline < 0);
+      Eventually.until(
+          "all figures",
+          () -> {
+            page = Exposition.parse(get(balsa, "text/plain").body());
+            return hasCountedEverything() || System.nanoTime() - deadline >= 0;
+          });
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.server.interop;
 
+import dev.balsa.programs.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -113,14 +114,9 @@ final class GatewayScript {
   }
 
   private void awaitKeys(String count, String range) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!http.send(request("POST", "/v3/kv/range", range), BodyHandlers.ofString())
-        .body()
-        .contains(count)) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("never " + count + " in " + range);
-      }
-    }
+    Eventually.contains(
+        count,
+        () -> http.send(request("POST", "/v3/kv/range", range), BodyHandlers.ofString()).body());
   }
 
   /**

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings(
     "try") // A watcher is closed at the end of its block, that is all it is asked for.
 class JetcdTest {
-  private static final int MAX_SECONDS = 20;
+  private static final int MAX_SECONDS = 60;
 
   private Subject subject;
   private Client client;

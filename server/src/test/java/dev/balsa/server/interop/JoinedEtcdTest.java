@@ -9,6 +9,7 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Put;
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.server.client.Proxy;
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -182,15 +182,16 @@ class JoinedEtcdTest {
     String listed =
         run("member", "list").lines().filter(line -> line.contains("balsa")).findFirst().get();
     String id = listed.split(",", -1)[0];
-    Etcdctl.Output promoted = etcdctl.run("member", "promote", id);
-    while (promoted.exit() != 0 && promoted.err().contains("in sync with leader")) {
-      promoted = etcdctl.run("member", "promote", id);
-    }
+    Etcdctl.Output promoted =
+        Eventually.value(
+            "the learner catches up",
+            () -> etcdctl.run("member", "promote", id),
+            output -> output.exit() == 0 || !output.err().contains("in sync with leader"));
     assertEquals(0, promoted.exit(), promoted.err());
     Etcdctl through = new Etcdctl(balsa.endpoint());
-    while (through.run("get", "k").err().contains("not supported for learner")) {
-      // it has not applied its promotion yet
-    }
+    Eventually.until(
+        "it applies its promotion",
+        () -> !through.run("get", "k").err().contains("not supported for learner"));
     return id;
   }
 
@@ -239,16 +240,15 @@ class JoinedEtcdTest {
       run("move-leader", balsaId);
       long lease = there.leases().grantUnattended(Duration.ofSeconds(20)).await();
       there.kv().put(Put.of("token", "").withLease(lease)).await();
-      while (there.leases().info(lease).await().remainingSeconds() > 13) {
-        LockSupport.parkNanos(HEARTBEAT.toNanos());
-      }
+      Eventually.value(
+          "seven seconds of the lease pass",
+          () -> there.leases().info(lease).await().remainingSeconds(),
+          seen -> seen <= 13);
       assertEquals(0, new Etcdctl(balsa.endpoint()).run("move-leader", etcdId).exit());
       long renewedNanos = System.nanoTime();
       assertTrue(run("lease", "keep-alive", "--once", Long.toHexString(lease)).contains("TTL(20)"));
       run("move-leader", balsaId);
-      while (there.kv().get("token").await().isPresent()) {
-        LockSupport.parkNanos(HEARTBEAT.toNanos());
-      }
+      Eventually.until("the lease expires", () -> there.kv().get("token").await().isEmpty());
       assertTrue(System.nanoTime() - renewedNanos >= Duration.ofSeconds(20).toNanos());
       assertAlike(balsa, etcd);
     }
@@ -303,9 +303,8 @@ class JoinedEtcdTest {
       assertTrue(WireClient.await(there.send(PUT)).isOk());
       toEtcd.dropResponses();
       CompletableFuture<Reply> unseen = there.send(PUT);
-      while (metrics(balsa).contains("etcd_server_has_leader 1")) {
-        // Until the etcd stands for election, without the last entry.
-      }
+      // Until the etcd stands for election, without the last entry.
+      Eventually.until("no leader", () -> !metrics(balsa).contains("etcd_server_has_leader 1"));
       toEtcd.restore();
       toEtcd.drop();
       Reply later = WireClient.await(there.send(PUT));
@@ -329,10 +328,11 @@ class JoinedEtcdTest {
   }
 
   private static String invite(Etcdctl through, String... add) {
-    Etcdctl.Output added = through.run(add);
-    while (added.exit() != 0 && added.err().contains("unhealthy")) {
-      added = through.run(add);
-    }
+    Etcdctl.Output added =
+        Eventually.value(
+            "a healthy cluster",
+            () -> through.run(add),
+            output -> output.exit() == 0 || !output.err().contains("unhealthy"));
     assertEquals(0, added.exit(), added.err());
     return added.out();
   }

@@ -3,6 +3,7 @@ package dev.balsa.server.interop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.server.config.BalsaConfig;
@@ -97,12 +98,14 @@ class JoinedOverTlsTest {
                 .map(line -> line.split(",", -1)[0])
                 .findFirst()
                 .get();
-        while (there.run("member", "promote", id).exit() != 0) {
-          // it has not caught up yet
-        }
-        while (there.run("move-leader", id).exit() != 0) {
-          // it has not heard of its promotion yet
-        }
+        Eventually.value(
+            "it catches up",
+            () -> there.run("member", "promote", id),
+            output -> output.exit() == 0);
+        Eventually.value(
+            "it hears of its promotion",
+            () -> there.run("move-leader", id),
+            output -> output.exit() == 0);
         assertEquals("OK\n", run(there, "put", "k", "by way of the etcd that follows"));
         Etcdctl here = new Etcdctl(balsa.endpoint());
         assertEquals("k\nby way of the etcd that follows\n", run(here, "get", "k"));

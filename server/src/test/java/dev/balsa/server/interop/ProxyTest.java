@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Program;
@@ -20,8 +21,6 @@ import org.junit.jupiter.api.Test;
 /** etcd's gateway and gRPC proxy work in front of Balsa. */
 @Needs({Program.ETCD, Program.ETCDCTL})
 class ProxyTest {
-
-  private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
   private Subject balsa;
   private Process proxy;
@@ -51,10 +50,8 @@ class ProxyTest {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
-    long end = System.nanoTime() + TIMEOUT_NANOS;
-    while (!isOpen(port)) {
-      assertTrue(proxy.isAlive() && System.nanoTime() - end < 0, "the proxy does not listen");
-    }
+    Eventually.until("the proxy listens", () -> !proxy.isAlive() || isOpen(port));
+    assertTrue(proxy.isAlive(), "the proxy has ended");
     ctl = new Etcdctl("127.0.0.1:" + port);
   }
 

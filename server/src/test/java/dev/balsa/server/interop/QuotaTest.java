@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.util.Random;
@@ -105,10 +106,7 @@ class QuotaTest {
       assertTrue(fails(balsa, "put", "small", "1").contains(FULL));
       assertTrue(number(balsa, "dbSizeInUse") > (puts - 2L) * VALUE_BYTES, "all is in use");
       ok(balsa, "compaction", Long.toString(number(balsa, "revision")));
-      int attempts = 0;
-      while (!puts(balsa, "small", "1")) {
-        assertTrue(++attempts < 1_000, "the alarm stays");
-      }
+      Eventually.until("the alarm ends", () -> puts(balsa, "small", "1"));
       assertTrue(number(balsa, "dbSize") < 4 * VALUE_BYTES, "the space is back");
       assertEquals("", ok(balsa, "alarm", "list"));
     }

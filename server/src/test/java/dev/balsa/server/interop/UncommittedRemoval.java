@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import dev.balsa.api.HashKVRequest;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.programs.Eventually;
 import java.time.Duration;
 
 /**
@@ -39,11 +40,10 @@ final class UncommittedRemoval {
   /** Asks both again until they agree, for as long as a commit may take; null, or what differs. */
   static String waitFor(Comparison comparison) {
     long start = System.nanoTime();
-    String difference;
-    do {
-      difference = comparison.again();
-    } while (difference != null && System.nanoTime() - start < MAX_WAIT.toNanos());
-    return difference;
+    return Eventually.value(
+        "agreement",
+        comparison::again,
+        difference -> difference == null || System.nanoTime() - start >= MAX_WAIT.toNanos());
   }
 
   /** The same request to both servers once more; null, or what differs. */

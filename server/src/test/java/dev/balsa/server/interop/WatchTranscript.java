@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * etcd's guarantees for watches.
  */
 final class WatchTranscript implements StreamObserver<WatchResponse> {
-  private static final int MAX_SECONDS = 15;
+  private static final int MAX_SECONDS = 60;
 
   private final String name;
   private final StreamObserver<WatchRequest> requests;

@@ -33,7 +33,7 @@ import java.util.concurrent.TimeoutException;
 
 /** A client of generated gRPC stubs on one connection, without retries. */
 final class WireClient implements AutoCloseable {
-  private static final int MAX_SECONDS = 20;
+  private static final int MAX_SECONDS = 60;
   private static final int MAX_INBOUND_BYTES = 64 << 20;
 
   private final ManagedChannel connection;

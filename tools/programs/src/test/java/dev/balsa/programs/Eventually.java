@@ -2,6 +2,7 @@ package dev.balsa.programs;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -14,7 +15,7 @@ import java.util.function.Predicate;
  * <pre>{@code
  * Eventually.until("the lock is lost", () -> !lock.isHeld());
  * Eventually.equal(3, () -> members().size());
- * String page = Eventually.value("a leader", this::status, text -> text.contains("leader"));
+ * List<String> lines = Eventually.value("two lines", log::lines, all -> all.size() >= 2);
  * Eventually.passes(() -> assertEquals(List.of("a"), keys()));
  * }</pre>
  *
@@ -44,6 +45,16 @@ public final class Eventually {
     value(String.valueOf(expected), probe, seen -> Objects.equals(expected, seen));
   }
 
+  /** Returns the probe's first text that has these words. */
+  public static String contains(String words, Callable<String> probe) {
+    return value(words, probe, text -> text.contains(words));
+  }
+
+  /** Returns the first value that the probe finds. */
+  public static <T> T present(String what, Callable<Optional<T>> probe) {
+    return value(what, probe, Optional::isPresent).orElseThrow();
+  }
+
   /** Returns the probe's first value that is accepted. */
   public static <T> T value(String what, Callable<T> probe, Predicate<? super T> accepted) {
     return value(what, DEADLINE, probe, accepted);
@@ -66,8 +77,9 @@ public final class Eventually {
         String message = "waited " + seconds + " s for: " + what + "; last saw: " + seen;
         throw new AssertionError(message, seen instanceof Attempt<?> last ? last.failure() : null);
       }
-      // A pause lengthens the wait by a tenth at most.
-      long pause = Math.max(SHORTEST_PAUSE_NANOS, (System.nanoTime() - start) / 10);
+      long probeNanos = System.nanoTime() - start - waited;
+      long pause = Math.max(SHORTEST_PAUSE_NANOS, Math.max(probeNanos, waited / 10));
+      // Grows with the wait, and with the cost of the probe.
       LockSupport.parkNanos(Math.min(pause, LONGEST_PAUSE_NANOS));
     }
   }

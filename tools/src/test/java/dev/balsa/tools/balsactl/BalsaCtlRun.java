@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine;
 
 /** Runs and describes balsactl for tests of all tools. */
@@ -35,6 +34,6 @@ public final class BalsaCtlRun {
   }
 
   private static Terminal terminal(InputStream in, OutputStream out, OutputStream err) {
-    return new Terminal(in, out, err, Map.of(), false, null);
+    return new Terminal(in, out, err, Ctl.TIMEOUTS, false, null);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.tools.balsactl.Ctl.Running;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -47,16 +47,8 @@ class BalsaCtlTest {
     return output.out();
   }
 
-  private static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - end < 0, "waited in vain for " + what);
-      Thread.onSpinWait();
-    }
-  }
-
   private static void awaitPrinted(Running running, String text) {
-    await(text, () -> running.printed().contains(text) || running.exit().isDone());
+    Eventually.until(text, () -> running.printed().contains(text) || running.exit().isDone());
     assertTrue(running.printed().contains(text), running.toString() + running.printed());
   }
 
@@ -125,7 +117,7 @@ class BalsaCtlTest {
     Path file = directory.resolve("changes");
     String script = "echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY $ETCD_WATCH_VALUE > " + file;
     Running watch = ctl.start(Map.of(), "", "watch", "run", "--rev=1", "--", "sh", "-c", script);
-    await("the command", () -> Files.exists(file) && length(file) > 0);
+    Eventually.until("the command", () -> Files.exists(file) && length(file) > 0);
     assertEquals(0, watch.interrupt().exit());
     assertEquals("\"PUT\" \"run\" \"a b\"\n", Files.readString(file));
   }
@@ -158,7 +150,7 @@ class BalsaCtlTest {
             "-c",
             script,
             seen.toString());
-    await("both changes", () -> watch.exit().isDone() || seen.toFile().length() == 8);
+    Eventually.until("both changes", () -> watch.exit().isDone() || seen.toFile().length() == 8);
     Output output = watch.interrupt();
     assertEquals(List.of("\"1\"", "\"2\""), Files.readAllLines(seen));
     assertEquals(0, output.exit());
@@ -222,7 +214,7 @@ class BalsaCtlTest {
     awaitPrinted(holder, "door/");
     Running next = ctl.start(Map.of(), "", "lock", "door", "--", "sh", "-c", "exit 7");
     String queue = "get";
-    await(
+    Eventually.until(
         "the second in the queue",
         () -> ok(queue, "door/", "--prefix").split("door/", -1).length > 2);
     assertEquals(0, holder.interrupt().exit());
@@ -237,7 +229,7 @@ class BalsaCtlTest {
     String job = "touch \"$0\"; while [ -e \"$0\" ]; do sleep 0.05; done; exit 7";
     Running holder =
         ctl.start(Map.of(), "", "lock", "job", "--", "sh", "-c", job, running.toString());
-    await("the command runs", () -> Files.exists(running));
+    Eventually.until("the command runs", () -> Files.exists(running));
     holder.terminal().interrupted().complete(null);
     assertTrue(ok("get", "job/", "--prefix").startsWith("job/"));
     Files.delete(running);
@@ -250,13 +242,14 @@ class BalsaCtlTest {
     Running holder = ctl.start(Map.of(), "", "lock", "gate");
     awaitPrinted(holder, "gate/");
     Running next = ctl.start(Map.of(), "", "lock", "--ttl=600", "gate");
-    await(
+    Eventually.until(
         "the second in the queue",
         () -> ok("get", "gate/", "--prefix").split("gate/", -1).length > 2);
     Output stopped = next.interrupt();
     assertEquals(1, stopped.exit());
     assertTrue(stopped.err().startsWith("Error: context canceled"), stopped.err());
-    await("one in the queue", () -> ok("get", "gate/", "--prefix").split("gate/", -1).length == 2);
+    Eventually.until(
+        "one in the queue", () -> ok("get", "gate/", "--prefix").split("gate/", -1).length == 2);
     assertEquals(0, holder.interrupt().exit());
   }
 
@@ -273,11 +266,11 @@ class BalsaCtlTest {
 
   @Test
   void aLeaseIsKeptAliveUntilItIsGone() {
-    String id = ok("lease", "grant", "3").split(" ", -1)[1];
+    String id = ok("lease", "grant", "9").split(" ", -1)[1];
     assertEquals(
-        "lease " + id + " keepalived with TTL(3)\n", ok("lease", "keep-alive", "--once", id));
+        "lease " + id + " keepalived with TTL(9)\n", ok("lease", "keep-alive", "--once", id));
     Running keeper = ctl.start(Map.of(), "", "lease", "keep-alive", id);
-    awaitPrinted(keeper, "keepalived with TTL(3)");
+    awaitPrinted(keeper, "keepalived with TTL(9)");
     ok("lease", "revoke", id);
     Output end = keeper.end();
     assertEquals(0, end.exit());

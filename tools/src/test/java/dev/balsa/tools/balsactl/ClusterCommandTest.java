@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.platform.env.Build;
 import java.net.URI;
@@ -16,8 +17,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,13 +30,7 @@ class ClusterCommandTest {
   }
 
   private static String awaitStatus(Ctl ctl, String words) {
-    String status = ctl.balsactl("", "cluster", "status").out();
-    for (int i = 0; i < 1_200 && !status.contains(words); i++) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-      status = ctl.balsactl("", "cluster", "status").out();
-    }
-    assertContains(words, status);
-    return status;
+    return Eventually.contains(words, () -> ctl.balsactl("", "cluster", "status").out());
   }
 
   private static String refused(Ctl ctl, String... arguments) {

@@ -9,6 +9,7 @@ import java.time.Clock;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs balsactl in this JVM, or etcdctl, against a server. */
 record Ctl(String endpoint, Clock clock) {
+
+  /** Limits that a busy machine does not reach, unlike the defaults. A flag replaces them. */
+  static final Map<String, String> TIMEOUTS =
+      Map.of("ETCDCTL_DIAL_TIMEOUT", "45s", "ETCDCTL_COMMAND_TIMEOUT", "45s");
 
   Ctl(String endpoint) {
     this(endpoint, Clock.system(ZoneId.systemDefault()));
@@ -33,7 +38,9 @@ record Ctl(String endpoint, Clock clock) {
   Running start(Map<String, String> environment, String input, String... arguments) {
     List<String> words = new ArrayList<>(List.of("--endpoints=" + endpoint));
     words.addAll(List.of(arguments));
-    return startExactly(environment, input, words);
+    Map<String, String> variables = new HashMap<>(TIMEOUTS);
+    variables.putAll(environment);
+    return startExactly(variables, input, words);
   }
 
   /** Starts a command whose words or variables name the server themselves. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Program;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -190,13 +190,14 @@ class GeneratedLinesTest {
     Ctl.Running running = etcd.startBalsactl(line);
     String awaited = stopped == null ? null : ListedDifferences.comparable(line, stopped.out());
     long end = System.nanoTime() + LIMIT.toNanos();
-    while (!running.exit().isDone() && System.nanoTime() - end < 0) {
-      if (running.terminal().interrupted().getNumberOfDependents() > 0
-          && ListedDifferences.comparable(line, etcd.general(running.printed())).equals(awaited)) {
-        break;
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
-    }
+    Eventually.until(
+        "the command ends or is due to be stopped",
+        () ->
+            running.exit().isDone()
+                || System.nanoTime() - end >= 0
+                || (running.terminal().interrupted().getNumberOfDependents() > 0
+                    && ListedDifferences.comparable(line, etcd.general(running.printed()))
+                        .equals(awaited)));
     return general(etcd, running.interrupt());
   }
 

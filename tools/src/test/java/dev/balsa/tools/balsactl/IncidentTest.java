@@ -18,6 +18,7 @@ import dev.balsa.client.Watch;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -110,13 +111,11 @@ class IncidentTest {
 
   @Test
   void attributesADeletionToAnExpiredLease() throws Exception {
-    String lease = ok("--user=root:r lease grant 5").split(" ", -1)[1];
+    String lease = ok("--user=root:r lease grant 50").split(" ", -1)[1];
     ok("--user=root:r put app/session x --lease=" + lease);
     balsa.faults().advanceClock(Duration.ofMinutes(1));
     try (BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
-      while (root.kv().get("app/session").await().isPresent()) {
-        // the leader checks for such leases twice a second
-      }
+      Eventually.until("the lease ends", () -> root.kv().get("app/session").await().isEmpty());
     }
     balsa.close();
     List<String> found = grep("\"by\":\"server\"");

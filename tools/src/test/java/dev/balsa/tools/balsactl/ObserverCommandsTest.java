@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.server.ServerCluster;
@@ -87,9 +88,7 @@ class ObserverCommandsTest extends ServerCluster {
       assertEquals("OK\n", writer.balsactl("", "put", "a", "v" + i).out());
       assertEquals("a\nv" + i + "\n", atObserver.balsactl("", "get", "a").out());
     }
-    while (!watch.printed().contains("v9")) {
-      Thread.onSpinWait();
-    }
+    Eventually.contains("v9", watch::printed);
     assertEquals(
         "before v0 v1 v2 v3 v4 v5 v6 v7 v8 v9",
         watch

@@ -9,6 +9,7 @@ import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.FileDamage;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import io.grpc.Server;
@@ -24,10 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,15 +59,6 @@ class VerifyFilesTest {
     return balsa;
   }
 
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(25));
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-    }
-  }
-
   @Test
   void theOnlyMemberShowsItsDamageAndKeepsRunning() throws Exception {
     try (EmbeddedBalsa balsa = start(1)) {
@@ -83,7 +72,9 @@ class VerifyFilesTest {
       var output = ctl.balsactl("", "verify");
       assertEquals(1, output.exit());
       assertTrue(output.err().contains(table.getFileName().toString()), output.err());
-      await(() -> ctl.balsactl("", "cluster", "status").out().contains("it is the only voter"));
+      Eventually.until(
+          "the status names the only voter",
+          () -> ctl.balsactl("", "cluster", "status").out().contains("it is the only voter"));
       assertEquals(0, ctl.balsactl("", "put", "still", "writable").exit());
     }
   }
@@ -144,7 +135,7 @@ class VerifyFilesTest {
       EmbeddedMember victim = balsa.member(0);
       FileDamage.FLIPPED_BYTE.inflict(FileDamage.largest(directory.resolve(victim.name()), ".sst"));
       assertEquals(1, new Ctl(victim.endpoint()).balsactl("", "endpoint", "hashkv").exit());
-      await(() -> !victim.isRunning());
+      Eventually.until("the member stops", () -> !victim.isRunning());
       victim.stop();
       String message = assertThrows(UncheckedIOException.class, victim::start).getMessage();
       assertTrue(message.matches(".*its store is damaged.*balsactl member rebuild.*"), message);

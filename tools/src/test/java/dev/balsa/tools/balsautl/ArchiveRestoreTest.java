@@ -18,6 +18,7 @@ import dev.balsa.client.Maintenance.Hash;
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.BackupSettings;
@@ -38,9 +39,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -97,21 +95,15 @@ class ArchiveRestoreTest extends OwnDirectory {
                 .set(BackupSettings.RECIPIENT, recipient)
                 .set(BackupSettings.COMMAND, command)
                 .build());
-    await(() -> names(backups).stream().anyMatch(name -> name.matches(".*-r\\d+\\.db(\\.age)?")));
+    Eventually.until(
+        "a backup",
+        () -> names(backups).stream().anyMatch(name -> name.matches(".*-r\\d+\\.db(\\.age)?")));
     return member;
   }
 
   private static List<String> names(Path directory) {
     String[] names = directory.toFile().list();
     return names == null ? List.of() : List.of(names);
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(5);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < end, "it does not come");
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-    }
   }
 
   @Test
@@ -367,7 +359,7 @@ class ArchiveRestoreTest extends OwnDirectory {
     }
     List<String> all = names(backups).stream().filter(name -> !name.endsWith("delivered")).toList();
     try (BalsaServer member = member("", command)) {
-      await(() -> names(away).containsAll(all));
+      Eventually.until("all files are copied", () -> names(away).containsAll(all));
       assertEquals(1, member.clientAddresses().size());
     }
     Scratch.delete(backups);
@@ -388,13 +380,16 @@ class ArchiveRestoreTest extends OwnDirectory {
   }
 
   private void awaitBackups(int count) {
-    await(() -> names(backups).stream().filter(name -> name.endsWith(".db")).count() >= count);
+    Eventually.value(
+        "enough backups",
+        () -> names(backups).stream().filter(name -> name.endsWith(".db")).count(),
+        seen -> seen >= count);
   }
 
   /** The log's timestamps have a resolution of one second. */
   private static void awaitNextSecond() {
     long second = System.currentTimeMillis() / 1_000;
-    await(() -> System.currentTimeMillis() / 1_000 != second);
+    Eventually.until("the next second", () -> System.currentTimeMillis() / 1_000 != second);
   }
 
   private void change(HeldState state, int number) {

@@ -13,6 +13,7 @@ import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.AuthSettings;
@@ -183,14 +184,20 @@ class EncryptedDataTest extends OwnDirectory {
 
   /** Waits until all data is stored as the settings ask for. */
   private static void awaitRewriting(Path keys, BalsaClient client) throws IOException {
-    while (Files.exists(keys)) {
-      String text = Files.readString(keys);
-      boolean single = text.lines().filter(line -> line.startsWith("key ")).count() == 1;
-      if (single && text.contains("plain-text refused") && !text.contains("current 000000")) {
-        return;
-      }
-      client.kv().put("any", "more").await();
-    }
+    Eventually.until(
+        "the data are rewritten",
+        () -> {
+          if (!Files.exists(keys)) {
+            return true;
+          }
+          String text = Files.readString(keys);
+          boolean single = text.lines().filter(line -> line.startsWith("key ")).count() == 1;
+          if (single && text.contains("plain-text refused") && !text.contains("current 000000")) {
+            return true;
+          }
+          client.kv().put("any", "more").await();
+          return false;
+        });
   }
 
   private static BalsaClient client(int port) {

@@ -1,10 +1,10 @@
 package dev.balsa.tools.balsautl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
@@ -52,9 +52,8 @@ class FinishMoveTest extends ServerCluster {
 
   /** Retries a command through an election. */
   private void awaitLeader(int member) {
-    while (operator.run(member, "put", "probe", "x").exit() != 0) {
-      assertFalse(Thread.interrupted(), "no leader");
-    }
+    Eventually.value(
+        "a leader", () -> operator.run(member, "put", "probe", "x"), put -> put.exit() == 0);
   }
 
   @Test
@@ -104,9 +103,7 @@ class FinishMoveTest extends ServerCluster {
     }
     operator.ok(2, "undo", "key", "--to", good.toString(), "--yes");
     assertEquals("key\ngood\n", operator.ok(4, "get", "key"));
-    while (!server(0).memberApi().cluster().clusterVersion().equals("3.7.0")) {
-      operator.ok(0, "get", "key"); // until the cluster version has risen
-    }
+    Eventually.equal("3.7.0", () -> server(0).memberApi().cluster().clusterVersion());
   }
 
   /** Followers pass renewals on to the leader, which does not switch at the same moment. */
@@ -196,9 +193,12 @@ class FinishMoveTest extends ServerCluster {
     founders = 1;
     startEtcds();
     startBalsa(0, "--balsa-backup-dir=" + backups, "--balsa-backup-lag=1s");
-    while (UtlRun.of("snapshot verify --backup-dir", backups).exit() != 0) {
-      operator.ok(0, "put", "other", "until there is a backup");
-    }
+    Eventually.until(
+        "a backup",
+        () -> {
+          operator.ok(0, "put", "other", "until there is a backup");
+          return UtlRun.of("snapshot verify --backup-dir", backups).exit() == 0;
+        });
     Instant unfinished = writeIntoNextSecond(0, "other");
     operator.ok(0, "finish-move", "--yes");
     operator.ok(0, "put", "key", "good");

@@ -2,15 +2,13 @@ package dev.balsa.tools.balsautl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.server.ServerCluster;
 import dev.balsa.tools.balsactl.Operator;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,12 +22,7 @@ class MovedClusterManagesItselfTest extends ServerCluster {
   private final Operator operator = new Operator(this);
 
   private void awaitStatus(int member, String words) {
-    String status = operator.ok(member, "cluster", "status");
-    for (int i = 0; i < 600 && !status.contains(words); i++) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-      status = operator.ok(member, "cluster", "status");
-    }
-    assertTrue(status.contains(words), status);
+    Eventually.contains(words, () -> operator.ok(member, "cluster", "status"));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.state.apply.ClusterFormat;
 import java.io.IOException;
@@ -11,8 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,9 +26,7 @@ class NewerDataTest extends OwnDirectory {
     Path data = directory.resolve("data");
     Path mark = data.resolve("member/wal/cluster-format-" + ClusterFormat.LATEST);
     try (BalsaServer server = BalsaServer.start(Balsa.config(data).build())) {
-      while (!Files.exists(mark)) {
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-      }
+      Eventually.until("the format is marked", () -> Files.exists(mark));
     }
     Files.move(mark, mark.resolveSibling("cluster-format-" + (ClusterFormat.LATEST + 1)));
     List<String> before = describe(data);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
@@ -30,12 +31,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -74,14 +72,6 @@ class ObjectStorageTest extends OwnDirectory {
     return store.list().stream().flatMap(name -> BackupName.parse(name).stream()).toList();
   }
 
-  private static void await(Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() < end, "timed out");
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-    }
-  }
-
   private static void write(BackupStore store, String name, byte[] content) throws IOException {
     try (BackupStore.Upload upload = store.create(name, "unused")) {
       upload.out().write(content);
@@ -102,10 +92,13 @@ class ObjectStorageTest extends OwnDirectory {
         BalsaClient client = BalsaClient.connect(server.endpoint())) {
       write(store, "not-ours.txt", new byte[1]);
       client.kv().put("greeting", "hello").await();
-      await(() -> !backups(store).isEmpty());
+      Eventually.until("a backup", () -> !backups(store).isEmpty());
       List<String> early = store.list();
       client.kv().put("greeting", "again").await();
-      await(() -> store.list().stream().filter(early::contains).count() == 1);
+      Eventually.value(
+          "early files are removed",
+          () -> store.list().stream().filter(early::contains).count(),
+          seen -> seen == 1);
       assertTrue(store.list().contains("not-ours.txt"));
     }
     try (BalsaServer server = BalsaServer.start(member(url).build());
@@ -113,7 +106,8 @@ class ObjectStorageTest extends OwnDirectory {
         BackupStore store = open(url)) {
       client.kv().put("greeting", "only in the log").await();
       long index = server.memberApi().cluster().status().appliedIndex();
-      await(
+      Eventually.until(
+          "the log is archived",
           () ->
               store.list().stream()
                   .flatMap(name -> LogSegmentName.parse(name).stream())
@@ -209,7 +203,7 @@ class ObjectStorageTest extends OwnDirectory {
       try (BalsaServer server =
               BalsaServer.start(member(S3Server.url("silent", proxy.port())).build());
           BalsaClient client = BalsaClient.connect(server.endpoint())) {
-        await(() -> hanging.get() >= 2); // both agents
+        Eventually.value("both agents hang", hanging::get, seen -> seen >= 2);
         assertEquals(2, client.kv().put("greeting", "hello").await().revision());
       }
       assertTrue(hanging.get() < 10, "the stop waited for all retries");
@@ -232,13 +226,13 @@ class ObjectStorageTest extends OwnDirectory {
               .build();
       try (BalsaServer server = BalsaServer.start(config);
           BalsaClient client = BalsaClient.connect(server.endpoint())) {
-        await(asked::get);
+        Eventually.until("a request", asked::get);
         client.kv().put("greeting", "hello").await();
         assertEquals(
             "balsautl: cannot list s3://late/some prefix: the bucket late does not exist; create it",
             UtlRun.refused("snapshot list --backup-dir", S3Server.url("late", s3.port())));
         try (BackupStore store = open(s3.newBucket("late"))) {
-          await(() -> !backups(store).isEmpty());
+          Eventually.until("a backup", () -> !backups(store).isEmpty());
         }
       }
     }

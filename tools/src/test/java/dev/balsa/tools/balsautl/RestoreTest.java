@@ -417,6 +417,7 @@ class RestoreTest extends OwnDirectory {
       if (files != null && files.length > 4 * round) {
         return;
       }
+      // The kill races with the restore, so the pauses must not grow.
       LockSupport.parkNanos(1_000_000);
     }
   }

@@ -5,21 +5,21 @@ import static dev.balsa.tools.deploy.Manifest.text;
 import static dev.balsa.tools.deploy.Manifest.value;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.WRITE;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.OutputLines;
 import dev.balsa.tools.manual.Tutorial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs pod templates as processes, on a bridge in a network namespace of its own. Each pod has a
@@ -173,12 +173,17 @@ final class Node implements AutoCloseable {
    */
   void await(Pod pod, String probe) throws IOException, InterruptedException {
     int attempts = (Integer) value(pod.container(), "startupProbe.failureThreshold");
-    long deadline = System.nanoTime() + SECONDS.toNanos(10L * attempts);
-    while (!passes(pod, probe)) {
-      assertTrue(
-          pod.process().isAlive() && System.nanoTime() - deadline < 0,
-          () -> probe + " of " + pod.name() + " fails\n" + logs());
-      LockSupport.parkNanos(MILLISECONDS.toNanos(500));
+    try {
+      Eventually.value(
+          probe,
+          Duration.ofSeconds(10L * attempts),
+          () -> {
+            assertTrue(pod.process().isAlive(), "the pod has ended");
+            return passes(pod, probe);
+          },
+          passed -> passed);
+    } catch (AssertionError e) {
+      throw new AssertionError(probe + " of " + pod.name() + " fails\n" + logs(), e);
     }
   }
 

@@ -1,13 +1,12 @@
 package dev.balsa.tools.manual;
 
-import static dev.balsa.tools.manual.Machine.TIMEOUT_SECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Scratch;
 import dev.balsa.tools.balsactl.BalsaCtlRun;
 import dev.balsa.tools.balsautl.BalsaUtl;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -86,16 +86,14 @@ final class Site implements AutoCloseable {
   /** Until a new etcd knows its cluster's version, Balsa does not take over its data. */
   private void awaitClusterVersion(int number) throws IOException {
     URI page = URI.create(addresses.translate("http://10.0.0." + number + ":2379/version", number));
-    long deadline = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (true) {
-      try (InputStream answer = page.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
-        String versions = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-        if (versions.matches("(?s).*\"etcdcluster\":\"3\\.[1-9].*")) {
-          return;
-        }
-        assertTrue(pause(deadline), versions);
-      }
-    }
+    Eventually.value(
+        "a cluster version",
+        () -> {
+          try (InputStream answer = page.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+          }
+        },
+        versions -> versions.matches("(?s).*\"etcdcluster\":\"3\\.[1-9].*"));
   }
 
   /** Follows a section of a page, and returns what its commands print. */
@@ -125,10 +123,7 @@ final class Site implements AutoCloseable {
   /** Repeats a command of balsactl until its whole output matches a regular expression. */
   void awaitOutput(String address, String command, String expected)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
-    for (String out = ctl(address, command); !out.matches(expected); out = ctl(address, command)) {
-      assertTrue(pause(deadline), out);
-    }
+    Eventually.value(expected, () -> ctl(address, command), out -> out.matches(expected));
   }
 
   /** Runs a command that must succeed, and returns what it prints. */
@@ -139,16 +134,26 @@ final class Site implements AutoCloseable {
     if (member.find()) {
       line = line.replaceFirst(" \\p{XDigit}{16}\\b", " " + idOf(member.group(1), command));
     }
-    long deadline = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
     Matcher prints = PRINTS.matcher(command.comment());
     String expected = prints.find() ? prints.group(1) : "";
-    Output output = execute(machine, line);
-    while (!shows(output, expected) && command.comment().contains("repeat") && pause(deadline)) {
-      output = execute(machine, line);
-    }
-    Output last = output;
+    String typed = line;
+    Output last =
+        withLogs(
+            () ->
+                Eventually.value(
+                    command.toString(),
+                    () -> execute(machine, typed),
+                    output -> shows(output, expected) || !command.comment().contains("repeat")));
     assertTrue(shows(last, expected), () -> command + "\n" + last + "\n" + logs());
     return last.out();
+  }
+
+  private <T> T withLogs(Supplier<T> wait) {
+    try {
+      return wait.get();
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + "\n" + logs(), e);
+    }
   }
 
   private static boolean shows(Output output, String text) {
@@ -159,22 +164,19 @@ final class Site implements AutoCloseable {
   private String idOf(String name, Command command) throws IOException, InterruptedException {
     String list = command.line().replaceFirst(" member .*", " member list");
     Matcher row = Pattern.compile("(?m)^(\\p{XDigit}+), started, " + name + ",").matcher("");
-    long deadline = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (!row.reset(eventually(command.machine(), list)).find()) {
-      assertTrue(pause(deadline), () -> name + " is not a member\n" + logs());
-    }
+    withLogs(
+        () ->
+            Eventually.value(
+                "the member " + name,
+                () -> eventually(command.machine(), list),
+                out -> row.reset(out).find()));
     return row.group(1);
   }
 
   /** Pauses between two commands of a loop. */
   static void pause() {
+    // Limits the load.
     LockSupport.parkNanos(MILLISECONDS.toNanos(200));
-  }
-
-  /** Pauses between two attempts; returns false after the deadline. */
-  private static boolean pause(long deadline) {
-    pause();
-    return System.nanoTime() - deadline < 0;
   }
 
   private Output execute(Machine machine, String line) throws IOException, InterruptedException {

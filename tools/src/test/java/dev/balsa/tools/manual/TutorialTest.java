@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.tools.manual.Tutorial.Block;
@@ -89,14 +90,17 @@ class TutorialTest {
       Predicate<String> wanted =
           i + 1 < commands.size() ? out -> true : out -> shownAs(shown).test(printed + out);
       long deadline = System.nanoTime() + SECONDS.toNanos(Machine.TIMEOUT_SECONDS);
-      Output output = terminal.type(command);
-      while (output.exit() != 0 || !wanted.test(output.out())) {
-        if (!command.contains("# repeat") || System.nanoTime() - deadline > 0) {
-          String logs = terminal.type("tail -n 12 ./*.log").out();
-          fail("%s%n%s%s%nThe page shows:%n%s%s".formatted(command, printed, output, shown, logs));
-        }
-        Site.pause();
-        output = terminal.type(command);
+      Output output =
+          Eventually.value(
+              command,
+              () -> terminal.type(command),
+              seen ->
+                  (seen.exit() == 0 && wanted.test(seen.out()))
+                      || !command.contains("# repeat")
+                      || System.nanoTime() - deadline > 0);
+      if (output.exit() != 0 || !wanted.test(output.out())) {
+        String logs = terminal.type("tail -n 12 ./*.log").out();
+        fail("%s%n%s%s%nThe page shows:%n%s%s".formatted(command, printed, output, shown, logs));
       }
       printed.append(output.out());
     }

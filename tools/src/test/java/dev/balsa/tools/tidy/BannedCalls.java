@@ -7,7 +7,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Forbids calls that access time, randomness or threads other than through the environment. */
+/**
+ * Forbids calls that access time, randomness or threads other than through the environment, and in
+ * tests, other ways to wait than {@code Eventually}.
+ */
 final class BannedCalls implements Rule {
 
   /** The words in a pattern, without escapes such as {@code \b}. */
@@ -116,6 +119,36 @@ final class BannedCalls implements Rule {
               "a Reply, or Waits"),
           Ban.of("\\bnewKeySet\\b", "ClientEnvironment.newConcurrentSet()"));
 
+  private static final Ban PAUSE =
+      Ban.of(
+          "\\b(onSpinWait|parkNanos|Thread\\.yield|(Thread|[A-Z]*SECONDS|MINUTES)\\.sleep)\\(",
+          "Eventually; if a race or the pause itself is the subject, say so in a comment");
+
+  private static final Pattern UNSETTABLE_SEED =
+      Pattern.compile(
+          "(seed =|SEED =|Random\\()\\s*(System\\.(nanoTime|currentTimeMillis)|new \\w*Random\\(\\))");
+
+  /** Benchmarks pace their load, so they may pause without a comment. */
+  private static List<Violation> checkTest(SourceFile file) {
+    List<Violation> violations =
+        new ArrayList<>(
+            file.violations(
+                UNSETTABLE_SEED, "let the seed be given: Long.getLong(\"fuzz.seed\", ...)"));
+    if (!file.module().equals("tools/bench")
+        && PAUSE.names().stream().anyMatch(file.code()::contains)) {
+      List<String> lines = file.text().lines().toList();
+      file.violations(PAUSE.pattern(), PAUSE.message()).stream()
+          .filter(pause -> !hasComment(lines, pause.line()))
+          .forEach(violations::add);
+    }
+    return violations;
+  }
+
+  private static boolean hasComment(List<String> lines, int number) {
+    return lines.get(number - 1).contains("; // ")
+        || (number > 1 && lines.get(number - 2).strip().startsWith("//"));
+  }
+
   /** Whether this is code of the client that runs in the simulator. */
   static boolean isSimulatedClient(SourceFile file) {
     return file.isMain()
@@ -137,6 +170,9 @@ final class BannedCalls implements Rule {
 
   @Override
   public List<Violation> check(SourceFile file) {
+    if (file.path().toString().contains("src/test/java/")) {
+      return checkTest(file);
+    }
     List<Violation> violations = new ArrayList<>(checkEnvironment(file));
     boolean product = MODULES.contains(file.module()) || file.module().startsWith("client");
     if (file.isMain()

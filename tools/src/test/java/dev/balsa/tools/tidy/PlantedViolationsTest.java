@@ -45,6 +45,27 @@ class PlantedViolationsTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "Thread.onSpinWait(); | 1",
+        "Thread.yield(); | 1",
+        "Thread.sleep(5); | 1",
+        "TimeUnit.MILLISECONDS.sleep(5); | 1",
+        "LockSupport.parkNanos(5); | 1",
+        "Thread.onSpinWait(); // races with the close | 0",
+        "simulated.sleep(5); | 0",
+        "long seed = System.nanoTime(); | 1",
+        "long seed = new Random().nextLong(); | 1",
+        "long seed = Long.getLong(\"fuzz.seed\", System.nanoTime()); | 0",
+      })
+  void detectsATestThatWaitsInItsOwnWayOrCannotBeGivenItsSeed(String statement, int violations) {
+    Path path = Path.of("server/src/test/java/KvTest.java");
+    SourceFile file = SourceFile.of(path, "class KvTest { void a() {\n" + statement + "\n}}");
+    assertEquals(violations, new BannedCalls().check(file).size());
+  }
+
+  @ParameterizedTest
   @CsvSource({"server, 1", "jepsen-tests, 0"})
   void detectsAnErrorTextOutsideTheTable(String module, int violations) {
     SourceFile file = inMethod(module, "dev.balsa.any", "fail(\"etcdserver: no leader\");");

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.FileDamage;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.programs.cluster.LiveCluster;
@@ -26,8 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -425,12 +424,8 @@ class RollbackTest {
     assertEquals(expectedKeys(), restoredKeys(snapshot.toString()));
     File backups = backups(0).toFile();
     await(() -> backups.list((any, name) -> name.endsWith(".db")).length > 0, () -> log(0));
-    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    String keys = restoredKeys("--backup-dir=" + backups(0));
-    while (!keys.equals(expectedKeys()) && System.nanoTime() - end < 0) { // the archive lags
-      keys = restoredKeys("--backup-dir=" + backups(0));
-    }
-    assertEquals(expectedKeys(), keys);
+    Eventually.equal(
+        expectedKeys(), () -> restoredKeys("--backup-dir=" + backups(0))); // the archive lags
   }
 
   private String restoredKeys(String source) throws Exception {
@@ -482,10 +477,10 @@ class RollbackTest {
   }
 
   private void await(BooleanSupplier condition, Supplier<String> what) {
-    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - end < 0, () -> "logs in " + directory + "; " + what.get());
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+    try {
+      Eventually.until("the cluster", condition::getAsBoolean);
+    } catch (AssertionError e) {
+      throw new AssertionError("logs in " + directory + "; " + what.get(), e);
     }
   }
 

@@ -2,9 +2,8 @@ package dev.balsa.server.api.calls;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.platform.memory.MemoryPlan;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Memory accounts of a size that a test chooses. */
 public final class Accounts {
@@ -27,18 +26,16 @@ public final class Accounts {
 
   /** Waits until everything is released; some of that happens on background threads. */
   public static void assertEmpties(MemoryAccount account) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (account.usedBytes() != 0) {
-      assertTrue(
-          System.nanoTime() - deadline < 0,
-          () ->
-              "%d bytes are left: requests %d, responses %d, streams %d"
-                  .formatted(
-                      account.usedBytes(),
-                      account.requests().usedBytes(),
-                      account.unread().bytes(),
-                      account.unsent().usedBytes()));
-      LockSupport.parkNanos(1_000_000);
-    }
+    Eventually.passes(
+        () ->
+            assertTrue(
+                account.usedBytes() == 0,
+                () ->
+                    "%d bytes are left: requests %d, responses %d, streams %d"
+                        .formatted(
+                            account.usedBytes(),
+                            account.requests().usedBytes(),
+                            account.unread().bytes(),
+                            account.unsent().usedBytes())));
   }
 }

@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -36,7 +36,6 @@ final class Browser implements AutoCloseable {
   static final String ENTER = "\ue007";
   static final String ESCAPE = "\ue00c";
 
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final Pattern STARTED = Pattern.compile("successfully on port (\\d+)");
 
   private static final Pattern MOVED = Pattern.compile("stale|intercepted|not interactable");
@@ -238,18 +237,12 @@ final class Browser implements AutoCloseable {
   private JsonElement until(
       String otherwise, Predicate<JsonElement> enough, String script, Object... arguments)
       throws IOException {
-    long begun = System.nanoTime();
-    while (true) {
-      JsonElement found = run(script, arguments);
-      if (enough.test(found)) {
-        return found;
-      }
-      if (System.nanoTime() - begun > TIMEOUT_NANOS) {
-        throw new AssertionError(
-            otherwise + "; the page says:\n" + run("return document.body.innerText").getAsString());
-      }
-      // Waits for one frame, so that the page can react.
-      run("return new Promise(done => setTimeout(done, 20))");
+    try {
+      return Eventually.value("the page", () -> run(script, arguments), enough);
+    } catch (AssertionError e) {
+      throw new AssertionError(
+          otherwise + "; the page says:\n" + run("return document.body.innerText").getAsString(),
+          e);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Program;
@@ -30,7 +31,7 @@ class ConsoleClusterTest {
   @Tag("extended")
   void showsOneOfThreeMembersFailingWhileTheOthersContinue() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).listen().breakable().start()) {
-      EmbeddedMember leader = balsa.leader().orElseThrow();
+      EmbeddedMember leader = Eventually.present("a leader", balsa::leader);
       EmbeddedMember other =
           balsa.members().stream().filter(member -> member != leader).findFirst().orElseThrow();
       browser.open(other.endpoint() + "/console/#/cluster");
@@ -112,7 +113,7 @@ class ConsoleClusterTest {
   void aMemberThatAnswersButIsLostDoesNotCountAsASpare() throws Exception {
     try (EmbeddedBalsa balsa =
         EmbeddedBalsa.builder().members(3).listen().leaderPriority(0).start()) {
-      EmbeddedMember leader = balsa.leader().orElseThrow();
+      EmbeddedMember leader = Eventually.present("a leader", balsa::leader);
       EmbeddedMember other = balsa.member(balsa.member(0).equals(leader) ? 1 : 0);
       for (int crash = 0; crash < 3; crash++) {
         other.stop();
@@ -151,7 +152,7 @@ class ConsoleClusterTest {
   @Tag("extended")
   void transfersLeadership() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).listen().start()) {
-      EmbeddedMember leader = balsa.leader().orElseThrow();
+      EmbeddedMember leader = Eventually.present("a leader", balsa::leader);
       browser.open(leader.endpoint() + "/console/#/cluster");
       browser.click(".member button", "Transfer leadership");
       browser.see("dialog", "Writes pause for a few milliseconds");

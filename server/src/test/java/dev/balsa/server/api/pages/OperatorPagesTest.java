@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.api.transport.HttpCalls;
@@ -127,9 +128,7 @@ class OperatorPagesTest {
               .header("Authorization", token(url, "root"))
               .build();
       last = HttpClient.newHttpClient().sendAsync(endless, HttpResponse.BodyHandlers.ofByteArray());
-      while (recordings() == 0) {
-        Thread.onSpinWait();
-      }
+      Eventually.value("a recording", () -> recordings(), seen -> seen != 0);
     }
     assertEquals(200, last.get().statusCode(), "what there is when the server stops");
     assertEquals(0, recordings());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RangeRequest;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -32,16 +33,19 @@ public final class Calls {
 
   /** Retries a call while it fails with a temporary error. */
   public static <T> T withRetries(Supplier<T> call) {
-    while (true) {
-      try {
-        return call.get();
-      } catch (StatusRuntimeException e) {
-        boolean passes =
-            e.getStatus().getCode() == Status.Code.UNAVAILABLE
-                || PASSING.contains(e.getStatus().getDescription());
-        assertTrue(passes, () -> "refused: " + e.getStatus());
-      }
-    }
+    return Eventually.succeeds(
+        StatusRuntimeException.class,
+        () -> {
+          try {
+            return call.get();
+          } catch (StatusRuntimeException e) {
+            boolean passes =
+                e.getStatus().getCode() == Status.Code.UNAVAILABLE
+                    || PASSING.contains(e.getStatus().getDescription());
+            assertTrue(passes, () -> "refused: " + e.getStatus());
+            throw e;
+          }
+        });
   }
 
   public static ByteString bytes(String text) {

@@ -12,6 +12,7 @@ import dev.balsa.api.LockGrpc;
 import dev.balsa.api.LockRequest;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.UnlockRequest;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.transport.ServerFixture;
 import dev.balsa.server.member.CommandReply;
@@ -107,8 +108,6 @@ class CancelledLockTest {
   }
 
   private void awaitKeys(long count) {
-    while (keys() != count) {
-      Thread.onSpinWait();
-    }
+    Eventually.equal(count, this::keys);
   }
 }

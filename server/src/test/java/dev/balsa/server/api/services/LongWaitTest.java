@@ -32,6 +32,7 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.transport.ServerFixture;
 import dev.balsa.server.member.CommandReply;
@@ -86,13 +87,7 @@ class LongWaitTest {
   }
 
   private static List<KeyValue> awaitKeys(Channel user, int count) {
-    long end = System.nanoTime() + TIMEOUT_NANOS;
-    List<KeyValue> found = keys(user);
-    while (found.size() != count && System.nanoTime() - end < 0) {
-      found = keys(user);
-    }
-    assertEquals(count, found.size());
-    return found;
+    return Eventually.value(count + " keys", () -> keys(user), found -> found.size() == count);
   }
 
   private Channel member(String name) {

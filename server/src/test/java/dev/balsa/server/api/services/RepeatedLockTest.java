@@ -13,6 +13,7 @@ import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.Permission;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.recipe.CleanUpRetries;
 import dev.balsa.server.api.recipe.GrantedKeys;
@@ -192,14 +193,20 @@ class RepeatedLockTest {
     enter(newCall(), 2);
     replica.hasRoom = false;
     holder.leave();
-    while (!refusals.tryAcquire(2) && !waits.isDone()) {
-      call.tick(0);
-    }
+    Eventually.until(
+        "two refusals",
+        () -> {
+          call.tick(0);
+          return refusals.tryAcquire(2) || waits.isDone();
+        });
 
     replica.hasRoom = true;
-    while (!waits.isDone()) {
-      call.tick(0);
-    }
+    Eventually.until(
+        "the call ends",
+        () -> {
+          call.tick(0);
+          return waits.isDone();
+        });
 
     assertEquals(2, waits.join().leaseId());
   }

@@ -14,6 +14,7 @@ import dev.balsa.api.SnapshotResponse;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.bolt.BoltCursor;
 import dev.balsa.mvcc.bolt.BoltFile;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.ShortageStatus;
 import dev.balsa.server.api.transport.ServerFixture;
 import io.grpc.Context;
@@ -34,7 +35,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -253,10 +253,6 @@ class SnapshotTest {
   }
 
   private void awaitNoPins() {
-    long deadline = System.nanoTime() + TIMEOUT_NANOS;
-    while (server.replica.openPins.get() > 0) {
-      assertTrue(System.nanoTime() < deadline, "the state is still held on to");
-      LockSupport.parkNanos(1_000_000);
-    }
+    Eventually.equal(0, server.replica.openPins::get);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.member.CommandReply;
@@ -180,11 +181,7 @@ class GatewayTest {
   }
 
   private void awaitNoStreams() {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (server.api.openStreams() > 0) {
-      assertTrue(System.nanoTime() - deadline < 0, "the stream outlives its client");
-      Thread.onSpinWait();
-    }
+    Eventually.value("no open stream", () -> server.api.openStreams(), seen -> seen == 0);
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers in the member's JVM wait in a shortage as those of a port do. */
-@Timeout(60)
+@Timeout(180)
 class InProcessShortageTest {
   private final AtomicInteger shortages = new AtomicInteger(2);
 

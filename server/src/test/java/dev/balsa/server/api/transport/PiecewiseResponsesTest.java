@@ -18,6 +18,7 @@ import dev.balsa.api.RangeResponse;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.api.TxnResponse;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.CallObservers;
 import dev.balsa.server.api.calls.MemoryAccount;
@@ -52,7 +53,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -179,15 +179,7 @@ class PiecewiseResponsesTest {
     assertEquals(expected, (path.equals("gzip") ? kv.withCompression("gzip") : kv).txn(txn));
     assertEquals(KEYS, expected.getResponses(0).getResponseRange().getKvsCount());
     assertEquals(KEYS - 11, expected.getResponses(3).getResponseRange().getKvsCount());
-    until(() -> unread.bytes() == 0);
-  }
-
-  private static void until(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - deadline < 0);
-      Thread.onSpinWait();
-    }
+    Eventually.value("nothing unread", unread::bytes, seen -> seen == 0);
   }
 
   @ParameterizedTest
@@ -215,7 +207,8 @@ class PiecewiseResponsesTest {
     begun.get(60, TimeUnit.SECONDS);
     api.tick();
     assertTrue(unread.bytes() > 0);
-    until(
+    Eventually.until(
+        "the stall is noticed",
         () -> {
           skippedNanos.addAndGet(TimeUnit.SECONDS.toNanos(PiecewiseResponses.STALL_SECONDS));
           api.tick();

@@ -20,6 +20,7 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.calls.UnsentMessages;
@@ -54,7 +55,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -242,14 +242,14 @@ class SmallPoolsTest {
     LockRequest lock =
         LockRequest.newBuilder().setName(ByteString.copyFromUtf8("k".repeat(10_000))).build();
     var unused = LockGrpc.newBlockingStub(channel()).lock(lock);
-    await(() -> memory.requests().usedBytes() == 0);
+    Eventually.value("an empty pool", () -> memory.requests().usedBytes(), seen -> seen == 0);
     try (FrameClient client = frames()) {
       client.head(1, "/v3lockpb.Lock/Lock", "content-type", "application/grpc");
       client.message(1, FrameClient.END_STREAM, lock);
       client.ping();
       assertTrue(memory.requests().usedBytes() > 10_000);
     }
-    await(() -> memory.requests().usedBytes() == 0);
+    Eventually.value("an empty pool", () -> memory.requests().usedBytes(), seen -> seen == 0);
   }
 
   @Test
@@ -257,10 +257,12 @@ class SmallPoolsTest {
     try (FrameClient first = frames();
         FrameClient second = frames()) {
       first.send(FrameClient.HEADERS, 0, 1, new byte[16_000]);
-      await(() -> memory.requests().usedBytes() > 10_000);
+      Eventually.value(
+          "the request is counted", () -> memory.requests().usedBytes(), seen -> seen > 10_000);
       memory.requests().add(HEAP_BYTES);
       first.send(FrameClient.CONTINUATION, 0, 1, new byte[100]);
-      await(() -> memory.requests().usedBytes() == HEAP_BYTES);
+      Eventually.value(
+          "a full pool", () -> memory.requests().usedBytes(), seen -> seen == HEAP_BYTES);
 
       second.head(1, WATCH, "content-type", "application/grpc");
       second.ping();
@@ -292,14 +294,6 @@ class SmallPoolsTest {
         .onNext(LeaseKeepAliveRequest.newBuilder().setID(7).build());
     assertEquals(7, renewed.next().getID());
     memory.requests().add(-HEAP_BYTES);
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - deadline < 0, "the pool did not change");
-      Thread.onSpinWait();
-    }
   }
 
   private FrameClient frames() throws IOException {

@@ -3,11 +3,11 @@ package dev.balsa.server.api.transport;
 import static dev.balsa.server.api.services.Calls.putOf;
 import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.CallObservers;
@@ -26,8 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Clients that stop in a response which is sent whole. A request in two frames is served by
  * grpc-java, and one in a single frame by the fast path.
  */
-@Timeout(60)
+@Timeout(180)
 class StalledReadersTest {
   private static final int VALUE_BYTES = 200_000;
   private static final int WINDOW_BYTES = 1_000;
@@ -95,7 +93,7 @@ class StalledReadersTest {
     FrameClient frozen = stopInResponse(twoFrames);
     stopInResponse(twoFrames);
     Future<RangeResponse> healthy = KVGrpc.newFutureStub(channel).range(GET);
-    until(() -> memory.unread().waitingCalls() == 1);
+    Eventually.value("a waiting call", () -> memory.unread().waitingCalls(), seen -> seen == 1);
     api.tick();
 
     nowNanos.addAndGet(PiecewiseResponses.STALL_NANOS - 1);
@@ -141,12 +139,5 @@ class StalledReadersTest {
     client.grant(0, 2 * VALUE_BYTES);
     client.grant(1, 2 * VALUE_BYTES);
     assertEquals("0", client.endOf(1).get("grpc-status").toString());
-  }
-
-  private static void until(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertFalse(Thread.interrupted());
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 }

@@ -15,6 +15,7 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.CallObservers;
@@ -42,7 +43,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,6 @@ class UnreadAnswersTest {
 
   private static final long LIMIT_BYTES = 17 << 20; // eight responses, and eight more
   private static final int VALUE_BYTES = 1 << 20;
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private final DirectReplica replica = new DirectReplica();
   private final MemoryAccount memory = Accounts.forUnread(LIMIT_BYTES);
@@ -128,14 +127,6 @@ class UnreadAnswersTest {
     return call;
   }
 
-  private static void until(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TIMEOUT_NANOS;
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - deadline < 0);
-      Thread.onSpinWait();
-    }
-  }
-
   private void putLargeValues(int count) {
     for (int i = 0; i < count; i++) {
       KVGrpc.newBlockingStub(reader).put(putOf("list/" + i, "x".repeat(VALUE_BYTES)).build());
@@ -163,15 +154,16 @@ class UnreadAnswersTest {
     for (int i = 0; i < 40; i++) {
       calls.add(request(KVGrpc.getRangeMethod(), get(), ends));
     }
-    until(() -> unread.bytes() > 8 * VALUE_BYTES); // half of the limit is this connection's
+    // Half of the limit is this connection's.
+    Eventually.value("eight unread values", unread::bytes, seen -> seen > 8 * VALUE_BYTES);
     KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(reader);
     kv.put(putOf("b", "").build());
     assertEquals(1, kv.range(get()).getCount(), "a response of 1 MiB, too");
-    until(() -> unread.bytes() <= LIMIT_BYTES / 2);
+    Eventually.value("half the limit", unread::bytes, seen -> seen <= LIMIT_BYTES / 2);
 
     calls.forEach(call -> call.request(2));
     take(40, ends).forEach(end -> assertTrue(end.isOk(), end.toString()));
-    until(() -> unread.bytes() == 0);
+    Eventually.value("nothing unread", unread::bytes, seen -> seen == 0);
   }
 
   @Test
@@ -207,7 +199,7 @@ class UnreadAnswersTest {
               putOf("a", "").setIgnoreValue(true).setPrevKv(true).build(),
               ends));
     }
-    until(() -> unread.bytes() > 8 * VALUE_BYTES);
+    Eventually.value("eight unread values", unread::bytes, seen -> seen > 8 * VALUE_BYTES);
     calls.forEach(call -> call.request(2));
     take(20, ends).forEach(end -> assertTrue(end.isOk(), end.toString()));
   }
@@ -217,17 +209,18 @@ class UnreadAnswersTest {
     putLargeValues(10);
     BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
     request(KVGrpc.getRangeMethod(), list(), ends);
-    until(() -> unread.bytes() > 10 * VALUE_BYTES);
+    Eventually.value("ten unread values", unread::bytes, seen -> seen > 10 * VALUE_BYTES);
     long revision = replica.view().revision();
     for (int i = 0; i < 20; i++) {
       request(KVGrpc.getPutMethod(), put(true), ends);
     }
-    until(() -> unread.waitingCalls() == 20);
+    Eventually.value("20 waiting calls", unread::waitingCalls, seen -> seen == 20);
     assertEquals(List.of(), List.copyOf(ends));
     assertEquals(revision, replica.view().revision());
     KVGrpc.newBlockingStub(reader).put(putOf("b", "").build());
     sleeper.shutdownNow();
-    until(() -> unread.bytes() == 0 && unread.waitingCalls() == 0);
+    Eventually.until(
+        "nothing unread or waiting", () -> unread.bytes() == 0 && unread.waitingCalls() == 0);
   }
 
   @Test
@@ -247,7 +240,7 @@ class UnreadAnswersTest {
           }
           KVGrpc.newBlockingStub(sleeper).range(rangeOf("none").build()); // the others have arrived
         });
-    until(() -> unread.waitingCalls() > 0);
+    Eventually.value("a waiting call", unread::waitingCalls, seen -> seen > 0);
     assertTrue(unread.bytes() < 2 * LIMIT_BYTES + 11 * VALUE_BYTES, "" + unread.bytes());
     assertEquals(2, KVGrpc.newBlockingStub(reader).txn(txn).getResponsesCount());
     calls.forEach(call -> call.request(2));

@@ -13,6 +13,7 @@ import dev.balsa.api.ElectionGrpc;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.MemoryAccount;
@@ -49,9 +50,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -182,7 +180,7 @@ class WaitingRequestsTest {
       abandoned.add(waiting.take());
       read.cancel(true);
     }
-    await(() -> memory.requests().usedBytes() == 0);
+    Eventually.value("an empty pool", () -> memory.requests().usedBytes(), seen -> seen == 0);
 
     long withQueue = liveBytes();
     assertEquals(reads, abandoned.size());
@@ -203,7 +201,7 @@ class WaitingRequestsTest {
         socket.shutdownOutput();
         assertEquals(-1, socket.getInputStream().read());
       }
-      await(() -> memory.requests().usedBytes() == 0);
+      Eventually.value("an empty pool", () -> memory.requests().usedBytes(), seen -> seen == 0);
     }
 
     long held = liveBytes() - before;
@@ -223,7 +221,7 @@ class WaitingRequestsTest {
       socket.getOutputStream().write(rangeOverHttp(json));
       conversion = tasks.take();
     }
-    await(() -> memory.requests().usedBytes() == 0);
+    Eventually.value("an empty pool", () -> memory.requests().usedBytes(), seen -> seen == 0);
 
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
@@ -248,9 +246,12 @@ class WaitingRequestsTest {
     long before = liveBytes();
     for (int i = 0; i < requests; i++) {
       Future<?> added = AuthGrpc.newFutureStub(channel).userAdd(add);
-      await(() -> memory.requests().usedBytes() > add.getSerializedSize());
+      Eventually.value(
+          "the request is counted",
+          () -> memory.requests().usedBytes(),
+          seen -> seen > add.getSerializedSize());
       added.cancel(true);
-      await(() -> memory.requests().usedBytes() == 0);
+      Eventually.value("an empty pool", () -> memory.requests().usedBytes(), seen -> seen == 0);
     }
 
     long held = liveBytes() - before;
@@ -272,10 +273,11 @@ class WaitingRequestsTest {
       proposed.add(proposals.take());
       elected.cancel(true);
     }
-    await(() -> memory.requests().usedBytes() == 0);
+    Eventually.value("an empty pool", () -> memory.requests().usedBytes(), seen -> seen == 0);
 
     // Other threads may still be dropping their copies of the cancelled calls.
-    await(() -> liveBytes() - before < (copies + 0.5) * requests * KEY_BYTES);
+    Eventually.until(
+        "the copies are freed", () -> liveBytes() - before < (copies + 0.5) * requests * KEY_BYTES);
     assertEquals(requests, proposed.size());
   }
 
@@ -286,14 +288,15 @@ class WaitingRequestsTest {
     ReadReply secondRead = waiting.take();
 
     Future<String> third = send.get();
-    await(() -> third.isDone() || !waiting.isEmpty());
+    Eventually.until("the third request arrives", () -> third.isDone() || !waiting.isEmpty());
     assertTrue(waiting.isEmpty(), "the third request was admitted");
     assertTrue(third.get().contains(REFUSAL), third.get());
 
     firstRead.ready(replica.view());
     secondRead.ready(replica.view());
     assertEquals(List.of(SERVED, SERVED), List.of(first.get(), second.get()));
-    await(() -> memory.requests().usedBytes() < KEY_BYTES);
+    Eventually.value(
+        "the key is released", () -> memory.requests().usedBytes(), seen -> seen < KEY_BYTES);
   }
 
   private URI rangeUrl(String scheme) {
@@ -303,14 +306,5 @@ class WaitingRequestsTest {
   private static long liveBytes() {
     ManagementFactory.getMemoryMXBean().gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-    }
   }
 }

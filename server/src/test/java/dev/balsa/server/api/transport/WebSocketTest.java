@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -86,9 +87,7 @@ class WebSocketTest {
     assertTrue(frames.next().contains("\"canceled\":true"));
     watch.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
     assertEquals("closed 1000", frames.next());
-    while (server.api.openStreams() > 0) {
-      Thread.onSpinWait(); // the handler is told that the client has disconnected
-    }
+    Eventually.value("no open stream", () -> server.api.openStreams(), seen -> seen == 0);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.PreparedStore;
+import dev.balsa.programs.Eventually;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
@@ -28,7 +29,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
@@ -75,7 +75,6 @@ final class DamagedSnapshotTest {
           environment,
           PeerTiming.of(20_000_000L, 50, 5_000_000_000L),
           whenDone -> whenDone.accept(true));
-  private final CountDownLatch pace = new CountDownLatch(1);
   private PeerPort port;
   private ManagedChannel channel;
 
@@ -219,14 +218,14 @@ final class DamagedSnapshotTest {
         send(
             PeerMethods.SnapshotPart.first(ANNOUNCED, COPY.length),
             PeerMethods.SnapshotPart.of(COPY));
-    while (b.written.size() < COPY.length) {
-      assertFalse(pace.await(5, TimeUnit.MILLISECONDS));
-    }
+    Eventually.value("the whole copy", () -> b.written.size(), seen -> seen >= COPY.length);
     aheadNanos.set(31_000_000_000L);
-    while (!end.isDone()) {
-      to.tick();
-      assertFalse(pace.await(5, TimeUnit.MILLISECONDS));
-    }
+    Eventually.until(
+        "the transfer ends",
+        () -> {
+          to.tick();
+          return end.isDone();
+        });
     assertEquals("no data received for 30 s", end.join().getDescription());
     assertEquals("no data received for 30 s", b.aborted);
   }

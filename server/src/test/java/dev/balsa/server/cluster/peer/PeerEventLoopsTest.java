@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.platform.env.NettyEventLoops;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
@@ -35,9 +36,7 @@ class PeerEventLoopsTest {
       loop.execute(
           () -> {
             running.countDown();
-            while (!loop.isShuttingDown()) {
-              Thread.onSpinWait();
-            }
+            Eventually.until("the shutdown begins", loop::isShuttingDown);
             var unused = late.register().channel().connect(address); // as gRPC does
           });
       running.await();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.raft.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -265,9 +266,12 @@ class PeerStreamTest {
     try (PeerEventLoops loops = new PeerEventLoops(PeerTls.NONE);
         ReverseConnections reverse = new ReverseConnections(loops, 100)) {
       PeerStream stream = stream(channel, reverse);
-      while (!reverse.isAvailable()) {
-        reverse.offered(new ByteRelay(new Silent()));
-      }
+      Eventually.until(
+          "a reverse connection",
+          () -> {
+            reverse.offered(new ByteRelay(new Silent()));
+            return reverse.isAvailable();
+          });
       for (int tick = 0; tick < 1_000; tick++) {
         reverse.offered(new ByteRelay(new Silent()));
         if (stream.tick()) {

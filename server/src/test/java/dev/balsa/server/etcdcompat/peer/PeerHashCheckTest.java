@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.HashKv;
+import dev.balsa.programs.Eventually;
 import dev.balsa.raft.Members;
 import dev.balsa.server.cluster.peer.PeerTiming;
 import dev.balsa.server.cluster.peer.PeerTls;
@@ -45,9 +46,7 @@ class PeerHashCheckTest {
     for (Host host : List.of(one, other, third)) {
       host.link.setMembers(Members.NONE);
     }
-    while (!one.link.isConnected(other.memberId())) {
-      Thread.onSpinWait();
-    }
+    Eventually.until("a connection", () -> one.link.isConnected(other.memberId()));
   }
 
   @AfterEach
@@ -92,9 +91,7 @@ class PeerHashCheckTest {
   void oneDivergedMemberDoesNotStopTheMajority() throws InterruptedException {
     one.members = List.of(other.info(), third.info());
     one.link.setMembers(Members.NONE);
-    while (!one.link.isConnected(third.memberId())) {
-      Thread.onSpinWait();
-    }
+    Eventually.until("a connection", () -> one.link.isConnected(third.memberId()));
     other.hash = new HashKv(6, 2, 8, 8);
     compare();
     for (Host asked : List.of(other, third, other)) {
@@ -108,9 +105,7 @@ class PeerHashCheckTest {
     MemberInfo silent = new MemberInfo(0xd4, "m", List.of("http://127.0.0.1:1"), List.of(), false);
     one.members = List.of(other.info(), silent);
     one.link.setMembers(Members.NONE);
-    while (one.link.peers().size() < 2) {
-      Thread.onSpinWait();
-    }
+    Eventually.value("two peers", () -> one.link.peers().size(), seen -> seen >= 2);
     other.hash = new HashKv(6, 2, 8, 8);
     compare();
     for (int i = 0; i < 2; i++) {

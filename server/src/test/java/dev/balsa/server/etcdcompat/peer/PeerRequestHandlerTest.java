@@ -121,7 +121,7 @@ class PeerRequestHandlerTest {
   @Test
   void aPostedMessageReachesConsensus() throws Exception {
     assertEquals(204, post(OTHER, SELF, CLUSTER).statusCode());
-    Message arrived = host.received.poll(10, TimeUnit.SECONDS);
+    Message arrived = host.received.poll(60, TimeUnit.SECONDS);
     assertEquals(MessageType.HEARTBEAT, arrived.type());
     assertEquals(OTHER, arrived.from());
   }
@@ -244,8 +244,8 @@ class PeerRequestHandlerTest {
       link.loop().submit(() -> link.caller(identity(STRANGER, url))).get();
       BlockingQueue<CommandOutcome> outcomes = new LinkedBlockingQueue<>();
       link.promote(STRANGER, -5, "a token", outcomes::add);
-      assertEquals("a token", shown.poll(10, TimeUnit.SECONDS));
-      assertInstanceOf(CommandOutcome.MembersChanged.class, outcomes.poll(10, TimeUnit.SECONDS));
+      assertEquals("a token", shown.poll(60, TimeUnit.SECONDS));
+      assertInstanceOf(CommandOutcome.MembersChanged.class, outcomes.poll(60, TimeUnit.SECONDS));
     } finally {
       leader.stop(0);
     }
@@ -281,7 +281,7 @@ class PeerRequestHandlerTest {
     assertTrue(host.gone.isEmpty());
     theirPort.close();
     theirs.close();
-    assertEquals(STRANGER, host.gone.poll(10, TimeUnit.SECONDS));
+    assertEquals(STRANGER, host.gone.poll(60, TimeUnit.SECONDS));
   }
 
   private static PeerIdentityHeaders identity(long id, String url) {

@@ -8,6 +8,7 @@ import dev.balsa.api.AuthUserChangePasswordRequest;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.programs.Eventually;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,9 +38,9 @@ class AuthStateTest {
     public void clear() {
       if (other != null) {
         other.start();
-        while (other.isAlive() && other.getState() != Thread.State.BLOCKED) {
-          Thread.onSpinWait();
-        }
+        Eventually.until(
+            "the other thread blocks or ends",
+            () -> !other.isAlive() || other.getState() == Thread.State.BLOCKED);
       }
     }
   }

@@ -112,6 +112,7 @@ final class PeerProxy implements AutoCloseable {
           read = from.getInputStream().read(buffer)) {
         int delayMillis = link.awaitFlow();
         if (delayMillis > 0) {
+          // The latency of the link.
           Thread.sleep(delayMillis);
           link.awaitFlow();
         }

@@ -99,6 +99,7 @@ public final class Relay implements AutoCloseable {
         if (read < 0) {
           return;
         }
+        // Limits the bandwidth.
         TimeUnit.NANOSECONDS.sleep(reserve(read));
         to.getOutputStream().write(buffer, 0, read);
       }
