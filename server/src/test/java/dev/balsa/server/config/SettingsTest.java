@@ -3,6 +3,7 @@ package dev.balsa.server.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.names.PublicNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -30,7 +32,7 @@ class SettingsTest {
           "watch-progress-notify-interval",
           "0s");
 
-  /** Flags that etcd does not have, with their defaults; the last one became a gate there. */
+  /** Released flags that etcd does not have, with their defaults. A new flag needs no line. */
   private static final String OWN =
       """
       api-version 3.7.0
@@ -92,45 +94,42 @@ class SettingsTest {
         .map(line -> line.split(" ", -1))
         .forEach(row -> assertEquals(row[1].replace("\"\"", ""), actual.remove(row[0]), row[0]));
     assertEquals("false", expected.remove("version"), "an order, not a setting");
+    actual.keySet().removeIf(name -> name.startsWith("balsa-"));
+    assertEquals(
+        List.of(),
+        actual.keySet().stream().filter(name -> !expected.containsKey(name)).toList(),
+        "Begin the name of a new flag with balsa-, or add it to etcd-flags.tsv if etcd has it");
     assertEquals(expected, actual);
   }
 
   @Test
-  void everyRowIsInTheTable() throws IllegalAccessException {
-    List<Setting<?>> rows = new ArrayList<>();
-    for (Class<?> group :
-        List.of(
-            FileSettings.class,
-            MemberSettings.class,
-            ClusterSettings.class,
-            JoinSettings.class,
-            DiscoverySettings.class,
-            LimitSettings.class,
-            HttpSettings.class,
-            AuthSettings.class,
-            ClientTlsSettings.class,
-            PeerTlsSettings.class,
-            TlsSettings.class,
-            HistorySettings.class,
-            BackupSettings.class,
-            EncryptionSettings.class,
-            GuardSettings.class,
-            LoggingSettings.class,
-            AuditSettings.class,
-            MonitoringSettings.class,
-            TracingSettings.class,
-            UnsafeSettings.class)) {
-      for (Field field : group.getDeclaredFields()) {
-        if (Modifier.isStatic(field.getModifiers()) && field.getType() == Setting.class) {
-          rows.add((Setting<?>) field.get(null));
-        }
+  void everyDeclaredSettingIsInTheTable() throws ReflectiveOperationException {
+    List<List<String>> groups = new ArrayList<>();
+    for (SettingGroup group : Settings.groups()) {
+      groups.add(group.settings().stream().map(Setting::name).toList());
+    }
+    Set<String> owners =
+        PublicNames.classNames(List.of(Settings.class.getPackageName()), Settings.class);
+    // The help shows neither of these.
+    owners.removeAll(List.of(DerivedSettings.class.getName(), IgnoredSettings.class.getName()));
+    for (String owner : owners) {
+      List<String> declared = settingsDeclaredBy(Class.forName(owner));
+      assertTrue(
+          declared.isEmpty() || groups.remove(declared),
+          "Let %s.group() list %s in this order, and add the group to Settings.groups()"
+              .formatted(owner, declared));
+    }
+    assertEquals(List.of(), groups, "Declare each of these settings as a public constant");
+  }
+
+  private static List<String> settingsDeclaredBy(Class<?> owner) throws IllegalAccessException {
+    List<String> names = new ArrayList<>();
+    for (Field field : owner.getDeclaredFields()) {
+      if (Modifier.isStatic(field.getModifiers()) && field.getType() == Setting.class) {
+        names.add(((Setting<?>) field.get(null)).name());
       }
     }
-    List<Setting<?>> listed =
-        Settings.groups().stream()
-            .flatMap(group -> group.settings().stream())
-            .collect(Collectors.toList());
-    assertEquals(rows, listed);
+    return names;
   }
 
   @Test
