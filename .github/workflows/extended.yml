@@ -33,7 +33,7 @@ jobs:
           sudo apt-get install -y --no-install-recommends etcd-server etcd-client haproxy logrotate strace python3-etcd3 python3-etcd3gw
       - name: Build the previous release for the rollback test and the ordinary days
         run: |
-          git worktree add "$RUNNER_TEMP/previous" b1e29114
+          git worktree add "$RUNNER_TEMP/previous" b980511f
           mvn -B -ntp -q -f "$RUNNER_TEMP/previous" -DskipTests package
       - run: mvn -B -ntp verify -Pextended -Dfuzz.seed=random -Dbalsa.previous="$RUNNER_TEMP/previous"
       - name: Upgrade from the last release of each earlier cluster format, and go back to it

@@ -30,7 +30,7 @@ class OutsideApplicationsTest {
   private record Result(int exitCode, String output) {}
 
   @ParameterizedTest
-  @ValueSource(strings = {"238e671", "b1e29114"})
+  @ValueSource(strings = {"238e671", "b980511f"})
   void programsOfTheFirstAndTheLatestReleaseStillWork(String release) throws Exception {
     assumeTrue(run("git", "cat-file", "-e", release).exitCode() == 0, "needs git's history");
     assertSucceeds("../bin/older-programs", release);

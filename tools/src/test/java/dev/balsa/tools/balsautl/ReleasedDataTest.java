@@ -39,7 +39,7 @@ class ReleasedDataTest extends OwnDirectory {
   private static final Pattern COMMAND = Pattern.compile("^\\$ ", Pattern.MULTILINE);
 
   /** The first format of snapshots, that of archived logs, and the latest release. */
-  private static final Pattern BACKUPS_IN_THE_GATE = Pattern.compile("238e671|468d72b|b1e29114");
+  private static final Pattern BACKUPS_IN_THE_GATE = Pattern.compile("238e671|468d72b|b980511f");
 
   /** Addresses, what a restart changes, and a field that etcdctl 3.4 does not print. */
   private static final Pattern CHANGING =
@@ -96,7 +96,7 @@ class ReleasedDataTest extends OwnDirectory {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"182f6760", "e90f83c6", "153499a5", "9eacf4c7", "b1e29114"})
+  @ValueSource(strings = {"182f6760", "e90f83c6", "153499a5", "9eacf4c7", "b1e29114", "b980511f"})
   void theDirectoriesOfASelfManagingClusterOpenCompletely(String release) throws IOException {
     unpack(RELEASES.resolve(release + "-self-managing.zip"), "cluster");
     assertSameAnswersOfCluster(directory.resolve("cluster"));
