@@ -506,6 +506,7 @@
               <interop.seed>${interop.seed}</interop.seed>
               <interop.requests>${interop.requests}</interop.requests>
               <test.all.variants>${test.all.variants}</test.all.variants>
+              <test.build.directory>${project.build.directory}</test.build.directory>
               <fuzz.seed>${fuzz.seed}</fuzz.seed>
               <fuzz.scale>${fuzz.scale}</fuzz.scale>
               <test.programs.declared>none</test.programs.declared>
@@ -723,6 +724,7 @@
             <executions>
               <execution>
                 <id>require-tool-versions</id>
+                <phase>${checks.phase}</phase>
                 <goals>
                   <goal>enforce</goal>
                 </goals>
@@ -745,6 +747,46 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!--
+        For trying an edit: compiles only the files that have changed, without static analysis, and formats only those. It has its own
+        directory, so that no other build uses its classes. It follows the profile "checks", whose settings it overrides.
+      -->
+      <id>edit</id>
+      <properties>
+        <checks.phase>none</checks.phase>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <!-- The formatter takes the files that differ from this commit. -->
+        <format.since>HEAD</format.since>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/edit</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerId>javac</compilerId>
+                <compilerArgs combine.self="override">
+                  <arg>-XDstringConcat=inline</arg>
+                </compilerArgs>
+                <!-- Despite its name, "true" recompiles the whole module after any change. -->
+                <useIncrementalCompilation>false</useIncrementalCompilation>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <configuration>
+              <ratchetFrom>${format.since}</ratchetFrom>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -48,8 +48,9 @@ class ThreadingRulesTest {
 
   @Test
   void monitorsAreTakenFromTheOutsideIn() throws IOException {
+    Path build = Path.of(System.getProperty("test.build.directory", "target"));
     Map<Nesting, String> nestings =
-        new MonitorGraph(Path.of("target/classes/dev/balsa/client")).nestings();
+        new MonitorGraph(build.resolve("classes/dev/balsa/client")).nestings();
     assertTrue(nestings.containsKey(new Nesting("StreamOpener", "Watcher.signals")));
     nestings.keySet().removeIf(each -> level(each.outer()) < level(each.inner()));
     assertEquals(Map.of(), nestings);

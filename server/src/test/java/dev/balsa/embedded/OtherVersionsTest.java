@@ -153,7 +153,8 @@ class OtherVersionsTest {
   }
 
   private static Path others(String versions) {
-    return Path.of("target", "other-versions", versions).toAbsolutePath();
+    return Path.of(System.getProperty("test.build.directory", "target"), "other-versions", versions)
+        .toAbsolutePath();
   }
 
   private static void assertRuns(String classPath, String... more) throws Exception {

@@ -52,7 +52,8 @@ final class S3Server implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-jar",
-                Path.of("target", "s3proxy.jar").toString(),
+                Path.of(System.getProperty("test.build.directory", "target"), "s3proxy.jar")
+                    .toString(),
                 "--properties",
                 settings.toString())
             .redirectErrorStream(true)
