@@ -22,7 +22,7 @@ final class HalfAliveFaults {
   /** How long a member remembers the time of its log writes, in election timeouts. */
   private static final int SLOW_MEMORY = 60;
 
-  private enum Ailment {
+  enum Ailment {
     SLOW_SYNCS,
     HUNG_DISK,
     CRASH_LOOP
@@ -103,15 +103,18 @@ final class HalfAliveFaults {
     }
     Ailment ailment = random.pick(List.of(Ailment.values()));
     Machine victim = ailment == Ailment.SLOW_SYNCS ? leader : random.pick(voters);
+    injectUntilCoped(ailment, victim, voters.size(), timeoutNanos);
+  }
+
+  /** Gives one of this many voters an ailment until the others have coped with it. */
+  void injectUntilCoped(Ailment ailment, Machine victim, int voters, long timeoutNanos) {
     // A slow voter keeps its vote if the observer is in the wrong zone.
     boolean losesVote =
-        world.managed != null
-            && world.members().size() > voters.size()
-            && ailment != Ailment.SLOW_SYNCS;
+        world.managed != null && world.members().size() > voters && ailment != Ailment.SLOW_SYNCS;
     long id = victim.id();
     episode = new Episode(ailment, victim);
     run.await(
-        () -> hasCoped(id, losesVote, voters.size(), isSilenced(ailment, victim)),
+        () -> hasCoped(id, losesVote, voters, isSilenced(ailment, victim)),
         3 * timeoutNanos,
         "the cluster copes with " + ailment + " of member " + Long.toHexString(id));
     world.count(losesVote ? "half-alive voters replaced" : "half-alive voters noticed");

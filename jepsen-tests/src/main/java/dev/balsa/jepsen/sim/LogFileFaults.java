@@ -85,7 +85,8 @@ final class LogFileFaults {
         });
   }
 
-  private void lose(Machine machine, Path file) {
+  /** Takes a file, unless the cluster could not recover from its loss. */
+  void lose(Machine machine, Path file) {
     boolean sound = world.members().stream().noneMatch(Machine::isDamaged);
     boolean isSegment = file.toString().endsWith(".wal");
     if (over
@@ -197,7 +198,7 @@ final class LogFileFaults {
   }
 
   /** Null if there is none. The guard of an encrypted log is no part of it. */
-  private static Path newestSegment(Machine machine) {
+  static Path newestSegment(Machine machine) {
     List<Path> segments = files(machine, "0.*\\.wal");
     return segments.isEmpty() ? null : segments.get(segments.size() - 1);
   }

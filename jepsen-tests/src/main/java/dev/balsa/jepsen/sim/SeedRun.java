@@ -32,7 +32,7 @@ final class SeedRun {
    */
   private static final CheckOptions JUDGEMENT = new CheckOptions(0.06, Long.MAX_VALUE, 300_000, 10);
 
-  private final SimWorld world;
+  final SimWorld world;
   private final HalfAliveFaults halfAlive;
 
   /**
@@ -44,16 +44,24 @@ final class SeedRun {
   }
 
   SeedResult run() {
-    return world.managed == null ? play() : world.managed.log.capture(this::play);
+    return run(
+        () -> {
+          safety();
+          liveness();
+          judge();
+          checkFeatures();
+        });
   }
 
-  private SeedResult play() {
+  /** Runs a script instead of the seed's clients and faults; no machine has started yet. */
+  SeedResult run(Runnable script) {
+    return world.managed == null ? play(script) : world.managed.log.capture(() -> play(script));
+  }
+
+  private SeedResult play(Runnable script) {
     BrokenPromiseException broken = null;
     try {
-      safety();
-      liveness();
-      judge();
-      checkFeatures();
+      script.run();
     } catch (BrokenPromiseException found) {
       broken = found;
     } catch (Stopped stopped) {
@@ -112,7 +120,7 @@ final class SeedRun {
     world.smallGroup.end();
   }
 
-  private long timeoutNanos() {
+  long timeoutNanos() {
     return GRACE_NANOS + ELECTIONS * world.settings.electionNanos();
   }
 
@@ -257,7 +265,7 @@ final class SeedRun {
     }
   }
 
-  private boolean hasOneLeader() {
+  boolean hasOneLeader() {
     long leader = 0;
     for (Machine machine : world.members()) {
       if (!machine.serves()) {
@@ -272,7 +280,7 @@ final class SeedRun {
     return true;
   }
 
-  private boolean isQuiet() {
+  boolean isQuiet() {
     long applied = -1;
     for (Machine machine : world.members()) {
       if (!machine.serves()) {

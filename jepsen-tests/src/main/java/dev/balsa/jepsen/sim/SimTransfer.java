@@ -88,6 +88,7 @@ final class SimTransfer {
         () -> {
           if (delivered && target.life() != receiverLife) {
             delivered = false;
+            sender.world.count("transfers dropped by their receiver");
             broken(target, sender.life() == senderLife);
           } else if (delivered) {
             watch(target, senderLife);

@@ -157,6 +157,7 @@ final class SmallShares {
           followTheWayOut();
           return;
         }
+        world.count("writes that waited for a compaction");
         insist(CommandKind.TXN, puts("brief/"), "history does not stop writes for good");
       }
       insist(CommandKind.DELETE_RANGE, delete("brief/"), "keys are deleted");
