@@ -68,7 +68,8 @@ class SimulationTest {
   @Test
   @Tag("extended")
   void aClusterKeepsItsPromisesUnderFreshSeeds() {
-    var unused = assertClean(System.nanoTime() & 0xffff_ffffL, FRESH_SEEDS, PLAIN);
+    long first = Long.getLong("sim.seed", System.nanoTime() & 0xffff_ffffL);
+    var unused = assertClean(first, FRESH_SEEDS, PLAIN);
   }
 
   /** The output names the first seed, and for each failure the command that reproduces it. */
