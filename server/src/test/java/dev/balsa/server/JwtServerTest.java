@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.api.AuthUserChangePasswordRequest;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.Permission;
 import dev.balsa.api.PutRequest;
@@ -80,7 +81,7 @@ class JwtServerTest {
   }
 
   @Test
-  void tokensSurviveARestartButNotAChangeOfUsers() throws Exception {
+  void tokensSurviveARestartAndOtherUsersButNotAChangeOfThePassword() throws Exception {
     String flag = "jwt,sign-method=ES256,priv-key=" + keyFile() + ",ttl=5m";
     String token;
     try (BalsaServer server = BalsaServer.start(config(flag))) {
@@ -103,11 +104,21 @@ class JwtServerTest {
       assertTrue(as(token, channel).put(put()).hasHeader());
       long before = alice.kv().put("a", "1").await().revision();
       String root = new TestUsers(channel).logIn("root");
-      new TestUsers(TestUsers.with("token", root, channel)).add("bob");
+      TestUsers people = new TestUsers(TestUsers.with("token", root, channel));
+      people.add("bob");
+      assertTrue(as(token, channel).put(put()).hasHeader());
+      var password =
+          AuthUserChangePasswordRequest.newBuilder().setName("alice").setPassword("alice");
+      assertTrue(people.admin().userChangePassword(password.build()).hasHeader());
       fails(EtcdError.AUTH_OLD_REVISION, () -> as(token, channel).put(put()));
       fails(EtcdError.AUTH_OLD_REVISION, () -> as(token, channel).range(rangeOf("a").build()));
       // The client logs in again without involving the application.
       assertNotEquals(before, alice.kv().put("a", "2").await().revision());
+      channel.shutdownNow();
+    }
+    try (BalsaServer server = BalsaServer.start(config(flag))) {
+      ManagedChannel channel = channel(server);
+      fails(EtcdError.AUTH_OLD_REVISION, () -> as(token, channel).put(put()));
       channel.shutdownNow();
     }
   }

@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.AuthToken;
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.config.BalsaConfig;
@@ -187,10 +188,12 @@ final class MemberConfigFactory {
     AuthConfig.TokenKind kind =
         switch (token.kind()) {
           case "jwt" -> jwt(token);
-          case "simple" -> AuthConfig.TokenKind.simple(config.authTokenTtl().toNanos());
+          case "simple" ->
+              AuthConfig.TokenKind.simple(
+                  config.authTokenTtl().toNanos(), MemorySettings.plan(config).scaleBytes());
           default -> AuthConfig.TokenKind.none();
         };
-    return new AuthConfig(kind, config.bcryptCost());
+    return new AuthConfig(kind, config.bcryptCost(), config.get(AuthSettings.PASSWORD_CACHE));
   }
 
   private static AuthConfig.TokenKind jwt(AuthToken token) {

@@ -32,6 +32,14 @@ public final class AuthSettings {
           "10",
           "Bcrypt cost factor for password hashes, from 4 to 31.");
 
+  /** The threat model describes what the cache gives up. */
+  public static final Setting<Boolean> PASSWORD_CACHE =
+      Setting.of(
+          "balsa-password-cache",
+          ValueTypes.bool(),
+          "true",
+          "Keep keyed hashes of checked passwords in memory for 20 minutes, so that a repeated log-in skips bcrypt.");
+
   /** Named after the variable that images of etcd use; empty for none. */
   public static final Setting<String> ROOT_PASSWORD =
       Setting.text(
@@ -46,6 +54,12 @@ public final class AuthSettings {
   static SettingGroup group() {
     return new SettingGroup(
         "Users",
-        List.of(AUTH_TOKEN, AUTH_TOKEN_TTL, BCRYPT_COST, ROOT_PASSWORD, ROOT_PASSWORD_FILE));
+        List.of(
+            AUTH_TOKEN,
+            AUTH_TOKEN_TTL,
+            BCRYPT_COST,
+            PASSWORD_CACHE,
+            ROOT_PASSWORD,
+            ROOT_PASSWORD_FILE));
   }
 }

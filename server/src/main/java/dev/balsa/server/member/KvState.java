@@ -67,7 +67,12 @@ record KvState(
         cluster,
         etcdMode,
         auth,
-        new Authority(auth, tokens, config.auth().bcryptCost(), environment.secrets("salts")),
+        new Authority(
+            auth,
+            tokens,
+            config.auth().bcryptCost(),
+            config.auth().cachesPasswords(),
+            environment.secrets("salts")),
         new RevisionTimeRecorder(store, environment.clock(), etcdMode.beganWithEtcd()),
         new WatchHub(store::view, config.watch()),
         leases);

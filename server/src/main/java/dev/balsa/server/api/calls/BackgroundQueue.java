@@ -35,6 +35,11 @@ public final class BackgroundQueue {
     this.runningMax = Math.max(1, runningMax);
   }
 
+  /** How many tasks may run at once. */
+  public long runningMax() {
+    return runningMax;
+  }
+
   /**
    * Runs a task when a thread is free; false if too many wait already.
    *

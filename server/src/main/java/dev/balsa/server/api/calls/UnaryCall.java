@@ -208,7 +208,7 @@ public final class UnaryCall implements OpenCall {
   }
 
   /** The loop of the call's connection. */
-  ReplyLoop loop() {
+  public ReplyLoop loop() {
     return loop;
   }
 

@@ -55,6 +55,7 @@ public final class ApiServices {
   private final Clock clock;
   private final KeepAliveHandler keepAlives;
   private final TokenUseReporter tokenUses;
+  private final AuthService auth;
 
   /** The services of a member without tracing and audit log. */
   public ApiServices(MemberApi memberApi, ApiSettings settings, Metrics metrics, Clock clock) {
@@ -105,6 +106,7 @@ public final class ApiServices {
     ServerServiceDefinition kv = new KvService(context).bind(binder);
     this.keepAlives = new KeepAliveHandler(context);
     this.tokenUses = new TokenUseReporter(context);
+    this.auth = new AuthService(context);
     ServerServiceDefinition leases = new LeaseService(context).bind(binder, keepAlives);
     this.services =
         List.of(
@@ -114,7 +116,7 @@ public final class ApiServices {
             new WritesService(context).bind(binder, kv, leases),
             cluster.bind(binder),
             cluster.bindObservers(binder),
-            new AuthService(context).bind(binder),
+            auth.bind(binder),
             new MaintenanceService(context).bind(binder),
             new HistoryService(context).bind(binder),
             new AutopilotService(context).bind(binder),
@@ -192,7 +194,7 @@ public final class ApiServices {
   /**
    * Called once per election timeout, by one thread: ends streams that need a leader if there is
    * none, renews the places of calls that wait for a lock, repeats failed deletes of such places,
-   * reports the use of tokens, and gives up stalled responses.
+   * reports the use of tokens, expires cached passwords, and gives up stalled responses.
    */
   public void tick() {
     streams.tick();
@@ -200,6 +202,7 @@ public final class ApiServices {
     cleanUps.tick();
     keepAlives.tick();
     tokenUses.tick();
+    auth.tick();
     piecewise.tick(clock.nanoTime());
   }
 

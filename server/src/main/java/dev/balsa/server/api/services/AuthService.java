@@ -51,6 +51,7 @@ import java.util.function.Function;
 final class AuthService {
 
   private static final String ROOT = "root";
+  private static final int CACHE_KEY_BYTES = 32;
   private static final Permission EVERYTHING =
       Permission.newBuilder()
           .setPermType(Permission.Type.READWRITE)
@@ -65,13 +66,26 @@ final class AuthService {
   /** Hashes passwords on at most half of the background threads. */
   private final BackgroundQueue work;
 
-  private final PasswordChecks checks = new PasswordChecks(Passwords::matches);
+  /** Signs tokens, which must not wait for the passwords of later log-ins. */
+  private final BackgroundQueue signing;
+
+  private final PasswordChecks checks;
 
   AuthService(ApiContext context) {
     this.context = context;
     this.reads = new ReadPath(context);
-    this.work =
-        new BackgroundQueue(context.background(), Runtime.getRuntime().availableProcessors() / 2);
+    int threads = Runtime.getRuntime().availableProcessors() / 2;
+    this.work = new BackgroundQueue(context.background(), threads);
+    this.signing = new BackgroundQueue(context.background(), threads);
+    Authority authority = context.authority();
+    PasswordCache cache = new PasswordCache(authority.cachesPasswords(), context.clock()::nanoTime);
+    this.checks =
+        new PasswordChecks(work, Passwords::matches, cache, authority.newSecret(CACHE_KEY_BYTES));
+  }
+
+  /** Forgets the cached passwords that have expired or changed. */
+  void tick() {
+    checks.sweep(account -> account.existsIn(context.authority().snapshot()));
   }
 
   ServerServiceDefinition bind(MethodBinder binder) {
@@ -212,8 +226,8 @@ final class AuthService {
   private void authenticate(byte[] bytes, UnaryCall call) throws IOException {
     AuthenticateRequest request = AuthenticateRequest.parseFrom(bytes);
     LogInFlow flow =
-        new LogInFlow(context, work, checks, call, request.getName(), request.getPassword());
-    reads.view(false, call, flow::start);
+        new LogInFlow(context, signing, checks, call, request.getName(), request.getPassword());
+    reads.view(false, call, caughtUp -> flow.start());
   }
 
   /** Every caller may ask whether authentication is enabled. */

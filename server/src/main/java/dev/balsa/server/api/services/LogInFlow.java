@@ -9,15 +9,21 @@ import dev.balsa.server.api.calls.ReadPath;
 import dev.balsa.server.api.calls.ShortageWait;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.UnaryCall;
+import dev.balsa.server.api.services.PasswordCache.Account;
+import dev.balsa.server.api.services.PasswordChecks.Verdict;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.auth.AuthSnapshot;
+import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.auth.TokenException;
+import io.grpc.Status;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * One {@code Authenticate} call: from a name and a password to a token.
@@ -26,19 +32,18 @@ import java.util.function.Consumer;
  *   catch up --> compare the password with its hash (background) --> a log entry with the name and
  *                         ^                                          half a token, never the password
  *                         |                                                |
- *                         +-- users or roles changed meanwhile ------------+--> the token
+ *                         +-- the user's tokens were revoked meanwhile ----+--> the token
  * </pre>
  *
- * <p>The comparison is only valid if no user or role changed between it and the entry; otherwise
- * the password may have changed or the user may be gone.
+ * <p>A token is handed out only if the user still had the compared hash when the entry was applied.
  */
-final class LogInFlow {
+final class LogInFlow implements PasswordChecks.LogIn {
 
-  /**
-   * Gives up after this many attempts, if users and roles change faster than passwords are
-   * compared.
-   */
+  /** How often a log-in goes back a step because users or roles have changed. */
   private static final int MAX_ATTEMPTS = 10;
+
+  /** Takes the place of bcrypt in slowing a client down that repeats a wrong password at once. */
+  private static final long REFUSAL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** How often to propose a pair of entries until two have consecutive indexes. */
   private static final int MAX_PAIRS = 5;
@@ -46,30 +51,33 @@ final class LogInFlow {
   private static final Log LOG = Log.of(LogInFlow.class);
 
   private final ApiContext context;
-  private final BackgroundQueue work;
+  private final BackgroundQueue signing;
   private final PasswordChecks checks;
   private final UnaryCall call;
   private final String user;
   private final String password;
   private int attempts;
 
+  /** What the password is compared with. */
+  private Account account;
+
   LogInFlow(
       ApiContext context,
-      BackgroundQueue work,
+      BackgroundQueue signing,
       PasswordChecks checks,
       UnaryCall call,
       String user,
       String password) {
     this.context = context;
-    this.work = work;
+    this.signing = signing;
     this.checks = checks;
     this.call = call;
     this.user = user;
     this.password = password;
   }
 
-  /** Starts the log-in; the call is answered when it is over. */
-  void start(View caughtUp) {
+  /** Starts the log-in once this member has caught up; the call is answered when it is over. */
+  void start() {
     AuthSnapshot now = context.authority().snapshot();
     User known = now.user(user);
     if (!now.isEnabled()) {
@@ -79,11 +87,38 @@ final class LogInFlow {
     } else if (known.getOptions().getNoPassword()) {
       refuse(EtcdError.NO_PASSWORD_USER);
     } else {
-      BooleanSupplier matches = checks.of(call.source(), password, known.getPassword());
-      if (!work.submit(call.whileOpen(() -> compare(now, matches)))) {
+      account = new Account(user, known.getPassword());
+      if (!checks.submit(account, call.source(), call.whileOpen(this))) {
         call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
       }
     }
+  }
+
+  private void startAgain() {
+    if (++attempts < MAX_ATTEMPTS) {
+      start();
+    } else {
+      call.fail(EtcdError.AUTH_OLD_REVISION);
+    }
+  }
+
+  @Override
+  public String password() {
+    return password;
+  }
+
+  @Override
+  public void checked(Verdict verdict) {
+    switch (verdict) {
+      case RIGHT -> propose();
+      case WRONG -> refuse(EtcdError.AUTH_FAILED);
+      case WRONG_AGAIN -> refuseAfterPause();
+    }
+  }
+
+  @Override
+  public void fail(Status status) {
+    call.fail(status);
   }
 
   private void refuse(EtcdError error) {
@@ -91,17 +126,26 @@ final class LogInFlow {
     call.fail(error);
   }
 
-  private void compare(AuthSnapshot now, BooleanSupplier matches) {
+  private void refuseAfterPause() {
+    Supplier<Runnable> open = call.whileOpen(() -> refuse(EtcdError.AUTH_FAILED));
+    Runnable refusal = () -> Optional.ofNullable(open.get()).ifPresent(Runnable::run);
+    if (!call.loop().runLater(refusal, REFUSAL_PAUSE_NANOS)) {
+      refusal.run();
+    }
+  }
+
+  /** Proposes the entry for a password that has matched. */
+  private void propose() {
+    if (call.isEnded()) {
+      return;
+    }
     try {
-      if (!matches.getAsBoolean()) {
-        refuse(EtcdError.AUTH_FAILED);
+      AuthSnapshot now = context.authority().snapshot();
+      if (!account.existsIn(now)) {
+        startAgain();
         return;
       }
       String prefix = context.authority().tokens().newPrefix();
-      if (prefix == null) {
-        call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-        return;
-      }
       byte[] body = new TokenUseReporter(context).logIn(user, prefix, now.revision());
       if (context.maintenance().hasLostFiles()) {
         logInWithoutTheLog(now, prefix);
@@ -178,8 +222,7 @@ final class LogInFlow {
 
   private void applied(AuthSnapshot compared, CommandOutcome outcome) {
     if (outcome instanceof CommandOutcome.Failed failed) {
-      // The password has matched, and that holds as long as users and roles stay the same.
-      if (!ShortageWait.repeats(call, failed.error(), () -> compare(compared, () -> true))) {
+      if (!ShortageWait.repeats(call, failed.error(), this::propose)) {
         call.fail(failed.error());
       }
       return;
@@ -187,10 +230,12 @@ final class LogInFlow {
     CommandOutcome.LoggedIn in = (CommandOutcome.LoggedIn) outcome;
     if (in.authRevision() == compared.revision()) {
       issue(in);
-    } else if (++attempts < MAX_ATTEMPTS) {
-      start(context.reads().view());
+    } else if (!context.authority().isUnrevoked(new Caller(user, compared.revision()))) {
+      startAgain();
+    } else if (!in.token().isEmpty() && ++attempts < MAX_ATTEMPTS) {
+      propose(); // the token is valid, but any change keeps it from being stored until it is used
     } else {
-      call.fail(EtcdError.AUTH_OLD_REVISION);
+      issue(in);
     }
   }
 
@@ -201,7 +246,7 @@ final class LogInFlow {
   private void issue(CommandOutcome.LoggedIn in) {
     if (!in.token().isEmpty()) {
       answer(in);
-    } else if (!work.submit(call.whileOpen(() -> answer(in)))) {
+    } else if (!signing.submit(call.whileOpen(() -> answer(in)))) {
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }

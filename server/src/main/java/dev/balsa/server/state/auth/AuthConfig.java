@@ -8,11 +8,18 @@ import java.util.random.RandomGenerator;
  *
  * @param tokens the type of tokens; should be the same on all members of a cluster
  * @param bcryptCost the bcrypt cost of a password hash, as a power of two
+ * @param cachesPasswords whether a repeated log-in may skip bcrypt
  */
-public record AuthConfig(TokenKind tokens, int bcryptCost) {
+public record AuthConfig(TokenKind tokens, int bcryptCost, boolean cachesPasswords) {
 
   /** etcd's defaults: simple tokens with a TTL of five minutes. */
-  public static final AuthConfig DEFAULT = new AuthConfig(TokenKind.simple(300_000_000_000L), 10);
+  public static final AuthConfig DEFAULT =
+      new AuthConfig(TokenKind.simple(300_000_000_000L, Long.MAX_VALUE), 10);
+
+  /** Settings with the password cache. */
+  public AuthConfig(TokenKind tokens, int bcryptCost) {
+    this(tokens, bcryptCost, true);
+  }
 
   /** Creates the token provider of a member. */
   @FunctionalInterface
@@ -25,9 +32,10 @@ public record AuthConfig(TokenKind tokens, int bcryptCost) {
      * Simple tokens: random letters that every member keeps in memory.
      *
      * @param ttlNanos the TTL since their last use
+     * @param heapBytes the member's heap, which limits their number
      */
-    static TokenKind simple(long ttlNanos) {
-      return (clock, secrets) -> new SimpleTokens(clock, secrets, ttlNanos);
+    static TokenKind simple(long ttlNanos, long heapBytes) {
+      return (clock, secrets) -> new SimpleTokens(clock, secrets, ttlNanos, heapBytes);
     }
 
     /**

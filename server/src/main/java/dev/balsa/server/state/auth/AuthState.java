@@ -32,6 +32,7 @@ public final class AuthState {
   private final AuthTables tables;
   private final TokenProvider tokens;
   private final TokenTable storedTokens;
+  private final Revocations revocations = new Revocations();
   private volatile AuthSnapshot snapshot;
 
   private AuthState(Store store, TokenProvider tokens) {
@@ -58,6 +59,7 @@ public final class AuthState {
     AuthSnapshot loaded = tables.snapshot();
     if (snapshot == null || loaded.revision() != snapshot.revision() || !loaded.isEnabled()) {
       tokens.clear(); // the skipped entries may have revoked any of them
+      revocations.revokeAll(tables.users().keySet(), loaded.revision());
     }
     snapshot = loaded;
   }
@@ -100,6 +102,7 @@ public final class AuthState {
     tables.setEnabled(false);
     tokens.clear();
     storedTokens.clear();
+    revocations.revokeAll(tables.users().keySet(), nextRevision());
     return changed();
   }
 
@@ -164,6 +167,17 @@ public final class AuthState {
   private void revokeTokens(String user) {
     tokens.revoke(user);
     storedTokens.revoke(user);
+    revocations.revoke(user, nextRevision());
+  }
+
+  /** The auth revision of the change that is being applied. */
+  private long nextRevision() {
+    return snapshot.revision() + 1;
+  }
+
+  /** See {@link Revocations#isUnrevoked}. Any thread. */
+  boolean isUnrevoked(Caller caller) {
+    return revocations.isUnrevoked(caller);
   }
 
   /**
@@ -191,6 +205,7 @@ public final class AuthState {
             .setPassword(hash)
             .setOptions(options)
             .build());
+    revocations.revoke(r.getName(), nextRevision()); // those of an earlier user with this name
     return changed();
   }
 
@@ -203,6 +218,7 @@ public final class AuthState {
     }
     tables.deleteUser(name);
     revokeTokens(name);
+    revocations.remove(name);
     return changed();
   }
 

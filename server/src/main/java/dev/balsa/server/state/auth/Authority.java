@@ -22,26 +22,53 @@ public final class Authority {
   private final AuthState state;
   private final TokenProvider tokens;
   private final int bcryptCost;
+  private final boolean cachesPasswords;
   private final RandomGenerator secrets;
+
+  /** An authority with the password cache. */
+  public Authority(AuthState state, TokenProvider tokens, int bcryptCost, RandomGenerator secrets) {
+    this(state, tokens, bcryptCost, true, secrets);
+  }
 
   /**
    * @param bcryptCost the bcrypt cost of a password hash, as a power of two
-   * @param secrets source of the salts for passwords
+   * @param secrets source of salts and keys
    */
-  public Authority(AuthState state, TokenProvider tokens, int bcryptCost, RandomGenerator secrets) {
+  public Authority(
+      AuthState state,
+      TokenProvider tokens,
+      int bcryptCost,
+      boolean cachesPasswords,
+      RandomGenerator secrets) {
     this.state = state;
     this.tokens = tokens;
     this.bcryptCost = bcryptCost;
+    this.cachesPasswords = cachesPasswords;
     this.secrets = secrets;
   }
 
   /** Hashes a password for the log. Takes tens of milliseconds. */
   public String hash(String password) {
-    byte[] salt = new byte[Passwords.SALT_BYTES];
+    return Passwords.hash(password, bcryptCost, newSecret(Passwords.SALT_BYTES));
+  }
+
+  /** Returns unpredictable bytes. */
+  public byte[] newSecret(int length) {
+    byte[] secret = new byte[length];
     synchronized (secrets) {
-      secrets.nextBytes(salt);
+      secrets.nextBytes(secret);
     }
-    return Passwords.hash(password, bcryptCost, salt);
+    return secret;
+  }
+
+  /** Whether a repeated log-in may skip bcrypt. */
+  public boolean cachesPasswords() {
+    return cachesPasswords;
+  }
+
+  /** See {@link Revocations#isUnrevoked}. */
+  public boolean isUnrevoked(Caller caller) {
+    return state.isUnrevoked(caller);
   }
 
   /** The current users and roles. */
@@ -80,6 +107,9 @@ public final class Authority {
       return Caller.ANONYMOUS;
     } else if (credentials.token() != null) {
       Caller known = tokens.callerOf(credentials.token(), now.revision());
+      if (known != null && known.revision() < now.revision() && isUnrevoked(known)) {
+        return new Caller(known.user(), now.revision());
+      }
       return known == null && state.restoreToken(credentials.token())
           ? tokens.callerOf(credentials.token(), now.revision())
           : known;

@@ -32,7 +32,7 @@ public final class CallIdentity {
       recognized = now.user(caller.user());
       return caller;
     }
-    // The token has expired or been revoked, or it was signed before the last change of users.
+    // The token has expired or been revoked, or this member cannot tell whether it was.
     User before = recognized;
     return before != null && isUnchanged(before, now)
         ? new Caller(before.getName().toStringUtf8(), now.revision())

@@ -18,7 +18,8 @@ import org.jose4j.lang.JoseException;
  *   {"alg":"RS256","typ":"JWT"} . {"exp":1786000000,"revision":7,"username":"alice"} . signature
  * </pre>
  *
- * <p>A change of users or roles invalidates all tokens, so none has to be revoked.
+ * <p>A token with an earlier auth revision is outdated, unless {@link Revocations} shows that the
+ * changes since then have not revoked it.
  */
 final class JwtTokens implements TokenProvider {
 

@@ -5,15 +5,14 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.state.auth.TokenHolders.Holder;
 import dev.balsa.server.state.command.TokenUsesProto.TokenUse;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -34,8 +33,11 @@ import java.util.random.RandomGenerator;
  */
 final class SimpleTokens implements TokenProvider {
 
-  /** Maximum number of tokens in memory; further log-ins are rejected. */
+  /** Maximum number of tokens in memory, however large the heap is. */
   static final int MAX_TOKENS = 250_000;
+
+  /** Tokens may take the heap divided by this. */
+  private static final int HEAP_DIVISOR = 32;
 
   private static final int LETTERS = 16;
   private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
@@ -46,30 +48,10 @@ final class SimpleTokens implements TokenProvider {
 
   private static final int REPORT_BYTES = 32 << 10;
 
-  private static final class Holder {
-    final String user;
-    volatile long endNanos;
-
-    /** The end as of the last report. */
-    volatile long reportedEndNanos;
-
-    /** The end on the other members, by the wall clock, once they learn of the uses so far. */
-    volatile long sharedEndMillis;
-
-    Holder(String user, long endNanos, long sharedEndMillis) {
-      this.sharedEndMillis = sharedEndMillis;
-      this.user = user;
-      this.endNanos = endNanos;
-      this.reportedEndNanos = endNanos;
-    }
-  }
-
   private final Clock clock;
   private final RandomGenerator secrets;
   private final long ttlNanos;
-
-  /** By the letters of the tokens. The iteration order has no visible effect. */
-  private final Map<String, Holder> holders = new ConcurrentHashMap<>();
+  private final TokenHolders holders;
 
   /** The letters of the tokens whose report is due. */
   private final NavigableSet<String> unreported = new ConcurrentSkipListSet<>();
@@ -78,8 +60,12 @@ final class SimpleTokens implements TokenProvider {
 
   /**
    * @param ttlNanos the TTL of a token since its last use
+   * @param heapBytes the member's heap, which limits the number of tokens
    */
-  SimpleTokens(Clock clock, RandomGenerator secrets, long ttlNanos) {
+  SimpleTokens(Clock clock, RandomGenerator secrets, long ttlNanos, long heapBytes) {
+    long fitting = Math.min(MAX_TOKENS, heapBytes / HEAP_DIVISOR / TokenHolders.TOKEN_BYTES);
+    this.holders =
+        new TokenHolders(Math.max(TokenTable.MAX_TOKENS, (int) fitting), clock.nanoTime());
     this.clock = clock;
     this.secrets = secrets;
     this.ttlNanos = ttlNanos;
@@ -88,12 +74,6 @@ final class SimpleTokens implements TokenProvider {
 
   @Override
   public String newPrefix() {
-    if (holders.size() >= MAX_TOKENS) {
-      sweep(clock.nanoTime()); // log-ins rejected here do not reach assign(), which also sweeps
-      if (holders.size() >= MAX_TOKENS) {
-        return null;
-      }
-    }
     StringBuilder prefix = new StringBuilder(LETTERS);
     synchronized (secrets) {
       for (int i = 0; i < LETTERS; i++) {
@@ -116,26 +96,24 @@ final class SimpleTokens implements TokenProvider {
   @Override
   public void assign(String user, String token, long expiresMillis) {
     long now = clock.nanoTime();
-    Holder holder = new Holder(user, now + ttlNanos, expiresMillis);
+    Holder holder = new Holder(lettersOf(token), user, now + ttlNanos, expiresMillis);
     long leftNanos = MILLISECONDS.toNanos(Math.max(0, expiresMillis - clock.wallMillis()));
     holder.reportedEndNanos = now + Math.min(ttlNanos, leftNanos);
-    holders.put(lettersOf(token), holder);
     sweep(now);
+    holders.add(holder, now);
   }
 
   /** Removes expired tokens, if the last sweep was some time ago. */
   private void sweep(long now) {
     long next = nextSweepNanos.get();
     if (now - next >= 0 && nextSweepNanos.compareAndSet(next, now + SWEEP_NANOS)) {
-      // The order of removal has no visible effect.
-      holders.values().removeIf(holder -> holder.endNanos - now < 0);
+      holders.removeExpired(now);
     }
   }
 
   @Override
   public void revoke(String user) {
-    // The order of removal has no visible effect.
-    holders.values().removeIf(holder -> holder.user.equals(user));
+    holders.removeUser(user);
   }
 
   @Override
@@ -163,7 +141,6 @@ final class SimpleTokens implements TokenProvider {
     }
     long now = clock.nanoTime();
     if (holder.endNanos - now < 0) {
-      holders.remove(letters, holder);
       return null;
     }
     holder.endNanos = now + ttlNanos;
@@ -185,6 +162,7 @@ final class SimpleTokens implements TokenProvider {
 
   @Override
   public List<TokenUse> takeUses(Function<ByteString, TokenUse> table) {
+    sweep(clock.nanoTime());
     List<TokenUse> uses = new ArrayList<>();
     int bytes = 0;
     for (String letters; bytes < REPORT_BYTES && (letters = unreported.pollFirst()) != null; ) {
@@ -220,10 +198,10 @@ final class SimpleTokens implements TokenProvider {
     // A clock that was far ahead must not make a token last.
     long idleNanos = MILLISECONDS.toNanos(Math.abs(now - last.getUsedMillis()));
     if (now <= last.getExpiresMillis() && idleNanos <= ttlNanos) {
-      holders.put(
-          lettersOf(token),
-          new Holder(
-              last.getUser(), clock.nanoTime() + ttlNanos - idleNanos, last.getExpiresMillis()));
+      long nanos = clock.nanoTime();
+      long end = nanos + ttlNanos - idleNanos;
+      holders.add(
+          new Holder(lettersOf(token), last.getUser(), end, last.getExpiresMillis()), nanos);
     }
   }
 
@@ -246,7 +224,7 @@ final class SimpleTokens implements TokenProvider {
   @Override
   public long knownFrom(String token) {
     int dot = token.indexOf('.');
-    if (dot != LETTERS || holders.containsKey(lettersOf(token))) {
+    if (dot != LETTERS || holders.get(lettersOf(token)) != null) {
       return 0;
     }
     try {

@@ -32,8 +32,6 @@ public interface TokenProvider {
   /**
    * The first part of a token, which the index of the log entry completes: random letters, or empty
    * if tokens are not kept in memory.
-   *
-   * @return null if there are too many tokens
    */
   default String newPrefix() {
     return "";

@@ -1,8 +1,6 @@
 package dev.balsa.server.state.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.balsa.server.platform.env.Clock;
 import java.util.Random;
@@ -28,7 +26,7 @@ class SimpleTokensTest {
 
   @Test
   void aTokenIsRecognizedByTheNameThatANewerEtcdGivesIt() {
-    SimpleTokens tokens = new SimpleTokens(new HandClock(), new Random(1), TTL_NANOS);
+    SimpleTokens tokens = new SimpleTokens(new HandClock(), new Random(1), TTL_NANOS, 0);
     String letters = tokens.newPrefix();
     assertEquals(42, tokens.knownFrom(letters + ".41"));
     tokens.assign("alice", letters + ".42");
@@ -36,17 +34,17 @@ class SimpleTokensTest {
   }
 
   @Test
-  void acceptsLogInsAgainWhenAFullTableHasExpired() {
+  void tokensTakeABoundedPartOfTheHeapAndExpireWithoutFurtherLogIns() {
     HandClock clock = new HandClock();
-    SimpleTokens tokens = new SimpleTokens(clock, new Random(1), TTL_NANOS);
-    for (int i = 0; i < SimpleTokens.MAX_TOKENS; i++) {
+    SimpleTokens tokens = new SimpleTokens(clock, new Random(1), TTL_NANOS, 256 << 20);
+    for (int i = 0; i < 33_000; i++) {
       tokens.assign("user", "token" + i + ".1");
     }
-    assertNull(tokens.newPrefix());
     clock.nanos = TTL_NANOS;
-    assertNull(tokens.newPrefix(), "they are good to the last moment");
+    tokens.takeUses(digest -> null);
+    assertEquals(32_768, tokens.size(), "they are good to the last moment");
     clock.nanos = 2 * TTL_NANOS;
-    assertNotNull(tokens.newPrefix());
+    tokens.takeUses(digest -> null);
     assertEquals(0, tokens.size());
   }
 }

@@ -144,6 +144,8 @@ class StoredTokensTest {
     assertTrue(lagging.accepts(TOKEN));
     TokenUses late = report(lagging.auth.takeUses());
     assertEquals(1, late.getUsesCount());
+    Caller signed = new Caller("alice", first.auth.snapshot().revision());
+    assertTrue(lagging.auth.isUnrevoked(signed));
 
     var password =
         AuthUserChangePasswordRequest.newBuilder().setName("alice").setHashedPassword("bmV3");
@@ -158,9 +160,10 @@ class StoredTokensTest {
     first.auth.recordUses(late);
     lagging.auth.reload();
 
-    assertFalse(first.accepts(TOKEN));
-    assertFalse(lagging.accepts(TOKEN));
-    assertFalse(new Started().accepts(TOKEN));
+    for (Started member : List.of(first, lagging, new Started())) {
+      assertFalse(member.accepts(TOKEN));
+      assertFalse(member.auth.isUnrevoked(signed));
+    }
   }
 
   @Test
