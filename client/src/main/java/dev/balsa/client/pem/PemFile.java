@@ -4,25 +4,30 @@ import dev.balsa.client.x509.ParsedCertificate;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
+import java.security.cert.CRLException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * A PEM file with certificates, keys or a revocation list. Error messages contain the path, never a
+ * A PEM file with certificates, keys or revocation lists. Error messages contain the path, never a
  * key.
  */
 public final class PemFile {
+
+  private static final Pattern LIST_BOUNDARY = Pattern.compile("--(BEGIN|END) [A-Z0-9 ]*CRL");
 
   private final Path path;
 
@@ -63,26 +68,51 @@ public final class PemFile {
     throw new IOException("no unencrypted private key found in " + path);
   }
 
-  /** Reads the serial numbers of a certificate revocation list, which may also be in DER format. */
+  /** Reads the serial numbers of all {@link #revocationLists}, whatever their issuers. */
   public Set<BigInteger> revoked() throws IOException {
+    return revocationLists().stream()
+        .map(X509CRL::getRevokedCertificates)
+        .filter(Objects::nonNull)
+        .flatMap(Set::stream)
+        .map(X509CRLEntry::getSerialNumber)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Reads all certificate revocation lists, which may also be in DER; there is at least one. */
+  public List<X509CRL> revocationLists() throws IOException {
+    byte[] content = bytes();
+    List<X509CRL> found = new ArrayList<>();
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      byte[] content = bytes();
-      byte[] plain =
-          TextFiles.decode(content)
-              .map(text -> text.getBytes(StandardCharsets.UTF_8))
-              .orElse(content);
-      X509CRL list = (X509CRL) factory.generateCRL(new ByteArrayInputStream(plain));
-      Set<BigInteger> serials = new HashSet<>();
-      if (list.getRevokedCertificates() != null) {
-        for (X509CRLEntry entry : list.getRevokedCertificates()) {
-          serials.add(entry.getSerialNumber());
-        }
+      for (byte[] encoded : encodedLists(content)) {
+        factory
+            .generateCRLs(new ByteArrayInputStream(encoded))
+            .forEach(list -> found.add((X509CRL) list));
       }
-      return Set.copyOf(serials);
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw unreadable("certificate revocation list", e);
     }
+    if (found.isEmpty()) {
+      throw new IOException("no certificate revocation list found in " + path);
+    }
+    return List.copyOf(found);
+  }
+
+  /** A damaged list is not skipped like other text, because that would admit its certificates. */
+  private static List<byte[]> encodedLists(byte[] content) throws CRLException {
+    Optional<String> text = TextFiles.decode(content);
+    if (text.isEmpty()) {
+      return List.of(content);
+    }
+    List<byte[]> lists =
+        PemBlock.of(content).stream()
+            .filter(block -> block.label().endsWith("CRL"))
+            .map(PemBlock::content)
+            .toList();
+    if (LIST_BOUNDARY.matcher(text.get()).results().count() != 2L * lists.size()) {
+      throw new CRLException("a list is incomplete or damaged");
+    }
+    return lists;
   }
 
   private List<PemBlock> blocks() throws IOException {

@@ -5,9 +5,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
@@ -24,8 +22,8 @@ public final class CallingContext extends SslContext {
   private final TlsLibrary library;
   private final SslContext defaultContext;
 
-  /** Each context is created for the first server that needs it. */
-  private final Map<TlsLibrary, SslContext> made = new EnumMap<>(TlsLibrary.class);
+  /** Null until a server needs it. */
+  private SslContext boringSsl;
 
   private final OddServers oddServers;
 
@@ -56,10 +54,13 @@ public final class CallingContext extends SslContext {
   }
 
   private synchronized SslContext context(TlsLibrary chosen) throws IOException {
-    if (!made.containsKey(chosen)) {
-      made.put(chosen, recipe.with(chosen));
+    if (chosen == TlsLibrary.JDK) {
+      // A used context would resume its last session without checking the server.
+      return recipe.with(chosen);
+    } else if (boringSsl == null) {
+      boringSsl = recipe.with(chosen);
     }
-    return made.get(chosen);
+    return boringSsl;
   }
 
   @Override

@@ -94,7 +94,7 @@ public record ContextRecipe(
             .ciphers(cipherSuites, SupportedCipherSuiteFilter.INSTANCE)
             .applicationProtocolConfig(negotiation())
             .build();
-    disableResumption(context.sessionContext());
+    minimizeSessionCache(context.sessionContext());
     return context;
   }
 
@@ -109,7 +109,7 @@ public record ContextRecipe(
           keys == null ? null : new X509ExtendedKeyManager[] {keys},
           new X509ExtendedTrustManager[] {trust},
           null);
-      disableResumption(
+      minimizeSessionCache(
           calls ? context.getClientSessionContext() : context.getServerSessionContext());
       return new JdkSslContext(
           context,
@@ -125,7 +125,8 @@ public record ContextRecipe(
     }
   }
 
-  private static void disableResumption(SSLSessionContext sessions) {
+  /** This alone does not prevent resumption: tickets need no cache, and the JDK always has one. */
+  private static void minimizeSessionCache(SSLSessionContext sessions) {
     if (sessions instanceof OpenSslSessionContext boring) {
       boring.setSessionCacheEnabled(false);
     } else {

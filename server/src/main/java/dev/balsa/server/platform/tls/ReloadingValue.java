@@ -2,15 +2,14 @@ package dev.balsa.server.platform.tls;
 
 import dev.balsa.server.platform.logging.Log;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
- * A value that is loaded from files and reloaded when they change. Thread-safe.
+ * A value that is loaded from files and reloaded when they change. A failed load is repeated at
+ * every use, because its cause may go away without a trace in the files. Thread-safe.
  *
  * @param <T> immutable
  */
@@ -30,21 +29,29 @@ final class ReloadingValue<T> {
   }
 
   /**
-   * @param stamps the state of the files at the last attempt to load them
+   * @param stamp the state of the sources at the last attempt to load them
+   * @param error why that attempt failed; null if it did not
    */
-  private record State<T>(List<Object> stamps, T value) {}
+  private record State<T>(Object stamp, T value, String error) {
+    boolean isCurrent(Object stampNow) {
+      return error == null && stamp.equals(stampNow);
+    }
+  }
 
   private final String description;
   private final List<Path> files;
+  private final Supplier<?> stamps;
   private final Maker<T> loader;
   private volatile State<T> state;
 
-  private ReloadingValue(String description, List<Path> files, Maker<T> loader) throws IOException {
+  private ReloadingValue(String description, List<Path> files, Supplier<?> stamps, Maker<T> loader)
+      throws IOException {
     this.description = description;
     this.files = files;
+    this.stamps = stamps;
     this.loader = loader;
-    List<Object> stamps = stamps(); // before reading, to notice changes during it
-    state = new State<>(stamps, loader.load());
+    Object stamp = stamps.get(); // before reading, to notice changes during it
+    state = new State<>(stamp, loader.load(), null);
   }
 
   /**
@@ -55,55 +62,53 @@ final class ReloadingValue<T> {
    */
   static <T> ReloadingValue<T> of(String description, List<Path> files, Maker<T> loader)
       throws IOException {
+    List<Path> given = files.stream().filter(Objects::nonNull).toList();
     return new ReloadingValue<>(
-        description, files.stream().filter(Objects::nonNull).toList(), loader);
+        description, given, () -> given.stream().map(FileStamp::of).toList(), loader);
+  }
+
+  /** The same for a value that is made from others, and again when one of them has changed. */
+  static <T> ReloadingValue<T> derived(
+      String description, List<ReloadingValue<?>> sources, Maker<T> loader) throws IOException {
+    return new ReloadingValue<>(
+        description,
+        sources.stream().flatMap(source -> source.files.stream()).toList(),
+        () -> sources.stream().map(ReloadingValue::current).toList(),
+        loader);
   }
 
   /** The current value; the previous one if the files are invalid now. */
   T current() {
-    List<Object> stamps = stamps();
+    Object stamp = stamps.get();
     State<T> seen = state;
-    return seen.stamps().equals(stamps) ? seen.value() : reload(stamps);
+    return seen.isCurrent(stamp) ? seen.value() : reload(stamp);
   }
 
-  private synchronized T reload(List<Object> stamps) {
+  private synchronized T reload(Object stamp) {
     State<T> old = state;
-    if (old.stamps().equals(stamps)) {
-      return old.value(); // another thread reloads the value
+    if (old.isCurrent(stamp)) {
+      return old.value(); // another thread has reloaded the value
     }
-    T value = old.value();
     try {
-      value = loader.load();
+      state = new State<>(stamp, loader.load(), null);
       LOG.info("reloaded certificate files", "for", description, "files", names());
     } catch (IOException | RuntimeException e) {
-      LOG.warn(
-          "failed to reload certificate files; keeping the previous certificates",
-          "for",
-          description,
-          "files",
-          names(),
-          "error",
-          String.valueOf(e.getMessage()));
+      state = new State<>(stamp, old.value(), String.valueOf(e.getMessage()));
+      if (!state.equals(old)) {
+        LOG.warn(
+            "failed to reload certificate files; keeping the previous certificates",
+            "for",
+            description,
+            "files",
+            names(),
+            "error",
+            state.error());
+      }
     }
-    state = new State<>(stamps, value);
-    return value;
+    return state.value();
   }
 
   private String names() {
     return String.join(",", files.stream().map(Path::toString).toList());
-  }
-
-  /** The attributes that reveal a changed file without reading it. */
-  private List<Object> stamps() {
-    List<Object> stamps = new ArrayList<>(files.size());
-    for (Path file : files) {
-      try {
-        BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
-        stamps.add(List.of(seen.lastModifiedTime(), seen.size(), String.valueOf(seen.fileKey())));
-      } catch (IOException e) {
-        stamps.add("gone");
-      }
-    }
-    return stamps;
   }
 }

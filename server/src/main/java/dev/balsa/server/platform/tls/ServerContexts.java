@@ -1,25 +1,18 @@
 package dev.balsa.server.platform.tls;
 
-import dev.balsa.client.pem.PemFile;
-import dev.balsa.client.tls.Authorities;
-import dev.balsa.client.tls.CertificateAlerts;
 import dev.balsa.client.tls.ContextRecipe;
-import dev.balsa.client.tls.Distrust;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OwnKeys;
 import dev.balsa.client.tls.TlsLibrary;
-import dev.balsa.client.x509.ParsedCertificate;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** The TLS contexts of a port for one state of its files. Thread-safe. */
@@ -40,20 +33,13 @@ final class ServerContexts {
   /** Each context is created for the first connection that needs it. */
   private final Map<Kind, SslContext> contextsByKind = new HashMap<>();
 
-  private ServerContexts(TlsConfig config, KeyPairFiles self) throws IOException {
+  private ServerContexts(TlsConfig config, KeyPairFiles self, X509ExtendedTrustManager callers) {
     this.config = config;
     this.self = self;
     this.keys = new OwnKeys(() -> self);
-    // If no client certificates are requested, the JVM's default trust store with its more than a
-    // hundred authorities is not read.
-    this.callers =
-        config.requiresClientCertificates()
-            ? CallerChecks.read(config)
-            : new Distrust("no certificate was requested");
+    this.callers = callers;
     this.authorities =
-        config.authorities() == null || config.selfSigned()
-            ? List.of()
-            : new PemFile(config.authorities()).certificates();
+        config.authorities() == null ? List.of() : List.of(callers.getAcceptedIssuers());
     TlsLibrary first =
         config.requiresClientCertificates()
             ? TlsLibrary.forPeersLike(self.chain(), authorities)
@@ -62,15 +48,13 @@ final class ServerContexts {
   }
 
   /**
-   * Reads the files.
+   * Creates the usual context, and warns of a certificate that clients will reject.
    *
-   * @throws IOException if they cannot be read or do not match; with a one-line message for the
-   *     operator
+   * @param callers checks the certificates of clients
    */
-  static ServerContexts read(TlsConfig config) throws IOException {
-    ServerContexts contexts =
-        new ServerContexts(
-            config, KeyPairFiles.read(config.server().certificate(), config.server().key()));
+  static ServerContexts of(TlsConfig config, KeyPairFiles self, X509ExtendedTrustManager callers)
+      throws IOException {
+    ServerContexts contexts = new ServerContexts(config, self, callers);
     contexts.get(null, true); // reports unusable files before the first connection
     contexts.warnIfNotValid();
     contexts.warnIfUnreadable();
@@ -133,7 +117,10 @@ final class ServerContexts {
     SslContext context = contextsByKind.get(kind);
     if (context == null) {
       context = recipe(http2).with(kind.library());
-      contextsByKind.put(kind, context);
+      // The JDK's tickets cannot be turned off, but a new context cannot read those of another.
+      if (kind.library() != TlsLibrary.JDK || !config.requiresClientCertificates()) {
+        contextsByKind.put(kind, context);
+      }
     }
     return context;
   }
@@ -149,51 +136,5 @@ final class ServerContexts {
         http2
             ? List.of(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1)
             : List.of(ApplicationProtocolNames.HTTP_1_1));
-  }
-
-  /** Checks the certificates of clients. Immutable; recreated when files change. */
-  static final class CallerChecks extends Distrust {
-
-    private final X509ExtendedTrustManager authorities;
-    private final AllowedCertificateNames names;
-    private final Set<BigInteger> revoked;
-
-    private CallerChecks(
-        X509ExtendedTrustManager authorities, TlsConfig config, Set<BigInteger> revoked) {
-      super("this trust manager verifies only client certificates");
-      this.authorities = authorities;
-      this.names = AllowedCertificateNames.of(config);
-      this.revoked = revoked;
-    }
-
-    static CallerChecks read(TlsConfig config) throws IOException {
-      return new CallerChecks(
-          Authorities.read(config.authorities()),
-          config,
-          config.revocations() == null ? Set.of() : new PemFile(config.revocations()).revoked());
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String authType)
-        throws CertificateException {
-      try {
-        authorities.checkClientTrusted(chain, authType);
-        names.check(chain[0]);
-      } catch (CertificateException e) {
-        throw CertificateAlerts.with(e);
-      }
-      for (X509Certificate certificate : chain) {
-        BigInteger serial = ParsedCertificate.of(certificate).serial();
-        if (revoked.contains(serial)) {
-          throw CertificateAlerts.revoked(
-              "transport: certificate serial " + serial.toString(16) + " revoked");
-        }
-      }
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return authorities.getAcceptedIssuers();
-    }
   }
 }

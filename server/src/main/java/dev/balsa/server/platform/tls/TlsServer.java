@@ -1,12 +1,14 @@
 package dev.balsa.server.platform.tls;
 
+import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.TlsLibrary;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.internal.tcnative.SSL;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketAddress;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
@@ -36,16 +38,20 @@ public final class TlsServer {
    *     operator
    */
   public static TlsServer open(TlsConfig config) throws IOException {
-    List<Path> files =
-        Arrays.asList(
-            config.server().certificate(),
-            config.server().key(),
-            config.authorities(),
-            config.revocations());
+    String port = "the " + config.endpoint() + " port";
+    TlsConfig.KeyFiles files = config.server();
+    ReloadingValue<KeyPairFiles> own =
+        ReloadingValue.of(
+            "the certificate of " + port,
+            Arrays.asList(files.certificate(), files.key()),
+            () -> KeyPairFiles.read(files.certificate(), files.key()));
+    CallerChecks callers = new CallerChecks(config);
     return new TlsServer(
         config,
-        ReloadingValue.of(
-            "the " + config.endpoint() + " port", files, () -> ServerContexts.read(config)));
+        ReloadingValue.derived(
+            port,
+            List.of(own, callers.authorities()),
+            () -> ServerContexts.of(config, own.current(), callers)));
   }
 
   /** The settings of the operator. */
@@ -83,6 +89,11 @@ public final class TlsServer {
     try {
       SslHandler handler = contexts.current().get(library, http2).newHandler(allocator, tasks);
       handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
+      if (config.requiresClientCertificates()
+          && handler.engine() instanceof ReferenceCountedOpenSslEngine boring) {
+        // Netty turns tickets on for each engine that allows TLS 1.3, whatever its context says.
+        SSL.setOptions(boring.sslPointer(), SSL.SSL_OP_NO_TICKET);
+      }
       return handler;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

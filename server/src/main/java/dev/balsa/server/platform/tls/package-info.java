@@ -12,9 +12,10 @@
  * pipeline.addLast(new HandshakeHandler(tls, background, next, null, true));
  * }</pre>
  *
- * <p>Files are checked for changes at every handshake (by time, size and identity, not content). If
- * one has changed, all are reloaded; if they do not match, the old content stays in use and the
- * reason is logged, once for each change. A certificate is renewed by replacing the files.
+ * <p>Files are checked for changes at every handshake (by time, size and identity, not content).
+ * The certificate with its key, the authorities and the revocation lists are reloaded
+ * independently. If one of them cannot be loaded, its old content stays in use, the reason is
+ * logged once, and the next handshake tries again. A certificate is renewed by replacing the files.
  *
  * <p>Clients must present a certificate if the settings name authorities or require it. It is
  * checked in this order, and the first failure ends the handshake:
@@ -26,9 +27,9 @@
  *   4  origin                        members only: address matches the certificate, unless switched off
  * </pre>
  *
- * <p>Sessions are not resumed: there is one handshake for each connection, and every connection is
- * checked. {@link dev.balsa.client.tls} describes which TLS library is used; clients that turn out
- * to need the other one are remembered by their address ({@link
+ * <p>A resumed session would skip these checks, so a port that has them resumes none. {@link
+ * dev.balsa.client.tls} describes which TLS library is used; clients that turn out to need the
+ * other one are remembered by their address ({@link
  * dev.balsa.server.platform.tls.ClientLibraries}): their first connection fails, their second
  * succeeds. This package also creates certificates, for {@code --auto-tls}, with BouncyCastle,
  * which an application that embeds the server has to add as a dependency for that ({@link

@@ -2,13 +2,12 @@ package dev.balsa.server.storage.s3;
 
 import dev.balsa.client.tls.Authorities;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.tls.FileStamp;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,23 +27,22 @@ final class AbortableTlsSockets extends SSLSocketFactory {
   private final List<Socket> sockets = new ArrayList<>();
   private SSLSocketFactory factory;
 
-  /** When the bundle that {@link #factory} trusts was written; null for the JVM's authorities. */
-  private FileTime bundleTime;
+  /** Of the bundle that {@link #factory} trusts; null for the JVM's authorities. */
+  private FileStamp bundleStamp;
 
   /** Chooses the authorities for new connections; a changed bundle is read again. */
   synchronized void trust(Optional<AwsSettings.CaBundle> chosen) throws IOException {
     Optional<Path> bundle = chosen.map(AwsSettings.CaBundle::file);
     try {
-      FileTime time =
-          bundle.filter(Files::exists).isPresent() ? Files.getLastModifiedTime(bundle.get()) : null;
+      FileStamp stamp = bundle.map(FileStamp::of).orElse(null);
       if (bundle.isEmpty()) {
         factory = SSLContext.getDefault().getSocketFactory();
-      } else if (time == null || !time.equals(bundleTime)) {
+      } else if (!stamp.equals(bundleStamp)) {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {Authorities.read(bundle.get())}, null);
         factory = context.getSocketFactory();
-        bundleTime = time;
       }
+      bundleStamp = stamp;
     } catch (IOException | GeneralSecurityException e) {
       String setting = chosen.map(AwsSettings.CaBundle::setting).orElse("javax.net.ssl.trustStore");
       throw new IOException("cannot load the authorities (" + setting + "): " + e.getMessage(), e);

@@ -79,7 +79,7 @@ public final class TestAuthority {
     this.kind = kind;
     this.keys = kind.make();
     byte[] made =
-        builder(this.name, keys, 30)
+        builder(this.name, keys, Instant.now().plus(Duration.ofDays(30)))
             .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
             .build(signer())
             .getEncoded();
@@ -108,10 +108,15 @@ public final class TestAuthority {
 
   /** Signs a certificate and writes it and its key; replaces existing files. */
   public TlsConfig.KeyFiles issue(String file, Wish wish) {
+    return issue(file, wish, Instant.now().plus(Duration.ofDays(wish.days())));
+  }
+
+  /** The same for a certificate that expires at the given time. */
+  public TlsConfig.KeyFiles issue(String file, Wish wish, Instant until) {
     try {
       KeyPair pair = wish.kind().make();
       byte[] made =
-          builder(new X500Name("O=balsa,CN=" + wish.commonName()), pair, wish.days())
+          builder(new X500Name("O=balsa,CN=" + wish.commonName()), pair, until)
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
               .addExtension(
                   Extension.extendedKeyUsage,
@@ -184,13 +189,13 @@ public final class TestAuthority {
     return new JcaContentSignerBuilder(kind.signature()).build(keys.getPrivate());
   }
 
-  private X509v3CertificateBuilder builder(X500Name subject, KeyPair pair, int days) {
+  private X509v3CertificateBuilder builder(X500Name subject, KeyPair pair, Instant until) {
     Instant now = Instant.now();
     return new JcaX509v3CertificateBuilder(
         name,
         BigInteger.valueOf(++lastSerial),
         Date.from(now.minus(Duration.ofDays(10))),
-        Date.from(now.plus(Duration.ofDays(days))),
+        Date.from(until),
         subject,
         pair.getPublic());
   }

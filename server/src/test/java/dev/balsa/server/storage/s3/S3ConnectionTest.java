@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -141,6 +142,19 @@ class S3ConnectionTest {
         "AWS_CA_BUNDLE",
         TestAuthority.in(directory.resolve("other"), "other").certificate().toString());
     assertFails("set AWS_CA_BUNDLE");
+  }
+
+  @Test
+  void aReplacedBundleIsReadAgainEvenIfItHasTheOldTime() throws IOException {
+    byte[] right = Files.readAllBytes(Path.of(variables.get("AWS_CA_BUNDLE")));
+    Path bundle = TestAuthority.in(directory.resolve("other"), "other").certificate();
+    variables.put("AWS_CA_BUNDLE", bundle.toString());
+    try (S3Store store = open()) {
+      assertThrows(IOException.class, store::list);
+      FileTime time = Files.getLastModifiedTime(bundle);
+      Files.setLastModifiedTime(Files.write(bundle, right), time);
+      assertEquals(List.of(), store.list());
+    }
   }
 
   @Test

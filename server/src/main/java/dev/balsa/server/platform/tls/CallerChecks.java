@@ -1,0 +1,64 @@
+package dev.balsa.server.platform.tls;
+
+import dev.balsa.client.tls.Authorities;
+import dev.balsa.client.tls.CertificateAlerts;
+import dev.balsa.client.tls.Distrust;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Collections;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/** Checks the certificates of clients against the current files. Thread-safe. */
+final class CallerChecks extends Distrust {
+
+  private final AllowedCertificateNames names;
+  private final ReloadingValue<X509ExtendedTrustManager> authorities;
+  private final ReloadingValue<Revocations> revocations;
+
+  /**
+   * Reads the files for the first time. If no client certificates are requested, it reads nothing,
+   * not even the JVM's default trust store with its more than a hundred authorities.
+   */
+  CallerChecks(TlsConfig config) throws IOException {
+    super("this trust manager verifies only client certificates");
+    boolean asks = config.requiresClientCertificates();
+    Path trusted = asks ? config.authorities() : null;
+    Path revoked = asks ? config.revocations() : null;
+    String port = config.endpoint() + " port";
+    this.names = AllowedCertificateNames.of(config);
+    this.authorities =
+        ReloadingValue.of(
+            "the authorities of the " + port,
+            Collections.singletonList(trusted),
+            () -> asks ? Authorities.read(trusted) : new Distrust("no certificate was requested"));
+    this.revocations =
+        ReloadingValue.of(
+            "the revocation lists of the " + port,
+            Collections.singletonList(revoked),
+            () -> Revocations.read(revoked));
+  }
+
+  /** The authorities; a context has a copy of their names, which it sends to clients. */
+  ReloadingValue<?> authorities() {
+    return authorities;
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    try {
+      authorities.current().checkClientTrusted(chain, authType);
+      names.check(chain[0]);
+    } catch (CertificateException e) {
+      throw CertificateAlerts.with(e);
+    }
+    revocations.current().check(chain);
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return authorities.current().getAcceptedIssuers();
+  }
+}
