@@ -15,12 +15,13 @@ import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * Restores keys to an earlier state. It works in batches; each is a transaction that only succeeds
@@ -46,8 +47,8 @@ public final class Undo {
   private final List<Difference> piece = new ArrayList<>();
   private long pieceBytes;
 
-  /** The existing leases; null until a key with a lease is found. */
-  private Set<Long> leases;
+  /** Whether a lease exists; null until a key with a lease is found. */
+  private LongPredicate leases;
 
   private long refused;
 
@@ -85,9 +86,27 @@ public final class Undo {
       return true;
     }
     if (leases == null) {
-      leases = new HashSet<>(client.leases().list().await());
+      leases = existingLeases();
     }
-    return leases.contains(lease);
+    return leases.test(lease);
+  }
+
+  /** The list takes one request, but needs permission to read the keys of all leases. */
+  private LongPredicate existingLeases() {
+    try {
+      return new HashSet<>(client.leases().list().await())::contains;
+    } catch (NotAllowedException e) {
+      Map<Long, Boolean> known = new HashMap<>();
+      return lease -> known.computeIfAbsent(lease, this::lookUp);
+    }
+  }
+
+  private boolean lookUp(long lease) {
+    try {
+      return client.leases().info(lease).await().exists();
+    } catch (NotAllowedException e) {
+      return true; // it has a key that the user may not read
+    }
   }
 
   /** Adds a difference between an earlier revision and now to the next batch. */

@@ -143,6 +143,40 @@ class UndoTest {
   }
 
   @Test
+  void theLeasesOfOthersDoNotStopAUserWithOnePrefix() {
+    try (EmbeddedBalsa secured = EmbeddedBalsa.builder().flag("bcrypt-cost", "4").start()) {
+      BalsaClient root = secured.client();
+      Map<String, Long> leases = new TreeMap<>();
+      for (String key : List.of("app/own", "app/gone", "app/shared")) {
+        leases.put(key, root.leases().grantUnattended(Duration.ofHours(1)).await());
+        root.kv().put(Put.of(key, "old").withLease(leases.get(key))).await();
+      }
+      root.kv().put(Put.of("foreign", "").withLease(leases.get("app/shared"))).await();
+      final long now = root.kv().delete(Delete.prefix("app/")).await().header().revision();
+      root.leases().revoke(leases.get("app/gone")).await();
+      Auth auth = root.auth();
+      auth.addUser("root", "r").await();
+      auth.grantRole("root", "root").await();
+      auth.addUser("ann", "a").await();
+      auth.addRole("app").await();
+      auth.allow("app", new Auth.Grant(Auth.Access.READ_WRITE, KeyRange.prefix("app/"))).await();
+      auth.grantRole("ann", "app").await();
+      auth.enable().await();
+      try (BalsaClient ann = secured.clientBuilder().user("ann", "a").build()) {
+        List<Difference> all = new ArrayList<>();
+        new Comparison(ann, KeyRange.prefix("app/"), now - 1, now).forEachRemaining(all::add);
+        assertEquals(1, undo(ann, all, false).done(Difference.Kind.DELETED));
+        assertTrue(left.get("app/gone").endsWith("is gone"), left.toString());
+        assertTrue(left.get("app/shared").contains("permission denied"), left.toString());
+        undo(ann, all, true);
+        assertEquals(
+            List.of(0L, leases.get("app/own")),
+            ann.kv().get(Get.prefix("app/")).await().kvs().stream().map(KeyValue::lease).toList());
+      }
+    }
+  }
+
+  @Test
   void undoesPermittedKeysAndReportsTheRest() {
     try (EmbeddedBalsa secured = EmbeddedBalsa.start()) {
       BalsaClient root = secured.client();
