@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -35,6 +36,7 @@ final class Attachments {
   private final Long2ObjectHashMap<LeaseKeys> leases = new Long2ObjectHashMap<>();
 
   private final LeaseKeyCache cache;
+  private final LeaseMatchCache matches;
   private LongConsumer emptied = leaseId -> {};
   private int links;
   private long heapBytes;
@@ -43,7 +45,8 @@ final class Attachments {
   private volatile long changes;
 
   Attachments(long cacheBytes) {
-    cache = new LeaseKeyCache(cacheBytes);
+    cache = new LeaseKeyCache(cacheBytes / 2);
+    matches = new LeaseMatchCache(cacheBytes / 2);
   }
 
   /** See {@link LeaseTable#onEmptied}. */
@@ -102,6 +105,42 @@ final class Attachments {
     return keys;
   }
 
+  /** See {@link LeaseTable#allKeysMatch}. */
+  boolean allMatch(long leaseId, Predicate<byte[]> test, long generation) {
+    LeaseMatchCache.Mismatches mismatches;
+    List<Slots> slots;
+    synchronized (this) {
+      LeaseKeys lease = leases.get(leaseId);
+      if (lease == null) {
+        return true;
+      }
+      mismatches = matches.get(lease, test, generation);
+      if (mismatches.complete) {
+        return mismatches.count == 0;
+      }
+      slots = slotsOf(lease);
+    }
+    int found = mismatchesIn(slots, test);
+    synchronized (this) {
+      mismatches.count += found;
+      mismatches.complete = true;
+    }
+    return found == 0;
+  }
+
+  private static int mismatchesIn(List<Slots> slots, Predicate<byte[]> test) {
+    int count = 0;
+    List<byte[]> keys = new ArrayList<>();
+    for (Slots each : slots) {
+      keys.clear();
+      each.leaf.addKeys(each.mask, keys);
+      for (byte[] key : keys) {
+        count += test.test(key) ? 0 : 1;
+      }
+    }
+    return count;
+  }
+
   private static List<Slots> slotsOf(LeaseKeys lease) {
     List<Slots> all = new ArrayList<>();
     lease.forEachLeaf(leaf -> all.add(new Slots(leaf, maskOf(leaf.leases, lease))));
@@ -143,6 +182,7 @@ final class Attachments {
       after.keyBytes += key.length;
       add(after, leaf);
       cache.attached(after, key);
+      matches.changed(after, key, 1);
     }
     if (before != null) {
       detached(before, leaf, key);
@@ -159,6 +199,7 @@ final class Attachments {
     lease.count--;
     lease.keyBytes -= key.length;
     cache.detached(lease, key);
+    matches.changed(lease, key, -1);
     if (lease.count == 0) {
       forget(lease);
       emptied.accept(lease.leaseId);
@@ -252,6 +293,7 @@ final class Attachments {
   private void forget(LeaseKeys lease) {
     heapBytes -= lease.heapBytes();
     cache.remove(lease);
+    matches.remove(lease);
     leases.remove(lease.leaseId);
     if (leases.capacity() > MIN_SHRUNK_CAPACITY && leases.size() < leases.capacity() / 8) {
       leases.compact();

@@ -9,9 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A cache of the keys of the leases that were asked for last. With authentication, every put with a
- * lease checks the permission for all its keys, and collecting them from the index each time would
- * take a millisecond for a thousand. Guarded by {@link Attachments}.
+ * A cache of the keys of the leases that were asked for last. Collecting them from the index takes
+ * a millisecond for a thousand. Guarded by {@link Attachments}.
  */
 final class LeaseKeyCache {
 

@@ -4,11 +4,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
  * The leases and the keys attached to them: replicated data, without expiry times. Only for the
- * apply thread, except {@link #keysOf} and {@link #keyCount}.
+ * apply thread, except {@link #keysOf}, {@link #allKeysMatch} and {@link #keyCount}.
  */
 public final class LeaseTable {
 
@@ -95,6 +96,17 @@ public final class LeaseTable {
    */
   public List<byte[]> keysOf(long id) {
     return attachments().keysOf(id);
+  }
+
+  /**
+   * Whether all keys of a lease pass a test; true for an unknown lease. The result is kept up to
+   * date as keys come and go, so asking again with an equal test does not visit them. Any thread.
+   *
+   * @param test a quick, pure function; later writes call it, too
+   * @param generation a new value releases the tests of earlier calls
+   */
+  public boolean allKeysMatch(long id, Predicate<byte[]> test, long generation) {
+    return attachments().allMatch(id, test, generation);
   }
 
   /** The number of keys attached to a lease; 0 for an unknown lease. Any thread. */

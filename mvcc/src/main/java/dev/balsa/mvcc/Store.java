@@ -26,8 +26,8 @@ import java.util.function.Predicate;
  */
 public final class Store implements AutoCloseable {
 
-  /** Replaced as a whole by {@link #install}; only the apply thread uses it. */
-  private StoreContents contents;
+  /** Replaced as a whole by {@link #install}; other threads only read the keys of leases. */
+  private volatile StoreContents contents;
 
   private final Batch batch = new Batch();
   private boolean batchOpen;

@@ -28,6 +28,7 @@ import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.EtcdRelease;
 import dev.balsa.server.state.apply.MembershipApplier;
+import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.storage.store.EtcdSnapshot;
 import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.watch.WatchHub;
@@ -148,13 +149,17 @@ final class KvStateMachine
     }
   }
 
-  /** Applies entries as one batch of the store, and returns how many. */
+  /**
+   * Applies entries as one batch of the store, and returns how many. A change of users or roles ends the batch, because each grant writes its whole role again.
+   */
   private int applySome(List<Entry> batch, Results<CommandOutcome> results) throws IOException {
     store.beginBatch();
     int count = 0;
     long addedBytes = 0;
     long copyLimit = store.copiedIndexBytes() + MAX_COPIED_BYTES;
+    AuthSnapshot users = state.auth().snapshot();
     while (count < batch.size()
+        && state.auth().snapshot() == users
         && addedBytes < MAX_ADDED_BYTES
         && store.copiedIndexBytes() < copyLimit) {
       Entry entry = batch.get(count++);

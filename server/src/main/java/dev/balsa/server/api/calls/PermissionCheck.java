@@ -9,7 +9,7 @@ import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.auth.RequiredPermissions;
-import java.util.List;
+import dev.balsa.server.state.auth.RequiredPermissions.AttachedKeys;
 
 /**
  * Permission checks of writes before they are proposed. They are preliminary: only the apply thread
@@ -24,7 +24,7 @@ public final class PermissionCheck {
 
   private static EtcdError check(
       AuthSnapshot now, Caller caller, CommandKind kind, byte[] request) {
-    return new RequiredPermissions(now, caller, lease -> List.of(), false)
+    return new RequiredPermissions(now, caller, AttachedKeys.NONE, false)
         .check(OpDecoder.ofParsed(kind, request));
   }
 

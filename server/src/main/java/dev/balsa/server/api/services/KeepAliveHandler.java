@@ -124,8 +124,7 @@ final class KeepAliveHandler implements StreamHandler.Method {
       EtcdError unknown = now.mustBeKnown(caller);
       return unknown != null
           ? unknown
-          : new RequiredPermissions(now, caller, context.reads().view()::keysOfLease, false)
-              .lease(id);
+          : new RequiredPermissions(now, caller, context.leases()::allKeysMatch, false).lease(id);
     }
 
     @Override

@@ -29,6 +29,7 @@ import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.auth.RequiredPermissions;
+import dev.balsa.server.state.auth.RequiredPermissions.AttachedKeys;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
@@ -156,7 +157,7 @@ final class LeaseService {
   /** Listing the keys of a lease requires permission to read them. */
   private static Authority.AccessRule readable(List<byte[]> keys) {
     return (now, caller) ->
-        new RequiredPermissions(now, caller, lease -> List.of(), false).keysReadable(keys);
+        new RequiredPermissions(now, caller, AttachedKeys.NONE, false).keysReadable(keys);
   }
 
   private void leases(byte[] bytes, UnaryCall call) throws IOException {

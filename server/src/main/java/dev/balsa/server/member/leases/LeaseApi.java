@@ -4,6 +4,7 @@ import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /** Lease requests that do not go through the log. Thread-safe; no method blocks. */
 public interface LeaseApi {
@@ -30,6 +31,9 @@ public interface LeaseApi {
 
   /** Gathers the keys of all leases in the background, as far as this member has applied. */
   void keysOfLeases(Consumer<List<byte[]>> keys, Consumer<EtcdError> failed);
+
+  /** See {@link dev.balsa.mvcc.LeaseTable#allKeysMatch}; runs on the calling thread. */
+  boolean allKeysMatch(long leaseId, Predicate<byte[]> test, long generation);
 
   /**
    * How many leases will expire in each of the next seconds because their owners have stopped

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
@@ -237,6 +238,11 @@ public final class LocalLeases implements LeaseApi {
           LeaseListing listing = tracker.listing();
           inBackground(reply::failed, () -> reply.leases(revision, listing.inOrder()));
         });
+  }
+
+  @Override
+  public boolean allKeysMatch(long leaseId, Predicate<byte[]> test, long generation) {
+    return store.leases().allKeysMatch(leaseId, test, generation);
   }
 
   @Override

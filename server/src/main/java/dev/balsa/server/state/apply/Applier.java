@@ -215,7 +215,7 @@ public final class Applier {
       return now.mayAdminister(caller);
     }
     RequiredPermissions permissions =
-        new RequiredPermissions(now, caller, this::keysOf, rules().ofEtcd());
+        new RequiredPermissions(now, caller, store.leases()::allKeysMatch, rules().ofEtcd());
     return switch (kind) {
       case RANGE, PUT, DELETE_RANGE -> permissions.check(command.op());
       case TXN -> rules().checkTxn(permissions, (Op.Txn) command.op());
@@ -227,10 +227,6 @@ public final class Applier {
               .checkCaller(now, caller, r.getAlarm().getAction() != AlarmRequest.AlarmAction.GET);
       default -> null; // reads, authentication, and commands that only the server proposes
     };
-  }
-
-  private List<byte[]> keysOf(long leaseId) {
-    return store.leases().keysOf(leaseId);
   }
 
   /**

@@ -2,10 +2,10 @@ package dev.balsa.server.state.auth;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.balsa.api.Permission;
 import dev.balsa.api.Role;
 import dev.balsa.api.User;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.auth.PermissionCache.UserPermissions;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -13,14 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
  * Users, roles and whether authentication is enabled, at one auth revision. Immutable; any thread.
- *
- * <p>The merged permissions of a user are computed on first use and cached for this revision, so
- * that a permission check takes two look-ups and a binary search.
  *
  * <p>Permission checks return null if the request is allowed, else etcd's error.
  */
@@ -40,9 +36,7 @@ public final class AuthSnapshot {
   private final long revision;
   private final Map<String, User> users;
   private final Map<String, Role> roles;
-
-  /** At most one entry for each user. */
-  private final Map<String, UserPermissions> rights = new ConcurrentHashMap<>();
+  private final PermissionCache permissions;
 
   AuthSnapshot(
       boolean enabled,
@@ -53,6 +47,7 @@ public final class AuthSnapshot {
     this.revision = revision;
     this.users = new TreeMap<>(users);
     this.roles = new TreeMap<>(roles);
+    this.permissions = new PermissionCache(this.users, this.roles);
     this.heapBytes =
         users.values().stream().mapToLong(user -> heapBytes(user, user.getRolesCount())).sum()
             + roles.values().stream()
@@ -120,7 +115,12 @@ public final class AuthSnapshot {
     return may(caller, true, keys -> keys.coversBounds(key, rangeEnd));
   }
 
-  private EtcdError may(Caller caller, boolean write, Predicate<KeyIntervals> covered) {
+  /** Checks whether the caller may write some keys, which a test looks up in the writable ones. */
+  EtcdError mayWriteAll(Caller caller, Predicate<KeyUnion> covered) {
+    return may(caller, true, covered);
+  }
+
+  private EtcdError may(Caller caller, boolean write, Predicate<KeyUnion> covered) {
     if (!enabled) {
       return null;
     } else if (caller.revision() == 0) {
@@ -128,11 +128,11 @@ public final class AuthSnapshot {
     } else if (Long.compareUnsigned(caller.revision(), revision) < 0) {
       return EtcdError.AUTH_OLD_REVISION;
     }
-    UserPermissions theirs = permissionsOf(caller.user());
+    UserPermissions theirs = permissions.of(caller.user());
     if (theirs == null) {
       return EtcdError.PERMISSION_DENIED;
     }
-    KeyIntervals keys = write ? theirs.writable() : theirs.readable();
+    KeyUnion keys = write ? theirs.writable() : theirs.readable();
     return theirs.root() || covered.test(keys) ? null : EtcdError.PERMISSION_DENIED;
   }
 
@@ -142,7 +142,7 @@ public final class AuthSnapshot {
     if (unauthenticated != null || !enabled) {
       return unauthenticated;
     }
-    UserPermissions theirs = permissionsOf(caller.user());
+    UserPermissions theirs = permissions.of(caller.user());
     return theirs != null && theirs.root() ? null : EtcdError.PERMISSION_DENIED;
   }
 
@@ -164,56 +164,19 @@ public final class AuthSnapshot {
     return user != null && user.getRolesList().contains(name) ? null : refused;
   }
 
-  private UserPermissions permissionsOf(String name) {
-    UserPermissions known = rights.get(name);
-    if (known != null) {
-      return known;
-    }
+  /** Whether a user's permissions are certainly those of an earlier snapshot. */
+  @SuppressWarnings("ReferenceEquality") // unchanged records are shared, and roles may be large
+  public boolean permitsAsBefore(String name, AuthSnapshot before) {
     User user = users.get(name);
-    if (user == null) {
-      return null; // not cached, because the number of unknown names is unbounded
-    }
-    UserPermissions made = UserPermissions.of(user, roles);
-    rights.put(name, made);
-    return made;
+    return enabled == before.enabled
+        && user == before.user(name)
+        && (user == null
+            || user.getRolesList().stream().allMatch(each -> role(each) == before.role(each)));
   }
 
   /** Omits secrets. */
   @Override
   public String toString() {
     return "AuthSnapshot[enabled=" + enabled + ", revision=" + revision + "]";
-  }
-
-  /**
-   * The effective permissions of a user, merged from all their roles.
-   *
-   * @param root whether the user may do everything
-   */
-  record UserPermissions(boolean root, KeyIntervals readable, KeyIntervals writable) {
-
-    static UserPermissions of(User user, Map<String, Role> roles) {
-      KeyIntervals.Builder readable = new KeyIntervals.Builder();
-      KeyIntervals.Builder writable = new KeyIntervals.Builder();
-      boolean root = false;
-      for (String name : user.getRolesList()) {
-        root |= name.equals(AuthState.ROOT);
-        Role role = roles.get(name);
-        if (role != null) {
-          role.getKeyPermissionList().forEach(permission -> add(permission, readable, writable));
-        }
-      }
-      return new UserPermissions(root, readable.build(), writable.build());
-    }
-
-    private static void add(
-        Permission permission, KeyIntervals.Builder readable, KeyIntervals.Builder writable) {
-      Permission.Type type = permission.getPermType();
-      if (type == Permission.Type.READ || type == Permission.Type.READWRITE) {
-        readable.add(permission.getKey(), permission.getRangeEnd());
-      }
-      if (type == Permission.Type.WRITE || type == Permission.Type.READWRITE) {
-        writable.add(permission.getKey(), permission.getRangeEnd());
-      }
-    }
   }
 }

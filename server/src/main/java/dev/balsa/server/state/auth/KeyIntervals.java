@@ -1,6 +1,7 @@
 package dev.balsa.server.state.auth;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -57,6 +58,39 @@ record KeyIntervals(byte[][] begins, byte[][] ends) {
         && compare(rangeEnd, begins[at]) > 0;
   }
 
+  /** The number of intervals. */
+  int size() {
+    return begins.length;
+  }
+
+  /** The interval of the union of some sets that contains or touches a key; it may be empty. */
+  static KeyIntervals around(ByteString key, List<KeyIntervals> sets) {
+    byte[] begin = key.toByteArray();
+    byte[] end = begin;
+    for (boolean grown = true; grown; ) {
+      grown = false;
+      for (KeyIntervals set : sets) {
+        int before = set.touching(begin);
+        if (before >= 0 && !Arrays.equals(set.begins[before], begin)) {
+          begin = set.begins[before];
+          grown = true;
+        }
+        int after = end == null ? -1 : set.touching(end);
+        if (after >= 0 && !Arrays.equals(set.ends[after], end)) {
+          end = set.ends[after];
+          grown = true;
+        }
+      }
+    }
+    return new KeyIntervals(new byte[][] {begin}, new byte[][] {end});
+  }
+
+  /** The index of the interval that contains a key or ends at it; -1 if there is none. */
+  private int touching(byte[] key) {
+    int at = lastBeginUpTo(UnsafeByteOperations.unsafeWrap(key));
+    return at >= 0 && (ends[at] == null || Arrays.compareUnsigned(key, ends[at]) <= 0) ? at : -1;
+  }
+
   /** The index of the last interval that starts at or before the key; -1 if there is none. */
   private int lastBeginUpTo(ByteString key) {
     int low = 0;
@@ -103,6 +137,13 @@ record KeyIntervals(byte[][] begins, byte[][] ends) {
         intervals.add(new Interval(begin, null));
       } else if (compare(rangeEnd, begin) > 0) {
         intervals.add(new Interval(begin, rangeEnd.toByteArray()));
+      }
+    }
+
+    /** Adds the intervals of a set, without copying their bounds. */
+    void addAll(KeyIntervals set) {
+      for (int i = 0; i < set.size(); i++) {
+        intervals.add(new Interval(set.begins[i], set.ends[i]));
       }
     }
 

@@ -7,7 +7,7 @@ import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.Op;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;
-import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /**
  * Checks the permissions for requests of the KV and Lease services. Returns null if the caller has
@@ -16,14 +16,23 @@ import java.util.function.LongFunction;
  * <p>A transaction needs the permissions of everything inside it, in both branches and at every
  * depth, no matter which of them will run.
  *
- * @param keysOfLease the keys attached to a lease; none if the lease is unknown or does not exist
  * @param asEtcd whether to use etcd's rule for a range without keys, not the one for logs created
  *     by Balsa
  */
 public record RequiredPermissions(
-    AuthSnapshot now, Caller caller, LongFunction<List<byte[]>> keysOfLease, boolean asEtcd) {
+    AuthSnapshot now, Caller caller, AttachedKeys attached, boolean asEtcd) {
 
   private static final ByteString NO_UPPER_BOUND = ByteString.copyFrom(new byte[] {0});
+
+  /** Tests the keys of leases. */
+  @FunctionalInterface
+  public interface AttachedKeys {
+    /** For checks that leave leases out. */
+    AttachedKeys NONE = (leaseId, test, generation) -> true;
+
+    /** See {@link dev.balsa.mvcc.LeaseTable#allKeysMatch}. */
+    boolean allMatch(long leaseId, Predicate<byte[]> test, long generation);
+  }
 
   /** Checks an operation of the KV service. */
   public EtcdError check(Op op) {
@@ -42,7 +51,8 @@ public record RequiredPermissions(
     return nested ? txn((Op.Txn) op, true, wholePuts) : null;
   }
 
-  private EtcdError read(KeyRange range) {
+  /** Checks whether the caller may read a range. */
+  public EtcdError read(KeyRange range) {
     ByteString key = wrap(range.key());
     ByteString end = endOf(range);
     return asEtcd ? now.mayRead(caller, key, end) : now.mayReadBounds(caller, key, end);
@@ -112,23 +122,22 @@ public record RequiredPermissions(
 
   /** Checks whether the caller may revoke or renew a lease, or attach a key to it. */
   public EtcdError lease(long leaseId) {
-    return now.mayAdminister(caller) == null
-        ? null
-        : checkAll(keysOfLease.apply(leaseId), now::mayWrite);
+    if (now.mayAdminister(caller) == null) {
+      return null;
+    }
+    Predicate<KeyUnion> covered = keys -> attached.allMatch(leaseId, keys, now.revision());
+    EtcdError error = now.mayWriteAll(caller, covered);
+    // A lease without keys needs no permission, even if the caller is unknown or outdated.
+    return error == null || covered.test(KeyUnion.EMPTY) ? null : error;
   }
 
   /** Checks whether the caller may read the keys of a lease. */
   public EtcdError keysReadable(List<byte[]> keys) {
-    return now.mayAdminister(caller) == null ? null : checkAll(keys, now::mayRead);
-  }
-
-  private interface KeyCheck {
-    EtcdError check(Caller caller, ByteString key, ByteString rangeEnd);
-  }
-
-  private EtcdError checkAll(List<byte[]> keys, KeyCheck check) {
+    if (now.mayAdminister(caller) == null) {
+      return null;
+    }
     for (byte[] key : keys) {
-      EtcdError error = check.check(caller, wrap(key), ByteString.EMPTY);
+      EtcdError error = now.mayRead(caller, wrap(key), ByteString.EMPTY);
       if (error != null) {
         return error;
       }

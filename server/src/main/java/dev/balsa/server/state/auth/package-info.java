@@ -30,7 +30,7 @@
  * dev.balsa.server.state.auth.RequiredPermissions} checks the permissions that a request needs.
  *
  * <p>While authentication is disabled, this costs one volatile read for each request. While it is
- * enabled, a permission check takes two look-ups and a binary search, because the permissions of a
- * user are merged only once for each auth revision.
+ * enabled, a permission check takes a look-up, one binary search for all small roles of the user,
+ * and one for each large role.
  */
 package dev.balsa.server.state.auth;

@@ -60,6 +60,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * A replica without a log: one thread applies commands in order to a store in memory. Tests set its
@@ -223,6 +224,11 @@ public class DirectReplica
 
   public Authority authority() {
     return authority;
+  }
+
+  @Override
+  public boolean allKeysMatch(long leaseId, Predicate<byte[]> test, long generation) {
+    return store.leases().allKeysMatch(leaseId, test, generation);
   }
 
   @Override
