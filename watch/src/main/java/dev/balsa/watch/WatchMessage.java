@@ -16,7 +16,7 @@ import java.util.List;
  * @param canceled whether the watcher was canceled; with {@code created}, it was rejected
  * @param compactRevision the oldest revision left, if the watcher needed compacted history;
  *     otherwise 0
- * @param cancelReason why a create request was rejected; otherwise empty
+ * @param cancelReason why a create request was rejected or a watcher was denied; otherwise empty
  * @param fragment whether more messages with events of the same revisions follow
  * @param batch the events; empty in control and progress messages
  */
@@ -57,7 +57,11 @@ public record WatchMessage(
   }
 
   static WatchMessage canceled(long revision, long watchId) {
-    return new WatchMessage(revision, watchId, false, true, 0, "", false, EventBatch.EMPTY);
+    return canceled(revision, watchId, "");
+  }
+
+  static WatchMessage canceled(long revision, long watchId, String reason) {
+    return new WatchMessage(revision, watchId, false, true, 0, reason, false, EventBatch.EMPTY);
   }
 
   static WatchMessage compacted(long watchId, long compactRevision) {

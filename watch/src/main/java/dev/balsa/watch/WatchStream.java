@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -105,6 +106,21 @@ public final class WatchStream {
     if (watcher.state != Watcher.GONE) {
       remove(watcher);
       outbox.send(WatchMessage.canceled(hub.revision(), watcher.id));
+    }
+  }
+
+  /**
+   * Cancels the watchers whose range the client may no longer watch.
+   *
+   * @param denial returns the cancel reason for a range; null if it is still permitted
+   */
+  public void cancelDenied(Function<KeyRange, String> denial) {
+    for (Watcher watcher : byId()) {
+      String reason = denial.apply(watcher.group.range());
+      if (reason != null) {
+        remove(watcher);
+        outbox.send(WatchMessage.canceled(hub.revision(), watcher.id, reason));
+      }
     }
   }
 

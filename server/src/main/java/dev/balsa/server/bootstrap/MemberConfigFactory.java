@@ -193,7 +193,11 @@ final class MemberConfigFactory {
                   config.authTokenTtl().toNanos(), MemorySettings.plan(config).scaleBytes());
           default -> AuthConfig.TokenKind.none();
         };
-    return new AuthConfig(kind, config.bcryptCost(), config.get(AuthSettings.PASSWORD_CACHE));
+    return new AuthConfig(
+        kind,
+        config.bcryptCost(),
+        config.get(AuthSettings.PASSWORD_CACHE),
+        config.get(AuthSettings.RECHECK_WATCHES));
   }
 
   private static AuthConfig.TokenKind jwt(AuthToken token) {

@@ -51,6 +51,11 @@ public final class AuthSettings {
   public static final Setting<String> ROOT_PASSWORD_FILE =
       Setting.text("root-password-file", "FILE", "File with the password for --root-password.");
 
+  /** Off by default, because programs may rely on etcd's behavior. */
+  public static final Setting<Boolean> RECHECK_WATCHES =
+      Setting.off(
+          "balsa-recheck-watches", "End a watch as soon as its user may no longer read its range.");
+
   static SettingGroup group() {
     return new SettingGroup(
         "Users",
@@ -60,6 +65,7 @@ public final class AuthSettings {
             BCRYPT_COST,
             PASSWORD_CACHE,
             ROOT_PASSWORD,
-            ROOT_PASSWORD_FILE));
+            ROOT_PASSWORD_FILE,
+            RECHECK_WATCHES));
   }
 }

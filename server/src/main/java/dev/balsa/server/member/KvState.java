@@ -29,6 +29,7 @@ record KvState(
     Authority authority,
     RevisionTimeRecorder times,
     WatchHub watchers,
+    WatchAuthorizer watchAuthorizer,
     LeaseTimekeeper leases) {
 
   /** Loads the state at the start of a member. */
@@ -75,6 +76,7 @@ record KvState(
             environment.secrets("salts")),
         new RevisionTimeRecorder(store, environment.clock(), etcdMode.beganWithEtcd()),
         new WatchHub(store::view, config.watch()),
+        new WatchAuthorizer(auth, config.auth().rechecksWatches()),
         leases);
   }
 
@@ -94,6 +96,7 @@ record KvState(
     auth.reload();
     times.reload();
     leases.reload(nowNanos);
+    watchAuthorizer.recheck();
     watchers.restored();
   }
 }

@@ -150,7 +150,9 @@ final class KvStateMachine
   }
 
   /**
-   * Applies entries as one batch of the store, and returns how many. A change of users or roles ends the batch, because each grant writes its whole role again.
+   * Applies entries as one batch of the store, and returns how many. A change of users or roles
+   * ends the batch: each grant writes its whole role again, and watchers may have to end before the
+   * next event.
    */
   private int applySome(List<Entry> batch, Results<CommandOutcome> results) throws IOException {
     store.beginBatch();
@@ -227,6 +229,7 @@ final class KvStateMachine
         watchers.publish(applied.events(), applied.eventRevision());
       }
     }
+    state.watchAuthorizer().recheck();
     watchers.flush();
   }
 

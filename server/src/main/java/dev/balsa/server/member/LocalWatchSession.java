@@ -3,6 +3,7 @@ package dev.balsa.server.member;
 import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.member.heap.HeapMeter;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.watch.WatchHub;
 import dev.balsa.watch.WatchRequest;
 import dev.balsa.watch.WatchSink;
@@ -17,6 +18,7 @@ import java.util.function.BooleanSupplier;
 final class LocalWatchSession implements WatchSession {
 
   private final WatchHub hub;
+  private final WatchAuthorizer authorizer;
   private final HeapMeter heap;
   private final WatchSink sink;
   private final Runnable overloaded;
@@ -30,19 +32,24 @@ final class LocalWatchSession implements WatchSession {
 
   private boolean closed;
 
+  /**
+   * @param identity null if the events stay inside the member
+   */
   LocalWatchSession(
-      WatchHub hub, HeapMeter heap, WatchSink sink, Runnable overloaded, RaftNode<?, ?> node) {
-    this.hub = hub;
-    this.heap = heap;
+      LocalWatches watches, CallIdentity identity, WatchSink sink, Runnable overloaded) {
+    this.hub = watches.hub();
+    this.authorizer = watches.authorizer();
+    this.heap = watches.heap();
     this.sink = sink;
     this.overloaded = overloaded;
-    this.node = node;
-    node.execute(now -> open());
+    this.node = watches.node();
+    node.execute(now -> open(identity));
   }
 
-  private void open() {
+  private void open(CallIdentity identity) {
     if (!closed) {
       stream = hub.open(sink);
+      authorizer.add(stream, identity);
     }
   }
 
@@ -57,7 +64,7 @@ final class LocalWatchSession implements WatchSession {
 
   @Override
   public boolean create(WatchRequest request) {
-    return offer(() -> stream.create(checked(request)));
+    return offer(() -> stream.create(checked(authorizer.check(stream, request))));
   }
 
   private WatchRequest checked(WatchRequest request) {
@@ -105,6 +112,7 @@ final class LocalWatchSession implements WatchSession {
         now -> {
           closed = true;
           if (stream != null) {
+            authorizer.remove(stream);
             stream.close();
             stream = null;
           }

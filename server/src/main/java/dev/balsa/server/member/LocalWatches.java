@@ -4,6 +4,7 @@ import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.member.heap.HeapMeter;
 import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.watch.StreamReport;
 import dev.balsa.watch.WatchHub;
 import dev.balsa.watch.WatchSink;
@@ -11,7 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The {@link WatchApi} of the running member; the watchers belong to the apply thread. */
-record LocalWatches(RaftNode<?, ?> node, WatchHub hub, HeapMeter heap) implements WatchApi {
+record LocalWatches(RaftNode<?, ?> node, WatchHub hub, WatchAuthorizer authorizer, HeapMeter heap)
+    implements WatchApi {
 
   /** The most watchers in a report: about half a millisecond of the apply thread. */
   private static final int MAX_REPORTED_WATCHERS = 10_000;
@@ -19,20 +21,26 @@ record LocalWatches(RaftNode<?, ?> node, WatchHub hub, HeapMeter heap) implement
   /** Also gives the hub a thread for previous values. To be called before the node starts. */
   static LocalWatches of(
       RaftNode<?, ?> node,
-      WatchHub hub,
+      KvState state,
       HeapMeter heap,
       long wholeRevisionBytes,
       Environment environment) {
+    WatchHub hub = state.watchers();
     hub.readInBackground(
         read -> environment.maintain(BackgroundTask.WATCHING, read),
         () -> node.execute(now -> {}),
         wholeRevisionBytes);
-    return new LocalWatches(node, hub, heap);
+    return new LocalWatches(node, hub, state.watchAuthorizer(), heap);
   }
 
   @Override
   public WatchSession openWatch(WatchSink sink, Runnable overloaded) {
-    return new LocalWatchSession(hub, heap, sink, overloaded, node);
+    return openWatch(null, sink, overloaded);
+  }
+
+  @Override
+  public WatchSession openWatch(CallIdentity identity, WatchSink sink, Runnable overloaded) {
+    return new LocalWatchSession(this, identity, sink, overloaded);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.watch.StreamReport;
 import dev.balsa.watch.WatchSink;
 import java.util.List;
@@ -17,6 +18,14 @@ public interface WatchApi {
    *     request is dropped, and the stream should end with {@code too many requests}
    */
   WatchSession openWatch(WatchSink sink, Runnable overloaded);
+
+  /**
+   * The same for events that go to a client: the member may cancel watchers when their user loses
+   * the permission. The caller checks it before it creates one.
+   */
+  default WatchSession openWatch(CallIdentity identity, WatchSink sink, Runnable overloaded) {
+    return openWatch(sink, overloaded);
+  }
 
   /**
    * Asks for the state of the watch streams.

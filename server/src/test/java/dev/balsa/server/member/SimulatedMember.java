@@ -41,6 +41,7 @@ final class SimulatedMember {
   NodeConfig nodeConfig = NodeConfig.of(100, 1_000, 50, 20, 1 << 20, 0);
   MemberConfig.Membership membership = MemberConfig.Membership.DEFAULT;
   WatchConfig watchConfig = WatchConfig.DEFAULT;
+  AuthConfig auth = AuthConfig.DEFAULT;
   HeapShare heap = HeapShare.UNLIMITED;
   ManualEnvironment environment;
 
@@ -105,7 +106,7 @@ final class SimulatedMember {
             watchConfig,
             nodeConfig,
             membership,
-            AuthConfig.DEFAULT,
+            auth,
             heap,
             watchConfig.recentBytes() / 4);
     member = Member.start(config, environment, home, new Metrics(), network, this::tasks);

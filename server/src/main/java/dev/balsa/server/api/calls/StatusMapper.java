@@ -78,20 +78,6 @@ public final class StatusMapper {
     };
   }
 
-  /** An error as grpc-go prints it: the cancel reason of a watch that is not permitted. */
-  public static String printed(EtcdError error) {
-    String code =
-        switch (error.code()) {
-          case INVALID_ARGUMENT -> "InvalidArgument";
-          case UNAUTHENTICATED -> "Unauthenticated";
-          case PERMISSION_DENIED -> "PermissionDenied";
-          default ->
-              throw new IllegalStateException(
-                  "not an authentication or permission error: " + error);
-        };
-    return "rpc error: code = " + code + " desc = " + error.text();
-  }
-
   /** The status for a request that cannot be parsed. */
   public static Status malformed(java.io.IOException cause) {
     return Status.INTERNAL.withDescription(

@@ -114,7 +114,9 @@ public final class LeaderWatch implements AutoCloseable {
             .memberApi()
             .watches()
             .openWatch(
-                follower, () -> listener.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException()));
+                calls.identity(),
+                follower,
+                () -> listener.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException()));
     WatchRequest request =
         new WatchRequest(key, new byte[0], fromRevision, false, Set.of(), false, 0, false);
     StatusRuntimeException refused = calls.refusal(KeyRange.single(key));
@@ -196,7 +198,7 @@ public final class LeaderWatch implements AutoCloseable {
         }
       }
       if (message.canceled() && !done) {
-        rereadLeader(); // the history to watch was compacted: the current state shows the leader
+        rereadLeader(); // after a compaction, this finds the leader; after a denial, it fails
       }
     }
 

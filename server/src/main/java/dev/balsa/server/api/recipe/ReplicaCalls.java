@@ -72,6 +72,10 @@ public final class ReplicaCalls {
     return refused == null ? null : refused.asException();
   }
 
+  CallIdentity identity() {
+    return identity;
+  }
+
   MemberApi memberApi() {
     return memberApi;
   }

@@ -102,7 +102,7 @@ final class WatchService {
       this.session =
           context
               .watches()
-              .openWatch(responses, () -> call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS));
+              .openWatch(identity, responses, () -> call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS));
     }
 
     @Override
@@ -163,7 +163,7 @@ final class WatchService {
         return request;
       }
       call.refused(refused);
-      return request.denied(StatusMapper.printed(refused));
+      return request.denied(refused.printed());
     }
 
     @Override

@@ -115,6 +115,19 @@ public enum EtcdError {
     return wire.reason();
   }
 
+  /** The error as grpc-go prints it: the cancel reason of a watch that is not permitted. */
+  public String printed() {
+    String code =
+        switch (code()) {
+          case INVALID_ARGUMENT -> "InvalidArgument";
+          case UNAUTHENTICATED -> "Unauthenticated";
+          case PERMISSION_DENIED -> "PermissionDenied";
+          default ->
+              throw new IllegalStateException("not an authentication or permission error: " + this);
+        };
+    return "rpc error: code = " + code + " desc = " + text();
+  }
+
   /** Whether the status stands for this error. */
   public boolean is(Status status) {
     return wire.is(status);

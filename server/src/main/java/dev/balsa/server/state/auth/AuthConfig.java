@@ -9,16 +9,18 @@ import java.util.random.RandomGenerator;
  * @param tokens the type of tokens; should be the same on all members of a cluster
  * @param bcryptCost the bcrypt cost of a password hash, as a power of two
  * @param cachesPasswords whether a repeated log-in may skip bcrypt
+ * @param rechecksWatches whether a watch ends when its user may no longer read its range
  */
-public record AuthConfig(TokenKind tokens, int bcryptCost, boolean cachesPasswords) {
+public record AuthConfig(
+    TokenKind tokens, int bcryptCost, boolean cachesPasswords, boolean rechecksWatches) {
 
   /** etcd's defaults: simple tokens with a TTL of five minutes. */
   public static final AuthConfig DEFAULT =
       new AuthConfig(TokenKind.simple(300_000_000_000L, Long.MAX_VALUE), 10);
 
-  /** Settings with the password cache. */
+  /** Settings that cache passwords, and check a watch only when it is created. */
   public AuthConfig(TokenKind tokens, int bcryptCost) {
-    this(tokens, bcryptCost, true);
+    this(tokens, bcryptCost, true, false);
   }
 
   /** Creates the token provider of a member. */

@@ -18,6 +18,9 @@ public final class CallIdentity {
   /** The user as of the last time the credentials were found valid; null until then. */
   private volatile User recognized;
 
+  /** The user who last passed a {@link #check}; null until then. */
+  private volatile String admitted;
+
   public CallIdentity(Authority authority, Credentials credentials) {
     this.authority = authority;
     this.credentials = credentials;
@@ -51,6 +54,19 @@ public final class CallIdentity {
       return null;
     }
     Caller caller = callerAt(now);
-    return caller == null ? EtcdError.INVALID_AUTH_TOKEN : rule.refusal(now, caller);
+    EtcdError error = caller == null ? EtcdError.INVALID_AUTH_TOKEN : rule.refusal(now, caller);
+    if (error == null) {
+      admitted = caller.user();
+    }
+    return error;
+  }
+
+  /**
+   * The caller to whom the call's work in progress belongs, whatever has become of their token. If
+   * it began before authentication was enabled, only a certificate names one.
+   */
+  public Caller ownerAt(AuthSnapshot now) {
+    String user = credentials.token() == null ? credentials.commonName() : admitted;
+    return user == null ? Caller.ANONYMOUS : new Caller(user, now.revision());
   }
 }

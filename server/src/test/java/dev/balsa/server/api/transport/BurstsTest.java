@@ -21,7 +21,6 @@ import dev.balsa.api.WatchResponse;
 import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.FairSemaphore;
-import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.Calls;
@@ -389,7 +388,7 @@ class BurstsTest {
     }
 
     outcomes.removeAll(Set.of("UNAVAILABLE", "INTERNAL"));
-    assertEquals(Set.of(StatusMapper.printed(EtcdError.INVALID_AUTH_TOKEN)), outcomes);
+    assertEquals(Set.of(EtcdError.INVALID_AUTH_TOKEN.printed()), outcomes);
   }
 
   @Test
