@@ -133,7 +133,6 @@
     </plugins>
   </build>
 
-
   <profiles>
     <profile>
       <!-- See the root pom.xml. -->
