@@ -39,7 +39,8 @@ class PropertiesPageTest {
 
   @Test
   void thePageDescribesEveryProperty() throws IOException {
-    Path metadata = STARTER.resolve("target/classes/META-INF/spring-configuration-metadata.json");
+    Path build = STARTER.resolve(System.getProperty("test.build.directory", "target"));
+    Path metadata = build.resolve("classes/META-INF/spring-configuration-metadata.json");
     String expected =
         JsonParser.parseString(Files.readString(metadata))
             .getAsJsonObject()

@@ -46,21 +46,14 @@ class LeaseTest extends OnEachServer {
   }
 
   @Test
-  void theOwnerIsNotifiedWhenAnotherClientRevokesTheLease() {
-    Lease lease = client.leases().grant(SHORT).await();
-    client.leases().revoke(lease.id()).await();
-    LeaseLostException lost = lease.lost().await(TIMEOUT);
-    assertTrue(lost.getMessage().contains(Long.toHexString(lease.id())), lost.getMessage());
-    assertFalse(lease.isAlive());
-  }
-
-  @Test
-  void aLostLeaseIsGrantedAgainWithItsKeys() {
+  void theOwnerOfARevokedLeaseIsNotifiedAndCanGrantItAgainWithItsKeys() {
     Lease lease = client.leases().grant(SHORT).await();
     lease.put("worker", "busy").await();
     lease.put(Bytes.of("port"), Bytes.of("80")).await();
     client.leases().revoke(lease.id()).await();
-    lease.lost().await(TIMEOUT);
+    LeaseLostException lost = lease.lost().await(TIMEOUT);
+    assertTrue(lost.getMessage().contains(Long.toHexString(lease.id())), lost.getMessage());
+    assertFalse(lease.isAlive());
     assertEquals(Optional.empty(), client.kv().get("worker").await());
     Lease next = lease.regrant().await();
     assertEquals("busy", client.kv().get("worker").await().orElseThrow().valueText());

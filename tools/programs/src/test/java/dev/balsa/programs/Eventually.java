@@ -24,6 +24,7 @@ import java.util.function.Predicate;
 public final class Eventually {
   private static final Duration DEADLINE = Duration.ofMinutes(3);
   private static final long SHORTEST_PAUSE_NANOS = 500_000;
+  private static final long USUAL_PAUSE_NANOS = 20_000_000;
   private static final long LONGEST_PAUSE_NANOS = 200_000_000;
 
   /** Code with assertions. */
@@ -78,9 +79,9 @@ public final class Eventually {
         throw new AssertionError(message, seen instanceof Attempt<?> last ? last.failure() : null);
       }
       long probeNanos = System.nanoTime() - start - waited;
-      long pause = Math.max(SHORTEST_PAUSE_NANOS, Math.max(probeNanos, waited / 10));
-      // Grows with the wait, and with the cost of the probe.
-      LockSupport.parkNanos(Math.min(pause, LONGEST_PAUSE_NANOS));
+      long pause = Math.max(SHORTEST_PAUSE_NANOS, Math.min(waited / 10, USUAL_PAUSE_NANOS));
+      // A costly probe gets a longer pause.
+      LockSupport.parkNanos(Math.min(Math.max(pause, probeNanos), LONGEST_PAUSE_NANOS));
     }
   }
 

@@ -195,7 +195,9 @@ class EncryptedDataTest extends OwnDirectory {
           if (single && text.contains("plain-text refused") && !text.contains("current 000000")) {
             return true;
           }
-          client.kv().put("any", "more").await();
+          for (int i = 0; i < 10; i++) { // towards the next snapshot
+            client.kv().put("any", "more").await();
+          }
           return false;
         });
   }

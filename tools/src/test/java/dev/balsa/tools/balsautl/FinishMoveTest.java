@@ -44,9 +44,12 @@ class FinishMoveTest extends ServerCluster {
   /** Writes a key until a new second has begun, and returns that second. */
   private Instant writeIntoNextSecond(int member, String key) {
     Instant next = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
-    while (Instant.now().isBefore(next)) {
-      operator.ok(member, "put", key, "filler");
-    }
+    Eventually.until(
+        "the next second",
+        () -> {
+          operator.ok(member, "put", key, "filler");
+          return !Instant.now().isBefore(next);
+        });
     return next;
   }
 
