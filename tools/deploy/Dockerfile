@@ -37,7 +37,8 @@ RUN groupadd --gid 10001 balsa \
 USER 10001:10001
 WORKDIR /var/lib/balsa
 ENV JAVA_HOME=/opt/balsa/java
-# Not ETCD_DATA_DIR, which would conflict with a --data-dir in the command.
+# Scripts read the first variable. The second keeps it from conflicting with a --data-dir in the command.
+ENV ETCD_DATA_DIR=/var/lib/balsa
 ENV BALSA_DEFAULT_DATA_DIR=/var/lib/balsa
 VOLUME /var/lib/balsa
 EXPOSE 2379 2380

@@ -41,11 +41,12 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
    */
   private static final String UNSUPPORTED_ARCH = "ETCD_UNSUPPORTED_ARCH";
 
-  /**
-   * The data directory if no other is given. An image sets this, because its {@code ETCD_DATA_DIR}
-   * would conflict with every command that has {@code --data-dir}.
-   */
+  /** The data directory if no other is given. The image sets this. */
   private static final String DEFAULT_DATA_DIR = "BALSA_DEFAULT_DATA_DIR";
+
+  /** The image sets this for scripts. It must not conflict with a {@code --data-dir}. */
+  private static final Map.Entry<String, String> IMAGE_DATA_DIR =
+      Map.entry("ETCD_DATA_DIR", "/var/lib/balsa");
 
   public CommandLine {
     warnings = List.copyOf(warnings);
@@ -108,23 +109,24 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
             "Balsa has no %1$s command: run \"etcd %1$s start\" with etcd's own binary, and Balsa's client URLs as its --endpoints"
                 .formatted(args.get(0)));
       }
+      // Sorted, so that the same mistakes are reported in the same order everywhere.
+      Map<String, String> given = new TreeMap<>(variables);
       String dataDir = variables.getOrDefault(DEFAULT_DATA_DIR, "");
       if (!dataDir.isBlank()) {
         reader.give(MemberSettings.DATA_DIR.name(), dataDir, DEFAULT_DATA_DIR);
+        given.entrySet().remove(IMAGE_DATA_DIR);
       }
       new FlagReader(this::isKnown, this::isSwitch, reader::unknownFlag).read(args, this::flag);
       if (help || version) {
         return new CommandLine(
             help ? Request.HELP : Request.VERSION, BalsaConfig.defaults(), List.of());
       }
-      // Sorted, so that the same mistakes are reported in the same order everywhere.
-      new TreeMap<>(variables)
-          .forEach(
-              (name, value) -> {
-                if (name.startsWith(PREFIX) && !name.equals(UNSUPPORTED_ARCH)) {
-                  variable(name, value);
-                }
-              });
+      given.forEach(
+          (name, value) -> {
+            if (name.startsWith(PREFIX) && !name.equals(UNSUPPORTED_ARCH)) {
+              variable(name, value);
+            }
+          });
       if (file.isEmpty()) {
         return new CommandLine(Request.SERVE, reader.buildFromFlags(), reader.warnings());
       }

@@ -199,6 +199,7 @@ class DeployFilesTest {
       }
     }
     assertEquals(Path.of("/var/lib/balsa"), CommandLine.parse(words, variables).config().dataDir());
+    assertEquals("/var/lib/balsa", variables.get("ETCD_DATA_DIR"), "scripts read it");
     List<String> ofEtcd = List.of("--name", "m1", "--data-dir", "/etcd-data");
     assertEquals(Path.of("/etcd-data"), CommandLine.parse(ofEtcd, variables).config().dataDir());
     variables.put("ETCD_DATA_DIR", "/other");
