@@ -7,13 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,6 +67,46 @@ class SocketFileTest {
       assertInstanceOf(BindException.class, refusal.getCause());
       String message = refusal.getMessage();
       assertTrue(message.startsWith("cannot listen on " + socket + ": "), message);
+    }
+  }
+
+  @Test
+  void aClientFindsASocketByTheServersUrlAndByItsPath(@TempDir Path directory) {
+    List<String> urls =
+        Stream.of("a%20+b", "c#d", "e?f", "g%2541", "h%23i")
+            .map(name -> "unix://" + directory + "/" + name)
+            .toList();
+    try (BalsaClient early = BalsaClient.connect(urls.get(0));
+        EmbeddedBalsa member =
+            EmbeddedBalsa.builder()
+                .flag("listen-client-urls", String.join(",", urls))
+                .log(new Said())
+                .start()) {
+      long revision = member.client().kv().put("a", "1").await().revision();
+      assertEquals(++revision, early.kv().put("a", "2").await().revision());
+      Stream<String> paths =
+          Stream.of("a +b", "g%41", "h#i").map(name -> "unix://" + directory + "/" + name);
+      for (String url : Stream.concat(urls.stream(), paths).toList()) {
+        try (BalsaClient client = BalsaClient.connect(url)) {
+          assertEquals(++revision, client.kv().put("a", "3").await().revision(), url);
+        }
+      }
+    }
+  }
+
+  @Test
+  void aMissingSocketFileIsNamedAsTheCause(@TempDir Path directory) {
+    String url = "unix://" + directory.resolve("100%");
+    try (BalsaClient client =
+        BalsaClient.builder().endpoints(url).requestTimeout(Duration.ofMillis(200)).build()) {
+      String message =
+          Eventually.value(
+              "a failed connection attempt",
+              () ->
+                  assertThrows(BalsaException.class, () -> client.kv().get("a").await())
+                      .getMessage(),
+              text -> text.matches("(?is).*file.*"));
+      assertTrue(message.contains(url) && message.contains("socket file does not exist"), message);
     }
   }
 }

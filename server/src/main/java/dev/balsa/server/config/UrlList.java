@@ -48,8 +48,11 @@ public final class UrlList {
     try {
       url = new URI(HostPort.withSmallScheme(text));
     } catch (URISyntaxException e) {
-      throw new IllegalArgumentException(
-          "\"" + text + "\" is not a URL such as http://127.0.0.1:2379", e);
+      String example =
+          text.startsWith("unix")
+              ? "unix:///run/balsa.sock; write a space as %20, and % as %25"
+              : "http://127.0.0.1:2379";
+      throw new IllegalArgumentException("\"" + text + "\" is not a URL such as " + example, e);
     }
     if (url.getScheme() == null || !SCHEMES.contains(url.getScheme())) {
       throw new IllegalArgumentException("URL scheme must be http, https, unix, or unixs: " + text);

@@ -3,6 +3,7 @@ package dev.balsa.client.engine.failure;
 import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.client.x509.UnknownAuthorityException;
 import io.grpc.Status;
+import java.io.FileNotFoundException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateExpiredException;
@@ -67,6 +68,8 @@ public record ConnectionError(String text, Throwable cause) {
     String alert = causeMessage.toLowerCase(Locale.ROOT).replace(' ', '_');
     if (thrown instanceof UnknownHostException) {
       return "unknown host";
+    } else if (thrown instanceof FileNotFoundException && thrown.getMessage() == null) {
+      return "its socket file does not exist"; // Netty's form of ENOENT
     } else if (thrown instanceof CertificateExpiredException) {
       return "its certificate has expired";
     } else if (thrown instanceof CertificateNotYetValidException) {

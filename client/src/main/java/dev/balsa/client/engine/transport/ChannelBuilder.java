@@ -18,7 +18,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -127,7 +126,7 @@ public final class ChannelBuilder implements AutoCloseable {
           Epoll.unavailabilityCause());
     }
     // Not through gRPC's registry of transports, from which a fat jar may have lost this one.
-    var socket = new SocketFileAddress(Path.of(address.socket()).toAbsolutePath());
+    var socket = SocketFileAddress.ofEndpoint(address.socket());
     // A path cannot be the host name in a certificate. gRPC sets SO_KEEPALIVE, which only TCP has.
     return eventLoops()
         .configureDomainSocket(NettyChannelBuilder.forAddress(socket, credentials))
