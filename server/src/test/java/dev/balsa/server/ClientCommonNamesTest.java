@@ -34,7 +34,7 @@ class ClientCommonNamesTest {
 
   private static BalsaClient.Builder client(
       BalsaServer server, TestAuthority authority, String name) throws IOException {
-    KeyFiles own = authority.issue(name, Wish.of(name, "127.0.0.1"));
+    KeyFiles own = authority.issue(name, Wish.of(name.replace(",", "\\,"), "127.0.0.1"));
     return BalsaClient.builder()
         .endpoints("https://127.0.0.1:" + server.clientPort())
         .tls(Tls.trusting(authority.certificate()).identity(own.certificate(), own.key()));
@@ -53,14 +53,14 @@ class ClientCommonNamesTest {
           cert-file: %s
           key-file: %s
           trusted-ca-file: %s
-          allowed-cn: [shop, billing]
+          allowed-cn: [shop, "Acme, Inc"]
         """
             .formatted(
                 directory.resolve("data"), own.certificate(), own.key(), authority.certificate());
     try (BalsaServer server = BalsaServer.start(config(file));
-        BalsaClient allowed = client(server, authority, "billing").build();
+        BalsaClient allowed = client(server, authority, "Acme, Inc").build();
         BalsaClient other =
-            client(server, authority, "guest").requestTimeout(Duration.ofSeconds(1)).build()) {
+            client(server, authority, "Acme").requestTimeout(Duration.ofSeconds(1)).build()) {
       assertEquals(2, allowed.kv().put("k", "1").await().revision());
       assertThrows(BalsaException.class, () -> other.kv().put("k", "2").await());
       assertEquals(3, allowed.kv().put("k", "3").await().revision());
@@ -71,7 +71,6 @@ class ClientCommonNamesTest {
   void aRestrictionThatCannotBeHonouredStopsTheStart() {
     Map.of(
             "{auto-tls: true, allowed-cn: [a], allowed-hostname: [b]}", "mutually exclusive",
-            "{auto-tls: true, allowed-cn: ['Shop, Inc.']}", "contain a comma",
             "{auto-tls: true, allowed-cn: ['']}", "must not be empty")
         .forEach(
             (section, cause) -> {

@@ -81,7 +81,7 @@ public final class BalsaConfig {
   /** Returns the elements of a comma-separated list, each of them once. */
   public List<String> words(Setting<String> setting) {
     return Arrays.stream(get(setting).split(",", -1))
-        .map(String::strip)
+        .map(word -> word.strip().replace(ConfigFile.COMMA_IN_NAME, ','))
         .filter(word -> !word.isEmpty())
         .distinct()
         .toList();

@@ -45,6 +45,14 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  */
 final class ConfigFile {
 
+  /** Stands for a comma inside an element of a list. No flag or variable can contain it. */
+  static final char COMMA_IN_NAME = '\0';
+
+  private static final Set<String> COMMON_NAMES =
+      Set.of(
+          ClientTlsSettings.CLIENT_CERT_ALLOWED_CN.name(),
+          PeerTlsSettings.PEER_CERT_ALLOWED_CN.name());
+
   /** Sections of the file, and the prefix that their keys have as flags. */
   private static final Map<String, String> MAPS =
       Map.of(
@@ -239,25 +247,27 @@ final class ConfigFile {
   private void add(String flag, String path, Node value) {
     checkSupported(path, value);
     if (flag.equals(ClientTlsSettings.CLIENT_CERT_ALLOWED_CN.name())) {
-      checkWholeNames(path, value);
+      checkNoEmptyName(path, value);
     }
-    if (!isNull(value)) {
+    if (COMMON_NAMES.contains(flag) && value instanceof SequenceNode list) {
+      List<String> names =
+          list.getValue().stream()
+              .map(each -> text(path, each).replace(',', COMMA_IN_NAME))
+              .toList();
+      entries.put(flag, new Entry(String.join(",", names), lineOf(value)));
+    } else if (!isNull(value)) {
       // An unknown key only causes a warning, whatever it holds: files keep their anchors there.
       String text = settings.isKnown(flag) ? text(path, value) : "";
       entries.put(flag, new Entry(text, lineOf(value)));
     }
   }
 
-  /** A list becomes text with commas, in which such a name would admit other certificates. */
-  private void checkWholeNames(String path, Node value) {
+  /** An empty name would be dropped, and a list without names admits every certificate. */
+  private void checkNoEmptyName(String path, Node value) {
     if (value instanceof SequenceNode list) {
       for (Node each : list.getValue()) {
-        String name = text(path, each);
-        if (name.isBlank() || name.contains(",")) {
-          unusable.put(
-              path,
-              "a name in %s must not be empty or contain a comma%s"
-                  .formatted(path, at(lineOf(each))));
+        if (text(path, each).isBlank()) {
+          unusable.put(path, "a name in %s must not be empty%s".formatted(path, at(lineOf(each))));
         }
       }
     }

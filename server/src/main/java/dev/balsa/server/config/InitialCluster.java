@@ -31,6 +31,9 @@ public record InitialCluster(SortedMap<String, List<URI>> peerUrls) {
   static InitialCluster parse(String text) {
     SortedMap<String, List<URI>> peerUrls = new TreeMap<>();
     for (String part : text.split(",", -1)) {
+      if (part.isBlank()) {
+        continue; // as in etcd: a loop in a template leaves a trailing comma
+      }
       int equals = part.indexOf('=');
       if (equals < 0 || equals == part.length() - 1) {
         throw malformed(text);
@@ -42,6 +45,9 @@ public record InitialCluster(SortedMap<String, List<URI>> peerUrls) {
       } catch (IllegalArgumentException e) {
         throw new ConfigException("--initial-cluster: " + e.getMessage());
       }
+    }
+    if (peerUrls.isEmpty()) {
+      throw malformed(text);
     }
     peerUrls.replaceAll((name, urls) -> List.copyOf(urls));
     return new InitialCluster(peerUrls);
