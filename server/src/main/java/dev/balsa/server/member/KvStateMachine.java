@@ -25,6 +25,7 @@ import dev.balsa.server.state.apply.AppliedEntry;
 import dev.balsa.server.state.apply.Applier;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.DeleteMonitor;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.EtcdRelease;
 import dev.balsa.server.state.apply.MembershipApplier;
@@ -376,6 +377,10 @@ final class KvStateMachine
   @Override
   public void onStop() {
     CloseSteps.runAll(compactions::close, leases::stop);
+  }
+
+  DeleteMonitor deleteMonitor() {
+    return applier.deleteMonitor();
   }
 
   /** Watcher statistics, at most one tick old. Any thread. */

@@ -4,6 +4,7 @@ import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.member.heap.HeapMeter;
 import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.state.apply.DeleteMonitor;
 import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.watch.StreamReport;
 import dev.balsa.watch.WatchHub;
@@ -12,7 +13,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The {@link WatchApi} of the running member; the watchers belong to the apply thread. */
-record LocalWatches(RaftNode<?, ?> node, WatchHub hub, WatchAuthorizer authorizer, HeapMeter heap)
+record LocalWatches(
+    RaftNode<?, ?> node,
+    WatchHub hub,
+    WatchAuthorizer authorizer,
+    DeleteMonitor deleteMonitor,
+    HeapMeter heap)
     implements WatchApi {
 
   /** The most watchers in a report: about half a millisecond of the apply thread. */
@@ -22,6 +28,7 @@ record LocalWatches(RaftNode<?, ?> node, WatchHub hub, WatchAuthorizer authorize
   static LocalWatches of(
       RaftNode<?, ?> node,
       KvState state,
+      KvStateMachine machine,
       HeapMeter heap,
       long wholeRevisionBytes,
       Environment environment) {
@@ -30,7 +37,7 @@ record LocalWatches(RaftNode<?, ?> node, WatchHub hub, WatchAuthorizer authorize
         read -> environment.maintain(BackgroundTask.WATCHING, read),
         () -> node.execute(now -> {}),
         wholeRevisionBytes);
-    return new LocalWatches(node, hub, state.watchAuthorizer(), heap);
+    return new LocalWatches(node, hub, state.watchAuthorizer(), machine.deleteMonitor(), heap);
   }
 
   @Override

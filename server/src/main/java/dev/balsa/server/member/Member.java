@@ -230,7 +230,7 @@ public final class Member implements AutoCloseable {
             cluster,
             writes,
             reads,
-            LocalWatches.of(node, state, heap, config.wholeRevisionBytes(), environment),
+            LocalWatches.of(node, state, machine, heap, config.wholeRevisionBytes(), environment),
             leases,
             membership,
             new LocalMaintenance(

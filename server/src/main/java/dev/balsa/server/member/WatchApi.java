@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.state.apply.DeleteMonitor;
 import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.watch.StreamReport;
 import dev.balsa.watch.WatchSink;
@@ -36,4 +37,7 @@ public interface WatchApi {
   default void watchReport(Consumer<List<StreamReport>> whenKnown) {
     whenKnown.accept(List.of());
   }
+
+  /** Tells who has deleted a key. */
+  DeleteMonitor deleteMonitor();
 }

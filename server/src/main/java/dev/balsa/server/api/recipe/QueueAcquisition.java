@@ -17,6 +17,7 @@ import dev.balsa.mvcc.OpResult;
 import dev.balsa.mvcc.SortOrder;
 import dev.balsa.mvcc.SortTarget;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.DeleteMonitor;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -37,7 +38,10 @@ import java.util.function.Supplier;
  *       has the exception.
  *   <li>A key behind another one has not been granted, so a cancelled call deletes it, even if
  *       another call wrote it. The call cannot know whether the other writer is still alive.
- *   <li>A call that has found its key in the queue takes a new place if that key is deleted.
+ *   <li>A call that has found its key in the queue takes a new place if that key is deleted for
+ *       another call.
+ *   <li>A client that deletes the key withdraws all calls that have entered. As in etcd, they fail
+ *       at their turn, unless a later call has created the key again.
  * </ol>
  */
 public final class QueueAcquisition {
@@ -79,6 +83,12 @@ public final class QueueAcquisition {
 
   /** Guarded by this: null until the key exists. */
   private Place place;
+
+  /** Guarded by this: the create revision of the call's first place. */
+  private long firstRevision;
+
+  /** Guarded by this: null until the key is known. */
+  private DeleteMonitor.Subscription deletes;
 
   /** Guarded by this: whether the key cannot have been granted before this call entered. */
   private boolean ungranted;
@@ -187,6 +197,7 @@ public final class QueueAcquisition {
     }
     byte[] suffix = Long.toHexString(leaseId).getBytes(StandardCharsets.UTF_8);
     ByteString key = ByteString.copyFrom(prefix).concat(ByteString.copyFrom(suffix));
+    subscribe(key);
     RequestOp get =
         RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)).build();
     TxnRequest.Builder enter =
@@ -215,8 +226,19 @@ public final class QueueAcquisition {
         .thenApply(result -> entered(key, leaseId, result, !result.succeeded()));
   }
 
+  private synchronized void subscribe(ByteString key) {
+    if (deletes == null && !left) {
+      deletes = calls.memberApi().watches().deleteMonitor().subscribe(key.toByteArray());
+    }
+  }
+
+  private synchronized boolean isWithdrawn() {
+    return deletes.byClientSince(firstRevision);
+  }
+
   /** The call is answered with success, so it will not {@link #leave}. */
   public synchronized void granted() {
+    deletes.close();
     granted.add(ByteString.copyFrom(place.key()), modRevision);
   }
 
@@ -230,6 +252,9 @@ public final class QueueAcquisition {
     Place entered = new Place(key.toByteArray(), kv.createRevision(), leaseId, revision);
     boolean alreadyLeft;
     synchronized (this) {
+      if (place == null) {
+        firstRevision = kv.createRevision();
+      }
       place = entered;
       ungranted = isNew;
       modRevision = kv.modRevision();
@@ -279,7 +304,7 @@ public final class QueueAcquisition {
                     : whenGone(before, mine, seenRevision)
                         .thenCompose(
                             isOwn ->
-                                isOwn
+                                isOwn && !isWithdrawn()
                                     ? CompletableFuture.completedFuture(mine)
                                     : whenFirst(mine, before.revision())));
   }
@@ -293,7 +318,7 @@ public final class QueueAcquisition {
       requireOpen();
       waiting = gone;
       ungranted = true;
-      repeated = repeatedValue != null;
+      repeated = repeatedValue != null && !isWithdrawn();
     }
     KeyWatch.deletion(calls, before.kvs().get(0).key(), before.revision() + 1)
         .forward(event -> false, gone);
@@ -349,7 +374,7 @@ public final class QueueAcquisition {
     ByteString value;
     synchronized (this) {
       requireOpen();
-      value = repeatedValue;
+      value = deletes.byServerSince(mine.createRevision()) && !isWithdrawn() ? repeatedValue : null;
     }
     if (value == null) {
       throw gone.asException();
@@ -359,7 +384,12 @@ public final class QueueAcquisition {
             failure ->
                 CompletableFuture.failedFuture(
                     is(EtcdError.LEASE_NOT_FOUND, failure) ? gone.asException() : failure))
-        .thenCompose(this::whenFirst)
+        // A withdrawal may have overtaken the write, and found no key to delete.
+        .thenCompose(
+            again ->
+                isWithdrawn()
+                    ? CompletableFuture.failedFuture(gone.asException())
+                    : whenFirst(again))
         .thenCompose(first -> present(first, gone));
   }
 
@@ -418,6 +448,9 @@ public final class QueueAcquisition {
     long lease;
     synchronized (this) {
       left = true;
+      if (deletes != null) {
+        deletes.close();
+      }
       wait = waiting;
       entered = place != null;
       lease = ownLease;

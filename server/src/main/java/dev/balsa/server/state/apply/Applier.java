@@ -44,6 +44,7 @@ public final class Applier {
   private final AuthCommands authCommands;
   private final ApplyRules initialRules;
   private final DeletionCheck deletions;
+  private final DeleteMonitor deleteMonitor = new DeleteMonitor();
 
   /** For a log that was created by Balsa. */
   public Applier(Store store, ClusterState cluster, AuthState auth) {
@@ -106,6 +107,11 @@ public final class Applier {
       retries.start(command.requestId());
     }
     return applied;
+  }
+
+  /** Sees the deletes that are executed here. Any thread. */
+  public DeleteMonitor deleteMonitor() {
+    return deleteMonitor;
   }
 
   /** Completes the store's open batch; to be called before it is published. */
@@ -264,6 +270,9 @@ public final class Applier {
     }
     deletions.beforeOperation(command.op());
     DeferredApply applied = store.applyDeferred(command.op());
+    if (!deleteMonitor.isIdle()) {
+      deleteMonitor.applied(command.caller(), command.op(), applied.result().outline());
+    }
     CommandOutcome outcome = new CommandOutcome.Executed(applied.result());
     return new AppliedEntry(command.requestId(), command.kind(), outcome, applied.events(), 0);
   }

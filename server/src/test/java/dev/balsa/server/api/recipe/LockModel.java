@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.PutRequest;
+import dev.balsa.api.RequestOp;
+import dev.balsa.api.TxnRequest;
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.Op;
@@ -24,11 +26,29 @@ import java.util.Set;
 /**
  * One state of three calls for one lock: A and B with lease 1, and C with lease 2. The calls run
  * the server's code. A client may cancel each, A and B may lose their members, a holder may unlock,
- * and another request may write the key of lease 1 once.
+ * and another request may write the key of lease 1 once. Lease 1 may also withdraw once, at any
+ * time.
  */
 final class LockModel implements AutoCloseable {
 
-  private enum Phase {
+  static final String WRITE = "a request writes the key";
+  static final String UNLOCK = "lease 1 withdraws by Unlock";
+  static final String RESIGN = "lease 1 withdraws by Resign";
+  static final String DELETE = "lease 1 withdraws by a delete";
+
+  /** Deletes the key of lease 1 as a part of a range. */
+  static final TxnRequest RANGE_DELETE =
+      TxnRequest.newBuilder()
+          .addSuccess(
+              RequestOp.newBuilder()
+                  .setRequestDeleteRange(
+                      DeleteRangeRequest.newBuilder().setKey(nameOf(0)).setRangeEnd(nameOf(2))))
+          .build();
+
+  /** What clients see: the phase of each call by its name, and the leases in the queue. */
+  record Visible(Map<String, Phase> calls, List<Long> queue) {}
+
+  enum Phase {
     NEW,
     OPEN,
     CANCELLED,
@@ -51,6 +71,10 @@ final class LockModel implements AutoCloseable {
   /** The create revisions of keys that may stay without a call or a grant. */
   private final Set<Long> excused = new HashSet<>();
 
+  /** The create revisions of keys that a call has created after its withdrawal. */
+  private final Set<Long> revived = new HashSet<>();
+
+  private boolean hasWithdrawn;
   private boolean written;
   private List<Key> lastQueue;
   private long queueRevision = -1;
@@ -78,7 +102,15 @@ final class LockModel implements AutoCloseable {
     Map<String, Runnable> events = new LinkedHashMap<>();
     calls.forEach(call -> call.addEvents(events));
     if (!written && keyOf(1).isPresent()) {
-      events.put("a request writes the key", this::write);
+      events.put(WRITE, this::write);
+    }
+    if (!hasWithdrawn
+        && calls.stream().anyMatch(call -> call.lease == 1 && call.entered && call.waits())) {
+      events.put(UNLOCK, () -> withdraw(CommandKind.DELETE_RANGE, deletion(1)));
+      events.put(DELETE, () -> withdraw(CommandKind.TXN, RANGE_DELETE.toByteArray()));
+      keyOf(1)
+          .map(key -> QueueRequests.resignation(nameOf(1), key.created()).toByteArray())
+          .ifPresent(request -> events.put(RESIGN, () -> withdraw(CommandKind.TXN, request)));
     }
     return events;
   }
@@ -90,6 +122,24 @@ final class LockModel implements AutoCloseable {
     } while (calls.stream().anyMatch(Call::takeEagerStep));
   }
 
+  /** Runs an event, and then all steps of the servers. */
+  void runAndSettle(String event) {
+    run(event);
+    for (Call call : calls) {
+      if (!call.lost && !call.member.pending.isEmpty()) {
+        runAndSettle(call.name + " " + call.member.pending.get(0).name());
+      }
+    }
+  }
+
+  Visible visible() {
+    Map<String, Phase> phases = new LinkedHashMap<>();
+    calls.stream()
+        .filter(call -> call.phase != Phase.NEW)
+        .forEach(call -> phases.put(call.name, call.phase));
+    return new Visible(phases, queue().stream().map(Key::lease).toList());
+  }
+
   private void write() {
     written = true;
     replica.apply(
@@ -98,10 +148,23 @@ final class LockModel implements AutoCloseable {
   }
 
   private void unlock(long lease) {
-    replica.apply(
-        CommandKind.DELETE_RANGE,
-        DeleteRangeRequest.newBuilder().setKey(nameOf(lease)).build().toByteArray());
+    replica.apply(CommandKind.DELETE_RANGE, deletion(lease));
+    released(lease);
+  }
+
+  private void withdraw(CommandKind kind, byte[] request) {
+    hasWithdrawn = true;
+    replica.apply(kind, request);
+    released(1);
+  }
+
+  private static byte[] deletion(long lease) {
+    return DeleteRangeRequest.newBuilder().setKey(nameOf(lease)).build().toByteArray();
+  }
+
+  private void released(long lease) {
     for (Call call : calls) {
+      call.withdrawn |= call.lease == lease && call.entered;
       if (call.lease == lease && call.phase == Phase.HOLDS) {
         call.phase = Phase.UNLOCKED;
       }
@@ -127,6 +190,13 @@ final class LockModel implements AutoCloseable {
       calls.stream()
           .filter(call -> call.waits() && (queue.isEmpty() || queue.get(0).lease() == call.lease))
           .forEach(call -> all.add(call.name + " waits for nothing"));
+      queue.stream()
+          .filter(key -> revived.contains(key.created()) && !excused.contains(key.created()))
+          .forEach(key -> all.add(key + " is back after its withdrawal"));
+    }
+    if (calls.stream().noneMatch(call -> call.phase == Phase.OPEN)
+        && !calls.get(0).member.deleteMonitor().isIdle()) {
+      all.add("a subscription has outlived its call");
     }
     return all;
   }
@@ -156,6 +226,7 @@ final class LockModel implements AutoCloseable {
   String fingerprint() {
     StringBuilder all = new StringBuilder(stored());
     all.append(written).append(queue().stream().map(k -> excused.contains(k.created())).toList());
+    all.append(hasWithdrawn).append(revived);
     calls.forEach(call -> all.append('|').append(call.fingerprint()));
     return all.toString();
   }
@@ -183,7 +254,7 @@ final class LockModel implements AutoCloseable {
     return queue().stream().filter(key -> key.lease() == lease).findAny();
   }
 
-  private static ByteString nameOf(long lease) {
+  static ByteString nameOf(long lease) {
     return ByteString.copyFromUtf8("l/" + lease);
   }
 
@@ -201,6 +272,8 @@ final class LockModel implements AutoCloseable {
     final StringBuilder seen = new StringBuilder();
     Phase phase = Phase.NEW;
     boolean lost;
+    boolean entered;
+    boolean withdrawn;
     boolean repeated;
     long lastPlace;
     long grantedPlace;
@@ -223,7 +296,7 @@ final class LockModel implements AutoCloseable {
         return phase.toString();
       }
       boolean isOver = lost || (phase != Phase.OPEN && member.pending.isEmpty());
-      return isOver ? "over" : phase + " " + repeated + member.pending.size() + seen;
+      return isOver ? "over" : phase + " " + repeated + withdrawn + member.pending.size() + seen;
     }
 
     /** What the call asks for next shows what it has made of its last result. */
@@ -282,12 +355,15 @@ final class LockModel implements AutoCloseable {
         phase = Phase.HOLDS;
         grantedPlace = place.createRevision();
         acquisition.granted();
+        if (revived.contains(grantedPlace)) {
+          faults.add(name + " is granted the lock after its withdrawal");
+        }
         return;
       }
       phase = Phase.FAILED;
       acquisition.leave();
       // As in etcd, the call that has created a key fails if another one gives it up.
-      if (repeated || keyOf(lease).isPresent()) {
+      if (!withdrawn && (repeated || keyOf(lease).isPresent())) {
         faults.add(name + " has failed: " + failure);
       }
     }
@@ -312,8 +388,15 @@ final class LockModel implements AutoCloseable {
       step.effect().run();
       Optional<Key> after = keyOf(lease);
       if (step.name().equals("writes")) {
-        lastPlace = after.map(Key::created).orElse(0L);
+        // A write whose condition has failed may have met the key of another call.
+        if (!entered || !after.equals(before)) {
+          lastPlace = after.map(Key::created).orElse(0L);
+        }
         seen.append(after);
+        entered = true;
+        if (withdrawn && before.isEmpty() && after.isPresent()) {
+          revived.add(lastPlace);
+        }
       } else if (step.isDelete()
           && member.pending.stream().noneMatch(SteppedReplica.Step::isDelete)) {
         after.filter(key -> key.created() == lastPlace).ifPresent(this::spared);

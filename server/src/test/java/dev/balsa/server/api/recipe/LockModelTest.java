@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Enumerates the states of the {@link LockModel}, so a failure shows a shortest way to it. */
 class LockModelTest {
@@ -24,7 +25,23 @@ class LockModelTest {
 
   @Test
   void aRepeatedCallInAQueueGivesNoSecondHolderAndLeavesNoKeyThatCanGoSafely() {
-    explore(false, false, QUEUED, event -> !event.equals("a request writes the key"));
+    explore(
+        false,
+        false,
+        QUEUED,
+        event -> !event.equals(LockModel.WRITE) && !event.contains("withdraws"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {LockModel.UNLOCK, LockModel.RESIGN, LockModel.DELETE})
+  void aWaiterThatHasWithdrawnDoesNotComeBack(String withdrawal) {
+    explore(
+        withdrawal.equals(LockModel.RESIGN),
+        false,
+        followedBy(QUEUED, "B calls", "B writes", "B reads"),
+        event ->
+            event.equals(withdrawal)
+                || event.matches(".*(reads|writes|deletes|unlocks)|A is cancelled"));
   }
 
   @ParameterizedTest
@@ -32,7 +49,15 @@ class LockModelTest {
   @CsvSource({"false, false", "true, true"})
   void noOrderOfEventsGivesASecondHolderOrLeavesAKeyThatCanGoSafely(
       boolean campaigns, boolean oneMember) {
-    explore(campaigns, oneMember, List.of(), event -> true);
+    explore(campaigns, oneMember, List.of(), event -> !event.contains("withdraws"));
+  }
+
+  /** A lost member only stops a call's steps, and the three ways to withdraw have one effect. */
+  @Test
+  @Tag("extended")
+  void noMomentOfAWithdrawalGivesASecondHolderOrBringsTheWaiterBack() {
+    Set<String> others = Set.of(LockModel.WRITE, LockModel.RESIGN, LockModel.DELETE);
+    explore(false, true, List.of(), event -> !others.contains(event) && !event.contains("loses"));
   }
 
   /**

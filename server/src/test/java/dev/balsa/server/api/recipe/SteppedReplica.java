@@ -18,6 +18,7 @@ import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.CommandCodec;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.DeleteMonitor;
 import dev.balsa.server.state.auth.AuthState;
 import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.Caller;
@@ -61,10 +62,13 @@ final class SteppedReplica implements AutoCloseable {
   }
 
   CommandOutcome apply(CommandKind kind, byte[] body) {
+    return apply(kind, body, Caller.ANONYMOUS);
+  }
+
+  private CommandOutcome apply(CommandKind kind, byte[] body, Caller caller) {
     store.beginBatch();
     index++;
-    AppliedEntry entry =
-        applier.apply(index, CommandCodec.encode(index, kind, body, Caller.ANONYMOUS));
+    AppliedEntry entry = applier.apply(index, CommandCodec.encode(index, kind, body, caller));
     store.commitBatch(index, 1);
     if (!entry.events().isEmpty()) {
       hub.publish(entry.events(), entry.eventRevision());
@@ -118,7 +122,7 @@ final class SteppedReplica implements AutoCloseable {
     public void propose(CommandKind kind, byte[] body, Caller caller, CommandReply reply) {
       String name = caller.equals(Caller.SERVER) ? "deletes" : "writes";
       observer.accept(name + Arrays.hashCode(body));
-      pending.add(new Step(name, () -> reply.done(apply(kind, body))));
+      pending.add(new Step(name, () -> reply.done(apply(kind, body, caller))));
     }
 
     @Override
@@ -150,6 +154,11 @@ final class SteppedReplica implements AutoCloseable {
     @Override
     public long nextRequestId() {
       throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public DeleteMonitor deleteMonitor() {
+      return applier.deleteMonitor();
     }
 
     @Override

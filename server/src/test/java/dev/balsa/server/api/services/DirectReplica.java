@@ -35,6 +35,7 @@ import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.CommandCodec;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.DeleteMonitor;
 import dev.balsa.server.state.apply.Downgrade;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.auth.AuthConfig;
@@ -172,6 +173,11 @@ public class DirectReplica
   @Override
   public View view() {
     return store.view();
+  }
+
+  @Override
+  public DeleteMonitor deleteMonitor() {
+    return applier.deleteMonitor();
   }
 
   @Override
