@@ -38,6 +38,8 @@ public interface WatchApi {
     whenKnown.accept(List.of());
   }
 
-  /** Tells who has deleted a key. */
-  DeleteMonitor deleteMonitor();
+  /** Tells who has deleted a key. The default sees no deletes, so no waiter takes a new place. */
+  default DeleteMonitor deleteMonitor() {
+    return new DeleteMonitor();
+  }
 }
