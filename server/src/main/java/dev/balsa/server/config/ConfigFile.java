@@ -48,11 +48,6 @@ final class ConfigFile {
   /** Stands for a comma inside an element of a list. No flag or variable can contain it. */
   static final char COMMA_IN_NAME = '\0';
 
-  private static final Set<String> COMMON_NAMES =
-      Set.of(
-          ClientTlsSettings.CLIENT_CERT_ALLOWED_CN.name(),
-          PeerTlsSettings.PEER_CERT_ALLOWED_CN.name());
-
   /** Sections of the file, and the prefix that their keys have as flags. */
   private static final Map<String, String> MAPS =
       Map.of(
@@ -246,10 +241,10 @@ final class ConfigFile {
 
   private void add(String flag, String path, Node value) {
     checkSupported(path, value);
-    if (flag.equals(ClientTlsSettings.CLIENT_CERT_ALLOWED_CN.name())) {
-      checkNoEmptyName(path, value);
-    }
-    if (COMMON_NAMES.contains(flag) && value instanceof SequenceNode list) {
+    // Not for peers: running clusters rely on ["a,b"] admitting both a and b.
+    if (flag.equals(ClientTlsSettings.CLIENT_CERT_ALLOWED_CN.name())
+        && value instanceof SequenceNode list) {
+      checkNoEmptyName(path, list);
       List<String> names =
           list.getValue().stream()
               .map(each -> text(path, each).replace(',', COMMA_IN_NAME))
@@ -263,12 +258,10 @@ final class ConfigFile {
   }
 
   /** An empty name would be dropped, and a list without names admits every certificate. */
-  private void checkNoEmptyName(String path, Node value) {
-    if (value instanceof SequenceNode list) {
-      for (Node each : list.getValue()) {
-        if (text(path, each).isBlank()) {
-          unusable.put(path, "a name in %s must not be empty%s".formatted(path, at(lineOf(each))));
-        }
+  private void checkNoEmptyName(String path, SequenceNode list) {
+    for (Node each : list.getValue()) {
+      if (text(path, each).isBlank()) {
+        unusable.put(path, "a name in %s must not be empty%s".formatted(path, at(lineOf(each))));
       }
     }
   }

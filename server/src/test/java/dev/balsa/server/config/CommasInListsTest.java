@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commas that do not separate two values. */
+/** Which commas separate two values. */
 class CommasInListsTest {
 
   @Test
@@ -23,16 +23,27 @@ class CommasInListsTest {
   }
 
   @Test
-  void aCommonNameInAListKeepsItsCommas(@TempDir Path directory) throws IOException {
-    String text =
-        """
-        client-transport-security: {auto-tls: true, allowed-cn: "a, b"}
-        peer-transport-security: {auto-tls: true, allowed-cn: ["Acme, Inc", c]}
-        """;
-    Path file = Files.writeString(directory.resolve("etcd.yaml"), text);
-    BalsaConfig config = CommandLine.parse(List.of("--config-file=" + file), Map.of()).config();
+  void aClientsCommonNameKeepsItsCommasOnlyInAList(@TempDir Path directory) throws IOException {
+    Setting<String> names = ClientTlsSettings.CLIENT_CERT_ALLOWED_CN;
+    assertEquals(
+        List.of("Acme, Inc", "c"), allowing(directory, "client", "['Acme, Inc', c]").words(names));
+    assertEquals(List.of("a", "b"), allowing(directory, "client", "'a, b'").words(names));
+  }
 
-    assertEquals(List.of("a", "b"), config.words(ClientTlsSettings.CLIENT_CERT_ALLOWED_CN));
-    assertEquals(List.of("Acme, Inc", "c"), config.words(PeerTlsSettings.PEER_CERT_ALLOWED_CN));
+  @Test
+  void aCommaSeparatesTheCommonNamesOfPeersEvenInAList(@TempDir Path directory) throws IOException {
+    for (String names : List.of("['a,b', c]", "['a, b,c,']", "[[a, b], c]", "'a,b,c'")) {
+      assertEquals(
+          List.of("a", "b", "c"),
+          allowing(directory, "peer", names).words(PeerTlsSettings.PEER_CERT_ALLOWED_CN),
+          names);
+    }
+  }
+
+  private static BalsaConfig allowing(Path directory, String side, String names)
+      throws IOException {
+    String text = "%s-transport-security: {auto-tls: true, allowed-cn: %s}".formatted(side, names);
+    Path file = Files.writeString(directory.resolve("etcd.yaml"), text);
+    return CommandLine.parse(List.of("--config-file=" + file), Map.of()).config();
   }
 }
