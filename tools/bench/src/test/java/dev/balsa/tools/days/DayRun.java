@@ -52,7 +52,7 @@ final class DayRun implements AutoCloseable {
     publisher.enableAuthentication();
     for (Workload workload : workloads) {
       WorkloadContext context =
-          new WorkloadContext(workload, library, endpoints(day, workload), publisher, leaseSeconds);
+          new WorkloadContext(workload, library, cluster.endpoints(), publisher, leaseSeconds);
       contexts.put(workload, context);
       attempt(workload, () -> rounds.put(workload, workload.begin(context)));
       if (day == Day.QUIET) {
@@ -74,16 +74,6 @@ final class DayRun implements AutoCloseable {
       }
     }
     return outcomes;
-  }
-
-  /**
-   * After a restart, 500 clients log in at the first member, which takes longer than a short lease
-   * lasts. A keep-alive that needs a log-in would survive only if it happened to choose another.
-   */
-  private List<String> endpoints(Day day, Workload workload) {
-    List<String> all = cluster.endpoints();
-    boolean avoidsFirst = day == Day.RESTART && workload == Workload.KEEP_ALIVE && all.size() > 1;
-    return avoidsFirst ? all.subList(1, all.size()) : all;
   }
 
   private void upgrade(Path program) throws IOException, InterruptedException {
