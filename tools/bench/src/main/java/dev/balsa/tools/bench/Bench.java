@@ -9,6 +9,7 @@ import dev.balsa.tools.bench.compare.IdleClientsCommand;
 import dev.balsa.tools.bench.compare.ObserversCommand;
 import dev.balsa.tools.bench.compare.PodsCommand;
 import dev.balsa.tools.bench.compare.QuietCommand;
+import dev.balsa.tools.bench.compare.ReconnectCommand;
 import dev.balsa.tools.bench.compare.ReplicaCommand;
 import dev.balsa.tools.bench.compare.RestartCommand;
 import dev.balsa.tools.bench.compare.UpkeepCommand;
@@ -49,6 +50,7 @@ import picocli.CommandLine.Command;
       ObserversCommand.class,
       PodsCommand.class,
       QuietCommand.class,
+      ReconnectCommand.class,
       ReplicaCommand.class,
       RestartCommand.class,
       BackupRestoreCommand.class,

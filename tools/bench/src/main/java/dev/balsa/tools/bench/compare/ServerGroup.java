@@ -44,6 +44,10 @@ public final class ServerGroup implements AutoCloseable {
   private final Path directory;
   private final int[] clientPorts;
   private final int[] peerPorts;
+
+  /** The size of each member's log at its last start. */
+  private final long[] logStarts;
+
   private final List<Process> processes = new CopyOnWriteArrayList<>();
   private final Thread killer = new Thread(this::kill, "server-killer");
 
@@ -64,13 +68,14 @@ public final class ServerGroup implements AutoCloseable {
    */
   ServerGroup(String command, int voters, String observerCommand, int observers, Path directory)
       throws IOException {
-    program = words(command);
+    program = new ArrayList<>(words(command));
     observerProgram = words(observerCommand);
     this.voters = voters;
     int members = voters + observers;
     this.directory = directory;
     clientPorts = new int[members];
     peerPorts = new int[members];
+    logStarts = new long[members];
     List<ServerSocket> held = new ArrayList<>();
     for (int i = 0; i < 2 * members; i++) {
       held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
@@ -87,6 +92,11 @@ public final class ServerGroup implements AutoCloseable {
 
   static List<String> words(String command) {
     return List.of(command.strip().split("\\s+", -1));
+  }
+
+  /** Adds to the voters' command, before they start. */
+  void addFlags(String... flags) {
+    program.addAll(List.of(flags));
   }
 
   /** Starts all members and waits until they are ready; returns the seconds that took. */
@@ -143,11 +153,10 @@ public final class ServerGroup implements AutoCloseable {
    * @param line a part of that line
    */
   double startUntilLogged(String line) throws IOException, InterruptedException {
-    long from = Files.exists(log(0)) ? Files.size(log(0)) : 0;
     long start = System.nanoTime();
     processes.clear();
     processes.add(launch(0, program, "new"));
-    while (!hasLogged(0, line, from)) {
+    while (!hasLogged(0, line)) {
       if (!processes.get(0).isAlive() || System.nanoTime() - start > MAX_START_NANOS) {
         throw notStarted(0);
       }
@@ -158,14 +167,15 @@ public final class ServerGroup implements AutoCloseable {
     return seconds;
   }
 
-  private boolean hasLogged(int member, String line, long from) throws IOException {
+  private boolean hasLogged(int member, String line) throws IOException {
     try (InputStream log = Files.newInputStream(log(member))) {
-      log.skipNBytes(from);
+      log.skipNBytes(logStarts[member]);
       return new String(log.readAllBytes(), StandardCharsets.UTF_8).contains(line);
     }
   }
 
   private Process launch(int member, List<String> how, String state) throws IOException {
+    logStarts[member] = Files.exists(log(member)) ? Files.size(log(member)) : 0;
     List<String> command = new ArrayList<>(how);
     StringBuilder cluster = new StringBuilder();
     for (int i = 0; i < voters; i++) {
@@ -204,17 +214,18 @@ public final class ServerGroup implements AutoCloseable {
     return "m" + (member + 1);
   }
 
-  /** Uses TLS if the program creates its own certificate. */
+  /** Uses TLS if the program has or creates a certificate. */
   private String clientUrl(int member) {
-    return url("--auto-tls", clientPorts[member]);
+    return url(
+        program.contains("--auto-tls") || program.contains("--cert-file"), clientPorts[member]);
   }
 
   private String peerUrl(int member) {
-    return url("--peer-auto-tls", peerPorts[member]);
+    return url(program.contains("--peer-auto-tls"), peerPorts[member]);
   }
 
-  private String url(String flag, int port) {
-    return (program.contains(flag) ? "https" : "http") + "://127.0.0.1:" + port;
+  private static String url(boolean tls, int port) {
+    return (tls ? "https" : "http") + "://127.0.0.1:" + port;
   }
 
   private Path log(int member) {
@@ -223,11 +234,15 @@ public final class ServerGroup implements AutoCloseable {
 
   private void awaitHealthy(int member, long deadline) throws IOException, InterruptedException {
     while (!isHealthy(member)) {
-      if (!processes.get(member).isAlive() || System.nanoTime() > deadline) {
-        throw notStarted(member);
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      pauseForStart(member, deadline);
     }
+  }
+
+  private void pauseForStart(int member, long deadline) throws IOException, InterruptedException {
+    if (!processes.get(member).isAlive() || System.nanoTime() > deadline) {
+      throw notStarted(member);
+    }
+    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
   }
 
   private IOException notStarted(int member) throws IOException {
@@ -242,8 +257,8 @@ public final class ServerGroup implements AutoCloseable {
 
   private boolean isHealthy(int member) throws IOException {
     if (clientUrl(member).startsWith("https")) {
-      // The server creates the certificate, so clients cannot verify it.
-      return hasLogged(member, READY, 0);
+      // The JVM does not trust the certificate.
+      return hasLogged(member, READY);
     }
     try {
       HttpURLConnection connection =
@@ -254,6 +269,10 @@ public final class ServerGroup implements AutoCloseable {
     } catch (IOException notYet) {
       return false;
     }
+  }
+
+  List<String> voters() {
+    return endpoints(0, voters);
   }
 
   List<String> observers() {
@@ -320,6 +339,28 @@ public final class ServerGroup implements AutoCloseable {
     processes.set(member, launch(member, program, "existing"));
   }
 
+  /** Stops each voter with SIGTERM, starts it again, and waits until it is ready. */
+  void restartOneByOne() throws IOException, InterruptedException {
+    for (int member = 0; member < voters; member++) {
+      processes.get(member).destroy();
+      awaitEnd(processes.get(member));
+      restart(voters().get(member));
+      awaitHealthy(member, System.nanoTime() + MAX_START_NANOS);
+    }
+  }
+
+  /** Kills all members, starts the voters, and waits until one is ready, which takes a leader. */
+  void crashAndRestart() throws IOException, InterruptedException {
+    killAndWait();
+    for (String voter : voters()) {
+      restart(voter);
+    }
+    long deadline = System.nanoTime() + MAX_START_NANOS;
+    for (int member = 0; !isHealthy(member); member = (member + 1) % voters) {
+      pauseForStart(member, deadline);
+    }
+  }
+
   /** Replaces a killed voter by an empty one, with the help of another. */
   void replace(String endpoint, String other) throws IOException, InterruptedException {
     int member = endpoints(0, voters).indexOf(endpoint);
@@ -350,9 +391,13 @@ public final class ServerGroup implements AutoCloseable {
       process.destroy();
     }
     for (Process process : processes) {
-      if (!process.waitFor(MAX_STOP_SECONDS, TimeUnit.SECONDS)) {
-        process.destroyForcibly().waitFor();
-      }
+      awaitEnd(process);
+    }
+  }
+
+  private static void awaitEnd(Process process) throws InterruptedException {
+    if (!process.waitFor(MAX_STOP_SECONDS, TimeUnit.SECONDS)) {
+      process.destroyForcibly().waitFor();
     }
   }
 
