@@ -32,6 +32,7 @@ import java.util.concurrent.Executor;
 public final class BalsaClient extends EnvironmentHolder implements AutoCloseable {
 
   private final Engine engine;
+  private final PendingWrites pendingWrites;
   private final WatchStreamPool watchStreams;
   private final LeaseRenewer leaseRenewer;
   private final Kv kv;
@@ -52,6 +53,7 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     super(settings.environment());
     engine = new Engine(settings, Reply::isAwaited);
     Calls calls = new Calls(engine);
+    pendingWrites = calls.pendingWrites();
     ReadFailures failures = failure -> Failures.isTemporary(failure, engine);
     failures.applyTo(this);
     KeyPrefix keys = new KeyPrefix(Bytes.from(settings.namespace()));
@@ -185,14 +187,25 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
   }
 
   /**
-   * Closes the client with its connections and threads. Pending requests and watches fail with
-   * {@link ClientClosedException}. Leases are reported as lost, which can also be the error of a
-   * wait for a lock; the server removes them when they expire. So a lock that is still held is not
-   * handed over early, while its owner may be at work.
+   * Closes the client with its connections and threads. It first waits up to a second for the
+   * writes that it has accepted, also on a thread that has been interrupted. The remaining requests
+   * and the watches fail with {@link ClientClosedException}. Leases are reported as lost, which can
+   * also be the error of a wait for a lock; the server removes them when they expire. So a lock
+   * that is still held is not handed over early, while its owner may be at work.
    */
   @Override
   public void close() {
-    sessions.close();
+    boolean interrupted = Thread.interrupted();
+    try {
+      if (!engine.isClosed()) {
+        pendingWrites.awaitBriefly();
+      }
+      sessions.close();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
     failover.ifPresent(LocalFailover::close);
     watchStreams.close();
     leaseRenewer.close();

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.call.Request;
@@ -17,10 +18,12 @@ final class Calls {
 
   private final Engine engine;
   private final ImmediateReplies immediateReplies;
+  private final PendingWrites pendingWrites;
 
   Calls(Engine engine) {
     this.engine = engine;
     immediateReplies = new ImmediateReplies(engine);
+    pendingWrites = new PendingWrites(engine.environment());
   }
 
   ClientContext context() {
@@ -29,6 +32,10 @@ final class Calls {
 
   ImmediateReplies immediateReplies() {
     return immediateReplies;
+  }
+
+  PendingWrites pendingWrites() {
+    return pendingWrites;
   }
 
   /** Sends a request to any server. */
@@ -116,8 +123,18 @@ final class Calls {
     }
     if (request.safety() == RetrySafety.READ) {
       reply.readsOnly();
+    } else if (!(request.message() instanceof LeaseGrantRequest)) { // of no use to a closed client
+      pendingWrites.add(reply);
     }
-    delivery.cancels(engine.dispatcher().send(request, delivery));
+    boolean accepted = false;
+    try {
+      delivery.cancels(engine.dispatcher().send(request, delivery));
+      accepted = true;
+    } finally {
+      if (!accepted) { // an interceptor may throw when it captures the context
+        pendingWrites.remove(reply);
+      }
+    }
     return reply;
   }
 }

@@ -84,6 +84,7 @@ final class CounterBatches {
             calls.context().nanoTime(),
             Context.current());
     Batch batch = new Batch(prefix);
+    calls.pendingWrites().add(reply);
     boolean idle;
     synchronized (this) {
       List<Addition> others = waiting.get(prefix);

@@ -5,6 +5,7 @@ import dev.balsa.api.ServerError;
 import dev.balsa.client.ExpiryLeasePool.SharedLease;
 import dev.balsa.client.engine.call.Reservation;
 import dev.balsa.client.engine.failure.Failure;
+import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
@@ -42,7 +43,8 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   private final Reservation room;
   private final Function<List<Long>, Reply<T>> request;
   private final Context context = Context.current().fork();
-  private final ReplyChain<T> chain = new ReplyChain<>();
+  private final ReplyChain<T> chain = new ReplyChain<>(this::endOnExecutor);
+  private final int depth = CallbackExecutor.depthHere();
   private final Consumer<Throwable> abort = chain::abort;
   private final AtomicBoolean inFlight = new AtomicBoolean();
   private int attempts;
@@ -68,6 +70,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   }
 
   Reply<T> begin() {
+    calls.pendingWrites().add(chain.reply());
     calls.reserve(room);
     return chain.reply();
   }
@@ -134,15 +137,30 @@ final class ExpiringWrite<T> implements Reservation.Holder {
       return;
     }
     List<Long> ids = leases.stream().map(SharedLease::id).toList();
+    AtomicBoolean sending = new AtomicBoolean(true);
     context.run(
         () ->
             chain.step(
                 () -> request.apply(ids),
                 result -> {
                   leave(true);
-                  chain.complete(result);
+                  if (sending.get()) { // the response was quicker than this step
+                    endOnExecutor(() -> chain.complete(result));
+                  } else {
+                    chain.complete(result);
+                  }
                 },
                 failure -> refused(leases, beganNanos, failure)));
+    sending.set(false);
+  }
+
+  /**
+   * Keeps the caller's callbacks, which may block, out of the steps of this write. Those run while
+   * the engine admits requests, or in a row with those of other writes.
+   */
+  private void endOnExecutor(Runnable end) {
+    leave(false);
+    calls.context().execute(depth, chain.reply(), end);
   }
 
   /** A grant with an unknown outcome has written no key. */

@@ -2,8 +2,10 @@ package dev.balsa.client;
 
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.Waits;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -158,8 +160,10 @@ public final class FencedLock implements Lock {
     }
   }
 
-  private static void awaitUninterruptibly(Reply<?> reply) {
-    reply.exceptionally(reportedByTheCaller -> null).join();
+  private static void awaitUninterruptibly(CompletableFuture<?> reply) {
+    CompletableFuture<?> ended = reply.exceptionally(reportedByTheCaller -> null);
+    Waits.beforeJoin(ended);
+    ended.join();
   }
 
   private static void awaitInterruptibly(Reply<?> reply) throws InterruptedException {
@@ -192,14 +196,13 @@ public final class FencedLock implements Lock {
       if (!held) {
         throw lossOf(hold);
       }
-      released
-          .exceptionally(
+      awaitUninterruptibly(
+          released.exceptionally(
               failure -> {
                 System.getLogger(FencedLock.class.getName())
                     .log(System.Logger.Level.DEBUG, "failed to release lock; will retry", failure);
                 return null;
-              })
-          .join();
+              }));
     }
   }
 

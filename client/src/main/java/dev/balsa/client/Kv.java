@@ -239,6 +239,10 @@ public final class Kv {
     return calls.unaryInline(KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result);
   }
 
+  PendingWrites pendingWrites() {
+    return calls.pendingWrites();
+  }
+
   private static RetrySafety safety(Txn txn) {
     return txn.readsOnly() ? RetrySafety.READ : RetrySafety.ofWrite(txn.isIdempotent());
   }

@@ -305,6 +305,7 @@ final class QueueEntry {
       if (request == null) {
         attempt.complete(null);
       } else {
+        queues.kv.pendingWrites().add(over);
         lease.queueKeys().addRemoval(prefix, over);
         Recovery.whenDone(
             request,

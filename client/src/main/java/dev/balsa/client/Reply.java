@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Callbacks run on the client's executor. With the default executor, they may block and wait for
  * other replies. {@link #cancel} cancels the request, but a write may still take effect.
+ *
+ * <p>The worker of a fork-join pool runs no other task while it is in {@link #await()}.
  *
  * @param <T> the type of the result
  */
@@ -39,6 +42,12 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   /** Takes the task that completes this reply to a waiting thread; null if none has waited. */
   private volatile CompletableFuture<Runnable> waiter;
+
+  /** Whether this is a stage that was chained to another reply. */
+  private boolean chained;
+
+  /** Null unless this is the reply to a write. */
+  private volatile PendingWrites pendingIn;
 
   Reply() {}
 
@@ -110,8 +119,47 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     return waiting != null && waiting.complete(completion);
   }
 
+  /**
+   * Makes this reply leave a set when it completes. A dependent would prevent {@link #handOver}.
+   */
+  void pendingIn(PendingWrites writes) {
+    pendingIn = writes;
+  }
+
+  @Override
+  public boolean complete(T value) {
+    leavePending();
+    return super.complete(value);
+  }
+
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    leavePending();
+    return super.completeExceptionally(failure);
+  }
+
+  private void leavePending() {
+    PendingWrites writes = pendingIn;
+    if (writes != null) {
+      writes.remove(this);
+    }
+  }
+
+  /** An application's stage may depend on a task that only the waiting worker is free to run. */
+  private boolean waitsAsPlainFuture() {
+    return chained && ForkJoinTask.inForkJoinPool();
+  }
+
   @Override
   public T get() throws InterruptedException, ExecutionException {
+    if (waitsAsPlainFuture()) {
+      awaited = true;
+      return super.get();
+    }
+    return waitForResult();
+  }
+
+  private T waitForResult() throws InterruptedException, ExecutionException {
     boolean direct = immediateReplies != null;
     if (direct) {
       immediateReplies.awaited();
@@ -143,14 +191,18 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
     awaited = true;
-    Waits.beforeGet(this, unit.toNanos(timeout));
+    if (!waitsAsPlainFuture()) {
+      Waits.beforeGet(this, unit.toNanos(timeout));
+    }
     return super.get(timeout, unit);
   }
 
   @Override
   public T join() {
     awaited = true;
-    Waits.beforeJoin(this);
+    if (!waitsAsPlainFuture()) {
+      Waits.beforeJoin(this);
+    }
     return super.join();
   }
 
@@ -170,7 +222,9 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   @Override
   public <U extends @Nullable Object> Reply<U> newIncompleteFuture() {
-    return new Reply<>();
+    Reply<U> stage = new Reply<>();
+    stage.chained = true;
+    return stage;
   }
 
   /**
@@ -181,7 +235,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
    */
   public T await() {
     try {
-      return get();
+      return waitForResult();
     } catch (InterruptedException e) {
       return interrupted(e);
     } catch (ExecutionException e) {
@@ -203,7 +257,10 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
    */
   public T await(Duration timeout) {
     try {
-      return get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+      long nanos = TimeUnit.NANOSECONDS.convert(timeout);
+      awaited = true;
+      Waits.beforeGet(this, nanos);
+      return super.get(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       return interrupted(e);
     } catch (TimeoutException e) {

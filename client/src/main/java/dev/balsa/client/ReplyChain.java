@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import dev.balsa.client.env.Recovery;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -14,9 +15,18 @@ final class ReplyChain<T> {
 
   private final Reply<T> reply = new Reply<>();
   private final Consumer<Throwable> abort = this::abort;
+  private final Executor failures;
   private volatile Reply<?> current;
 
   ReplyChain() {
+    this(Runnable::run);
+  }
+
+  /**
+   * @param failures runs the task that fails the reply, and with it the caller's callbacks
+   */
+  ReplyChain(Executor failures) {
+    this.failures = failures;
     reply.onCancel(this::cancelStep);
   }
 
@@ -78,7 +88,7 @@ final class ReplyChain<T> {
   }
 
   void fail(Throwable failure) {
-    end(null, failure);
+    failures.execute(() -> end(null, failure));
   }
 
   private void end(T result, Throwable failure) {

@@ -52,7 +52,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
                 if (refused == null) {
                   open(request, token);
                 } else {
-                  done.completeExceptionally(Failures.toException(refused));
+                  fail(Failures.toException(refused));
                 }
               },
               abort);
@@ -62,8 +62,13 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     return done;
   }
 
+  /** The caller's callbacks may block, so they run neither on the timer nor as part of a login. */
+  private void fail(Throwable failure) {
+    engine.execute(1, done, () -> done.completeExceptionally(failure));
+  }
+
   private void abort(Throwable thrown) {
-    done.completeExceptionally(
+    fail(
         thrown instanceof IOException io
             ? new UncheckedIOException(io)
             : Failures.toException(thrown));
@@ -76,7 +81,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
 
   private void send(SnapshotRequest request, String token) {
     if (engine.isClosed()) {
-      done.completeExceptionally(new ClientClosedException("the client is closed", null));
+      fail(new ClientClosedException("the client is closed", null));
       return;
     }
     connection = engine.endpoints().pick(null);
@@ -85,13 +90,12 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
       Runnable late =
           () -> {
             ConnectionError reason = engine.endpoints().outages().connectionError();
-            done.completeExceptionally(
+            fail(
                 new UnavailableException(
                     ClientError.UNREACHABLE.message(reason.text()), reason.cause()));
           };
       if (!engine.endpoints().whenReady(maxNanos, () -> open(request, token), late)) {
-        done.completeExceptionally(
-            new RetryLaterException("too many requests are waiting for a connection", null));
+        fail(new RetryLaterException("too many requests are waiting for a connection", null));
       }
       return;
     }

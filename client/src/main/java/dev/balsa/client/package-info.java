@@ -57,7 +57,7 @@
  *   a listener is too slow   the client cancels its watch at the server, and resumes it when half of the buffered
  *                            events have been delivered
  *   a lease renewal fails    another server is asked; the owner is notified no later than the lease expires
- *   a token is rejected      the client logs in again and retries the request
+ *   a token is rejected      the client logs in again and retries the request; a write keeps its place in the order
  * </pre>
  *
  * <h2>Threads, monitors and callbacks</h2>

@@ -134,13 +134,20 @@ class ExactlyOnceTest {
   }
 
   @Test
-  void aQuietClientFailsOverAfterOtherClientsHaveOverrunTheCache() {
+  void aQuietClientWritesAfterOtherClientsHaveOverrunTheCache() {
     resultOf(put());
-    cluster.time.pass(500);
+    cluster.horizon = cluster.revision = 22_000;
+    assertEquals(22_001, resultOf(put()).revision());
+  }
+
+  @Test
+  void aFailoverWithATicketFromBeforeAnOverrunLeavesTheOutcomeUnknown() {
+    resultOf(put());
     cluster.horizon = cluster.revision = 22_000;
     Reply<PutResult> put = put();
-    next("Put").member.suffer(Fault.FROZEN);
-    assertEquals(22_001, resultOf(put).revision());
+    next("Put").end(Status.UNAVAILABLE);
+    assertThrows(OutcomeUnknownException.class, () -> resultOf(put));
+    assertEquals(22_001, resultOf(put()).revision());
   }
 
   @Test

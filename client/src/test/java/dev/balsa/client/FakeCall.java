@@ -14,6 +14,7 @@ import dev.balsa.api.PutRequest;
 import dev.balsa.api.PutResponse;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.api.ServerError;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.api.WatchCreateRequest;
@@ -56,6 +57,7 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
   /** As in etcd, these watches count as lagging until the client cancels them. */
   private final List<Long> compacted = new ArrayList<>();
 
+  private long tokenIndex;
   private long latestStart;
   private List<ClientStreamTracer> tracers;
   private Listener<A> listener;
@@ -86,6 +88,9 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
   @Override
   public void start(Listener<A> responses, Metadata headers) {
     listener = responses;
+    String token = headers.get(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER));
+    tokenIndex = token == null ? 0 : Long.parseLong(token.substring("token.".length()));
+    forgotten = tokenIndex > cluster.lastToken; // etcd waits for that index
     cluster.calls.add(this);
     tracers =
         options.getStreamTracerFactories().stream()
@@ -150,7 +155,13 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
   }
 
   private void answer(Q request) {
-    if (request instanceof WatchRequest watch) {
+    if (tokenIndex > 0 && tokenIndex <= cluster.expiredToken) {
+      end(Status.UNAUTHENTICATED.withDescription(ServerError.INVALID_AUTH_TOKEN.text()));
+    } else if (is("Authenticate") && cluster.loginRefusal != null) {
+      end(cluster.loginRefusal);
+    } else if (is("Authenticate") && cluster.loginMillis > 0) {
+      later(cluster.loginMillis, () -> respond(execute(request)));
+    } else if (request instanceof WatchRequest watch) {
       if (watch.hasCreateRequest()) {
         create(watch.getCreateRequest());
       } else if (watch.hasCancelRequest()) {
@@ -196,7 +207,7 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
     if (is("Ticket")) {
       return BytesValue.of(new WriteId(cluster.epoch, cluster.revision, 0, 0).encode());
     } else if (request instanceof AuthenticateRequest) {
-      return AuthenticateResponse.newBuilder().setToken("token").build();
+      return AuthenticateResponse.newBuilder().setToken("token." + ++cluster.lastToken).build();
     } else if (request instanceof LeaseGrantRequest) {
       return LeaseGrantResponse.newBuilder().setID(++cluster.lastLease).setTTL(TTL_SECONDS).build();
     } else if (request instanceof LeaseKeepAliveRequest renewal) {

@@ -100,6 +100,15 @@ final class FakeCluster {
   /** Whether the test answers the requests on streams; see {@link FakeCall#takeRequests}. */
   boolean scriptedStreams;
 
+  /** The log index in the last token that was issued, and in the last one that has expired. */
+  long lastToken;
+
+  long expiredToken;
+
+  /** How logins end; null if they succeed. */
+  Status loginRefusal;
+
+  long loginMillis;
   long lastLease;
   long quorumMillis;
 

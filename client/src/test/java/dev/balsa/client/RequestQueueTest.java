@@ -147,6 +147,7 @@ final class RequestQueueTest {
   @Test
   void closingTheClientEndsAllRequestsAndReleasesBlockedCallers() {
     connect(it -> it);
+    cluster.members.get(0).suffer(Fault.FROZEN);
     put(IN_FLIGHT + HELD);
     CompletableFuture<Reply<?>> entered = new CompletableFuture<>();
     blockedCaller(entered);

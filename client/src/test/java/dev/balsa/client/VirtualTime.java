@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,6 +49,14 @@ final class VirtualTime extends SystemEnvironment {
       next.action().run();
     }
     now = end;
+  }
+
+  @Override
+  public void await(CompletableFuture<?> future, long nanos) {
+    long end = now + TimeUnit.NANOSECONDS.toMillis(nanos);
+    while (!future.isDone() && now < end) {
+      pass(1);
+    }
   }
 
   /** Lets time pass in which nothing runs. */

@@ -106,6 +106,38 @@ class WriteOrderTest {
   }
 
   @Test
+  void aLargeUploadHoldsBackNoWriteOfTheNextConnection() {
+    cluster.epoch = 7;
+    client = cluster.client(FakeCluster.URLS[0]).build();
+    time.pass(1_510);
+    put();
+    time.pass(20);
+    Reply<PutResult> large = client.kv().put("k", "x".repeat(1_400_000));
+    cluster.call("Put").forgotten = true;
+    cluster.connections.get(0).goAway();
+    time.pass(20);
+    put();
+    time.pass(20);
+    assertFalse(large.isDone());
+    assertEquals(List.of("0", "1"), cluster.stored);
+  }
+
+  @ParameterizedTest(name = "epoch {0}")
+  @ValueSource(longs = {0, 7})
+  void writesKeepTheirOrderWhenTheirTokenExpires(long epoch) {
+    cluster.epoch = epoch;
+    client = cluster.client(FakeCluster.URLS[0]).user("ada", "secret").build();
+    for (int i = 1; i <= 100; i++) {
+      put();
+      time.in(1, this::put);
+      time.pass(1);
+      cluster.expiredToken = i % 25 == 0 ? cluster.lastToken : cluster.expiredToken;
+    }
+    assertInOrder();
+    assertEquals(5, cluster.lastToken);
+  }
+
+  @Test
   void aCancelledWriteHoldsBackNoOther() {
     cluster.epoch = 7;
     client = cluster.client(FakeCluster.URLS[0]).build();

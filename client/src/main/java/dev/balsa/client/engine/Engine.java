@@ -1,8 +1,5 @@
 package dev.balsa.client.engine;
 
-import dev.balsa.api.AuthGrpc;
-import dev.balsa.api.AuthenticateRequest;
-import dev.balsa.api.AuthenticateResponse;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
@@ -51,7 +48,7 @@ public final class Engine implements StreamContext, AutoCloseable {
     timer = new ClientTimer(settings.environment());
     callbacks = new Callbacks(settings, timer, isAwaited);
     restores = new RestoreDetector(timer, this::readAt);
-    tokens = new TokenCache(settings, this::authenticate);
+    tokens = new TokenCache(settings, this::fetchUrgently, callbacks);
     // Any new connection may lead to a restored cluster, while the old ones still look sound.
     endpoints =
         new EndpointPool(
@@ -79,16 +76,12 @@ public final class Engine implements StreamContext, AutoCloseable {
 
   private <Q, A> CompletableFuture<A> readAt(
       Endpoint target, MethodDescriptor<Q, A> method, Q message) {
-    return fetch(read(method, message).at(target), this::executeUrgently);
+    return fetchUrgently(
+        Request.of(method, message, RetrySafety.READ, settings.requestTimeout()).at(target));
   }
 
-  private CompletableFuture<AuthenticateResponse> authenticate(AuthenticateRequest message) {
-    return fetch(
-        read(AuthGrpc.getAuthenticateMethod(), message).anonymous(), this::executeUrgently);
-  }
-
-  private <Q, A> Request<Q, A> read(MethodDescriptor<Q, A> method, Q message) {
-    return Request.of(method, message, RetrySafety.READ, settings.requestTimeout());
+  private <Q, A> CompletableFuture<A> fetchUrgently(Request<Q, A> request) {
+    return fetch(request, this::executeUrgently);
   }
 
   /** Blocked callbacks of every depth may depend on a login or a check of the engine's own. */

@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -88,6 +89,11 @@ public interface ClientEnvironment {
 
   /** Blocks the current thread. */
   void sleep(long nanos) throws InterruptedException;
+
+  /** Waits for a limited time until a future is done. An interrupt ends that, and stays set. */
+  default void await(CompletableFuture<?> future, long nanos) {
+    boolean unused = Waits.isDoneWithin(future, nanos);
+  }
 
   /** Waits for a limited time until a thread from {@link #newThread} has ended. */
   void join(Thread thread, long nanos) throws InterruptedException;

@@ -1,12 +1,17 @@
 package dev.balsa.client.env;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Lets a simulated thread wait in virtual time. Call one of the {@code before} methods just before
- * a blocking method of a future; {@code Reply} does so itself.
+ * Lets a simulated thread wait in virtual time, and keeps the worker of a fork-join pool from
+ * running other tasks while it waits. Call one of the {@code before} methods just before a blocking
+ * method of a future; {@code Reply} does so itself.
  */
 public final class Waits {
 
@@ -42,10 +47,28 @@ public final class Waits {
     }
   }
 
+  /** Returns whether a future completes in time. An interrupt ends the wait, and stays set. */
+  public static boolean isDoneWithin(CompletableFuture<?> future, long nanos) {
+    try {
+      if (nanos > 0) {
+        beforeGet(future, nanos);
+        future.get(nanos, TimeUnit.NANOSECONDS);
+      }
+      return future.isDone();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return future.isDone();
+    } catch (TimeoutException | ExecutionException e) {
+      return future.isDone();
+    }
+  }
+
   /** Precedes {@code get}. */
   public static void beforeGet(CompletableFuture<?> future) throws InterruptedException {
     if (Thread.currentThread() instanceof ManagedThread thread) {
       thread.await(future);
+    } else if (ForkJoinTask.inForkJoinPool()) {
+      WorkerWait.await(future, WorkerWait.FOREVER, true);
     }
   }
 
@@ -54,6 +77,8 @@ public final class Waits {
       throws InterruptedException, TimeoutException {
     if (Thread.currentThread() instanceof ManagedThread thread) {
       thread.await(future, nanos);
+    } else if (ForkJoinTask.inForkJoinPool() && !WorkerWait.await(future, nanos, true)) {
+      throw new TimeoutException();
     }
   }
 
@@ -61,6 +86,23 @@ public final class Waits {
   public static void beforeJoin(CompletableFuture<?> future) {
     if (Thread.currentThread() instanceof ManagedThread thread) {
       thread.awaitUninterruptibly(future);
+    } else if (ForkJoinTask.inForkJoinPool()) {
+      WorkerWait.awaitUninterruptibly(future);
+    }
+  }
+
+  /**
+   * Precedes a {@code get} that is meant to slow its caller down. So a pool does not replace the
+   * worker, unless it also runs the client's callbacks, on which the wait may depend.
+   *
+   * @param callbacks null for the client's own executor
+   */
+  public static void beforeBackpressure(CompletableFuture<?> future, Executor callbacks)
+      throws InterruptedException {
+    if (ForkJoinTask.inForkJoinPool()) {
+      WorkerWait.await(future, WorkerWait.FOREVER, ForkJoinTask.getPool().equals(callbacks));
+    } else {
+      beforeGet(future);
     }
   }
 }

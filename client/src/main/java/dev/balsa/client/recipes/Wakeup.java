@@ -4,9 +4,7 @@ import dev.balsa.client.env.Recovery;
 import dev.balsa.client.env.Waits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Lets one thread wait until others have changed something that it must look at. */
 final class Wakeup {
@@ -38,17 +36,6 @@ final class Wakeup {
 
   /** Returns whether a future completes in time. An interrupt ends the wait, and stays set. */
   static boolean await(CompletableFuture<?> future, long nanos) {
-    try {
-      if (nanos > 0) {
-        Waits.beforeGet(future, nanos);
-        future.get(nanos, TimeUnit.NANOSECONDS);
-      }
-      return future.isDone();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return future.isDone();
-    } catch (TimeoutException | ExecutionException e) {
-      return future.isDone();
-    }
+    return Waits.isDoneWithin(future, nanos);
   }
 }

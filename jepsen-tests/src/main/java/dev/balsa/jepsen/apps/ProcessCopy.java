@@ -17,7 +17,7 @@ final class ProcessCopy {
     try {
       Object from = ticketsOf(original.client);
       Object to = ticketsOf(copy.client);
-      for (String name : new String[] {"ticket", "freshNanos"}) {
+      for (String name : new String[] {"ticket", "last"}) {
         field(to, name).set(to, field(from, name).get(from));
       }
       Field answered = field(to, "answeredNanos");

@@ -81,7 +81,8 @@ enum ClientBug {
   AppSettings settings(long seed) {
     Set<AppFault> faults =
         switch (this) {
-          case LONG_RENEWALS, OWNER_OUTSTAYS_LEASE, LOSS_TOLD_IN_TURN -> EnumSet.of(AppFault.STALL);
+          case LONG_RENEWALS, OWNER_OUTSTAYS_LEASE -> EnumSet.of(AppFault.STALL);
+          case LOSS_TOLD_IN_TURN -> EnumSet.of(AppFault.STALL, AppFault.REVOKE);
           case RENEWAL_COUNTED_FROM_ANSWER, GRANT_COUNTED_FROM_ANSWER -> EnumSet.of(AppFault.STALL);
           case RETRY_AT_OLDER_SERVER -> EnumSet.of(AppFault.LOSS);
           case RESTORE_WITHOUT_RECORDS -> EnumSet.of(AppFault.RESTORE);

@@ -7,12 +7,13 @@ import java.util.PriorityQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The environment of a client whose clocks and timers advance only when the test says so. */
-final class ManualClocks extends SystemEnvironment {
+class ManualClocks extends SystemEnvironment {
 
   private record Due(long nanos, long period, Runnable task, Object id) {}
 
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicLong sleptMillis = new AtomicLong();
+  private final AtomicLong unfinished = new AtomicLong();
   private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
 
   /** Advances both clocks, and runs the timers that become due on this thread. */
@@ -22,6 +23,11 @@ final class ManualClocks extends SystemEnvironment {
       next.task().run();
     }
     nanos.set(end);
+  }
+
+  /** Whether the tasks without a delay have ended, which run on a thread of their own. */
+  boolean isIdle() {
+    return unfinished.get() == 0;
   }
 
   private synchronized Due takeDue(long end) {
@@ -67,7 +73,13 @@ final class ManualClocks extends SystemEnvironment {
     return new Scheduler() {
       @Override
       public Runnable after(long delay, Runnable task) {
-        return delay <= 0 ? immediate.after(0, task) : add(delay, 0, task);
+        if (delay > 0) {
+          return add(delay, 0, task);
+        }
+        unfinished.incrementAndGet();
+        Runnable cancel = immediate.after(0, task);
+        Runnable unused = immediate.after(0, unfinished::decrementAndGet);
+        return cancel;
       }
 
       @Override

@@ -35,6 +35,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -333,8 +334,8 @@ class RestoredClusterTest {
     switchTo(secured(fromBackup(), 0).member(0));
 
     assertEquals("saved", client.kv().get("config/limit").await().orElseThrow().valueText());
-    // A server waits for the index in an old token before it rejects it; etcd does so for ever.
-    assertFalse(results.contains(Status.Code.UNAUTHENTICATED), results::toString);
+    // Only the check of the old token is refused; etcd would let a request with it wait for ever.
+    assertEquals(1, Collections.frequency(results, Status.Code.UNAUTHENTICATED), results::toString);
   }
 
   private static ClientInterceptor recording(List<Status.Code> results) {

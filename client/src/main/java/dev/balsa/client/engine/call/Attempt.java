@@ -206,9 +206,11 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> implements Consumer<Thr
     boolean movable =
         call.request.target() == null || (call.request.isRead() && health.leadsToSeveralMembers());
     long since = Math.max(sentAt, call.copiedAt); // the last copy may have failed
+    // Each copy of a login costs a password check, and if two are late, the members are busy.
+    boolean patient = answering || (call.request.isLogin() && call.attempts.copies() > 1);
     return movable
         && !call.expired
-        && health.strands(safety().work(), since, call.attempts.copies(), answering, call.bytes);
+        && health.strands(safety().work(), since, call.attempts.copies(), patient, call.bytes);
   }
 
   @Override

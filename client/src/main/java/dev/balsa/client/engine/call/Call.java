@@ -57,6 +57,12 @@ final class Call<Q, A> extends Entry implements Cancellable {
 
   boolean runsWithId;
 
+  /** How many writes had their first attempt before this one; the maximum until it has had one. */
+  long place = Long.MAX_VALUE;
+
+  /** Whether it waits in its old place in the queue, because its token was refused. */
+  boolean returned;
+
   /**
    * @param identity null if the request cannot have a write ID
    */
@@ -78,9 +84,12 @@ final class Call<Q, A> extends Entry implements Cancellable {
     return sinceNanos + request.timeout().toNanos();
   }
 
-  /** Whether later writes must not be sent before this. A retry holds back none. */
+  /**
+   * Whether this write is new or has returned, so that later ones wait. Other retries hold back
+   * none.
+   */
   boolean isUnsentWrite() {
-    return request.isOrderedWrite() && !attempts.hasBegun();
+    return request.isOrderedWrite() && (returned || !attempts.hasBegun());
   }
 
   /** Whether this is a write of which an earlier or concurrent attempt may have been executed. */

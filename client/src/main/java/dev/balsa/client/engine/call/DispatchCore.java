@@ -148,7 +148,12 @@ final class DispatchCore {
       return;
     }
     boolean runEnded = order.left(call);
-    if (verdict == Verdict.RETRY) {
+    if (verdict == Verdict.LOG_IN && call.request.isOrderedWrite()) {
+      queue.returnToPlace(call);
+      if (advance(call, step)) {
+        turn.take(step, false);
+      }
+    } else if (verdict == Verdict.LOG_IN || verdict == Verdict.RETRY) {
       queue.addToFront(call);
       advance(call, step);
     } else {
@@ -336,6 +341,7 @@ final class DispatchCore {
       order.sending(attempt);
     }
     step.add(new Effect.Send(attempt));
+    call.returned = false;
     call.attempts.add(attempt);
     underWay.insertBefore(null, call);
     return true;

@@ -1,6 +1,7 @@
 package dev.balsa.client.engine.call;
 
 import com.google.protobuf.MessageLite;
+import dev.balsa.api.AuthenticateRequest;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.WriteMethods;
 import dev.balsa.client.engine.connection.Endpoint;
@@ -13,7 +14,7 @@ import java.time.Duration;
  * @param timeout for all attempts together
  * @param target the server to send to; null for any
  * @param limited whether it counts towards the limits of the {@link RequestQueue}
- * @param withToken whether it needs a login first, and takes the caller's context along
+ * @param token null for the client's current one; empty for none
  * @param <Q> the type of the request message
  * @param <A> the type of the response message
  */
@@ -24,27 +25,36 @@ public record Request<Q, A>(
     Duration timeout,
     Endpoint target,
     boolean limited,
-    boolean withToken) {
+    String token) {
 
   /** Returns an ordinary request, which any server may get. */
   public static <Q, A> Request<Q, A> of(
       MethodDescriptor<Q, A> method, Q message, RetrySafety safety, Duration timeout) {
-    return new Request<>(method, message, safety, timeout, null, true, true);
+    return new Request<>(method, message, safety, timeout, null, true, null);
   }
 
   /** Returns this request for one that has to pass those which wait for room. */
   public Request<Q, A> unlimited() {
-    return new Request<>(method, message, safety, timeout, target, false, withToken);
+    return new Request<>(method, message, safety, timeout, target, false, token);
   }
 
   /** Returns this request for one server. It does not wait for room. */
   public Request<Q, A> at(Endpoint server) {
-    return new Request<>(method, message, safety, timeout, server, false, withToken);
+    return new Request<>(method, message, safety, timeout, server, false, token);
   }
 
-  /** Returns this request without a token. It does not wait for room. */
-  public Request<Q, A> anonymous() {
-    return new Request<>(method, message, safety, timeout, target, false, false);
+  /** Returns this request with a fixed token. It waits neither for a login nor for room. */
+  Request<Q, A> presenting(String fixed) {
+    return new Request<>(method, message, safety, timeout, target, false, fixed);
+  }
+
+  /** Whether it needs a login first, and takes the caller's context along. */
+  boolean withToken() {
+    return token == null;
+  }
+
+  boolean isLogin() {
+    return message instanceof AuthenticateRequest;
   }
 
   int bytes() {

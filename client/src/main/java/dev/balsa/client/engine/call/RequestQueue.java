@@ -6,7 +6,8 @@ package dev.balsa.client.engine.call;
  *
  * <p>The queue has two sections. The entries at the front have room among the requests in flight,
  * and wait for the {@link SendCondition}. Those behind them wait for room, which they get in order.
- * A retry, or a request that needs no room, joins the end of the front section.
+ * A retry, or a request that needs no room, joins the end of the front section. Only a write whose
+ * token was refused returns to its place.
  *
  * <p>Waiting for room does not use up a timeout while servers answer other requests: the timeout
  * runs from the last response to any of them.
@@ -76,6 +77,19 @@ final class RequestQueue {
     entries.insertBefore(firstHeld, entry);
   }
 
+  /** Puts a write that has been sent back, ahead of the unsent writes that came after it. */
+  void returnToPlace(Call<?, ?> write) {
+    Entry successor = entries.first();
+    while (successor != firstHeld
+        && !(successor instanceof Call<?, ?> other
+            && other.isUnsentWrite()
+            && other.place > write.place)) {
+      successor = successor.next;
+    }
+    write.returned = true;
+    entries.insertBefore(successor, write);
+  }
+
   /** Returns the first entry without room if it fits now; otherwise null. */
   Entry nextToAdmit() {
     boolean fits =
@@ -98,7 +112,7 @@ final class RequestQueue {
     count(1, entry.weight);
   }
 
-  /** Whether a write that has had no attempt yet waits ahead of this entry. */
+  /** Whether an unsent write waits ahead of this entry. */
   boolean hasUnsentWriteBefore(Entry entry) {
     for (Entry each = entry.previous; each != null; each = each.previous) {
       if (each instanceof Call<?, ?> call && call.isUnsentWrite()) {

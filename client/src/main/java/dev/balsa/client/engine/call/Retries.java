@@ -30,6 +30,8 @@ final class Retries {
     /** Another attempt is still under way. */
     WAIT,
     RETRY,
+    /** It is sent again as soon as there is a new token. */
+    LOG_IN,
     FAIL,
     /** It may have arrived, and must not be executed twice. */
     UNANSWERED
@@ -50,7 +52,7 @@ final class Retries {
     boolean executed = mayHaveBeenExecuted(attempt, decision, status);
     boolean isFinal = attempt.writeId == null || WriteIdentity.isFinal(status);
     if (attempt.writeId != null) {
-      decision = call.identity.revise(decision, status, call.attempts, step);
+      decision = call.identity.revise(decision, status, call.attempts);
     }
     Advice advice = decision.advice();
     boolean logsIn = advice == Advice.LOG_IN && call.request.withToken() && tokens.canLogIn();
@@ -66,14 +68,16 @@ final class Retries {
     call.failure = decision.failure();
     call.failedOn = attempt.connection;
     if (logsIn && ++call.logins <= MAX_LOGINS) {
-      return Verdict.RETRY;
+      return Verdict.LOG_IN;
     } else if (advice == Advice.FINAL || advice == Advice.LOG_IN) {
       return Verdict.FAIL;
     } else if (advice == Advice.UNKNOWN && attempt.safety() == RetrySafety.ONCE) {
       return Verdict.UNANSWERED;
     }
     call.failures++;
-    call.wakeNanos = step.nowNanos + pauseNanos(call);
+    boolean loginTurnedAway = advice == Advice.LATER && call.request.isLogin();
+    call.wakeNanos =
+        step.nowNanos + (loginTurnedAway ? tokens.pauseNanos(call.failures) : pauseNanos(call));
     return Verdict.RETRY;
   }
 

@@ -59,12 +59,13 @@ final class SendCondition {
     if (ordered && (queue.hasUnsentWriteBefore(call) || !turn.allows(step))) {
       return null; // for earlier writes to be sent
     }
-    Connection connection = connection(request, call.failedOn);
+    Connection connection =
+        connection(request, ordered && endpoints.size() == 1 ? null : call.failedOn);
     if (connection == null || (!connection.isHealthy() && waitsForHealth(call, step))) {
       return null; // for a healthy connection
     }
-    if (ordered && order.holdsBack(connection)) {
-      return null; // for earlier writes on another connection to end
+    if (ordered && order.holdsBack(connection, token)) {
+      return null; // for earlier writes with another connection or token to end
     }
     if (call.identity != null
         && !call.identity.prepare(
@@ -118,7 +119,7 @@ final class SendCondition {
 
   /** Null if a login is needed first. A serializable read needs no quorum, and a login does. */
   private String token(Request<?, ?> request, Step step) {
-    String token = request.withToken() ? tokens.current() : "";
+    String token = request.withToken() ? tokens.current() : request.token();
     if (token != null) {
       return token;
     }

@@ -1,28 +1,39 @@
 package dev.balsa.client.engine.call;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.BytesValue;
+import com.google.protobuf.Empty;
+import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.AuthenticateRequest;
 import dev.balsa.api.AuthenticateResponse;
 import dev.balsa.api.ServerError;
+import dev.balsa.api.WriteMethods;
 import dev.balsa.client.engine.failure.Failure;
+import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
+import dev.balsa.client.engine.threads.Callbacks;
 import dev.balsa.client.env.Recovery;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
  * Caches the auth token. The client logs in when a request first needs the token, and again when a
- * server rejects it. Concurrent requests share one login.
+ * server rejects it. Concurrent requests share one login. After a failed login, the next one begins
+ * after a random pause, so that clients do not keep each other out.
  */
 public final class TokenCache {
 
   private static final Pattern SIMPLE_TOKEN = Pattern.compile("[A-Za-z]+\\.[0-9]+");
 
-  private final Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> send;
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(2));
+
+  private final ClientSettings settings;
+  private final Sender sender;
+  private final Callbacks callbacks;
   private final Optional<String> user;
   private final String password;
   private volatile String token;
@@ -30,18 +41,26 @@ public final class TokenCache {
   @GuardedBy("this")
   private CompletableFuture<String> fetching;
 
-  /** A token that is probably still valid, until the next login replaces it; else null. */
+  /** A token that is probably still valid, until it is confirmed or replaced; else null. */
   private volatile String suspectToken;
 
-  /**
-   * Creates a cache without a token.
-   *
-   * @param send sends a login
-   */
-  public TokenCache(
-      ClientSettings settings,
-      Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> send) {
-    this.send = send;
+  /** How many logins in a row have failed. */
+  @GuardedBy("this")
+  private int failures;
+
+  @GuardedBy("this")
+  private long pauseEndNanos;
+
+  /** Sends the cache's own requests. */
+  public interface Sender {
+    <Q, A> CompletableFuture<A> send(Request<Q, A> request);
+  }
+
+  /** Creates a cache without a token. */
+  public TokenCache(ClientSettings settings, Sender sender, Callbacks callbacks) {
+    this.settings = settings;
+    this.sender = sender;
+    this.callbacks = callbacks;
     user = settings.user();
     password = settings.password();
   }
@@ -75,9 +94,9 @@ public final class TokenCache {
   }
 
   /**
-   * Makes the next request log in again, because the cluster may have been restored. A simple token
-   * names an index of the log, and a server whose log is shorter waits for that index instead of
-   * rejecting the token.
+   * Has the token checked before the next request, because the cluster may have been restored. A
+   * simple token names an index of the log, and an etcd whose log is shorter waits for that index
+   * instead of rejecting the token.
    */
   public synchronized void markSuspect() {
     if (token != null && SIMPLE_TOKEN.matcher(token).matches()) {
@@ -124,27 +143,85 @@ public final class TokenCache {
     Recovery.whenDone(reply, then, onThrow);
   }
 
-  /** Starts a login. It may complete before this method returns. */
+  /** Returns the pause after this many failures in a row. It leaves a login most of its time. */
+  long pauseNanos(int failed) {
+    long nanos = BACKOFF.nanos(failed, settings.environment().random());
+    return Math.min(nanos, settings.requestTimeout().toNanos() / 4);
+  }
+
+  /** Starts to get a token. That may complete before this method returns. */
   private void fetch(CompletableFuture<String> fetched, Consumer<Throwable> onThrow) {
-    AuthenticateRequest request =
-        AuthenticateRequest.newBuilder().setName(user.orElseThrow()).setPassword(password).build();
+    String suspect = suspectToken;
+    if (suspect == null) {
+      authenticateAfterPause(fetched, onThrow);
+      return;
+    }
+    // Balsa checks the token of this request, and etcd rejects its method without waiting.
+    Duration timeout = settings.requestTimeout().dividedBy(4);
+    Request<Empty, BytesValue> check =
+        Request.of(
+            WriteMethods.getTicketMethod(), Empty.getDefaultInstance(), RetrySafety.READ, timeout);
     Recovery.whenDone(
-        send.apply(request),
-        (response, failure) -> {
-          boolean off = ServerError.AUTH_NOT_ENABLED.is(failure);
-          String fresh = off ? "" : failure == null ? response.getToken() : null;
-          synchronized (this) {
-            fetching = null;
-            token = fresh;
-            suspectToken = token == null ? suspectToken : null;
-          }
-          if (fresh != null) {
-            fetched.complete(fresh);
+        sender.send(check.presenting(suspect)),
+        (ticket, failure) -> {
+          if (failure == null || (failure instanceof Failure known && known.isTimeout())) {
+            succeed(fetched, suspect);
           } else {
-            fetched.completeExceptionally(failure);
+            authenticateAfterPause(fetched, onThrow);
           }
         },
         onThrow);
+  }
+
+  private void authenticateAfterPause(
+      CompletableFuture<String> fetched, Consumer<Throwable> onThrow) {
+    long nanos = pauseLeft(settings.environment().nanoTime());
+    Runnable login =
+        () -> authenticate(settings.requestTimeout().minusNanos(nanos), fetched, onThrow);
+    if (nanos == 0) {
+      login.run();
+    } else {
+      callbacks.pause(nanos, () -> Recovery.guard(Runnable::run, login, onThrow));
+    }
+  }
+
+  private synchronized long pauseLeft(long nowNanos) {
+    return failures == 0 ? 0 : Math.max(0, pauseEndNanos - nowNanos);
+  }
+
+  private void authenticate(
+      Duration timeout, CompletableFuture<String> fetched, Consumer<Throwable> onThrow) {
+    AuthenticateRequest message =
+        AuthenticateRequest.newBuilder().setName(user.orElseThrow()).setPassword(password).build();
+    Request<AuthenticateRequest, AuthenticateResponse> login =
+        Request.of(AuthGrpc.getAuthenticateMethod(), message, RetrySafety.READ, timeout);
+    Recovery.whenDone(
+        sender.send(login.presenting("")),
+        (response, failure) -> {
+          if (failure == null) {
+            succeed(fetched, response.getToken());
+          } else if (ServerError.AUTH_NOT_ENABLED.is(failure)) {
+            succeed(fetched, "");
+          } else {
+            beginPause(settings.environment().nanoTime());
+            abort(fetched, failure);
+          }
+        },
+        onThrow);
+  }
+
+  private synchronized void beginPause(long nowNanos) {
+    pauseEndNanos = nowNanos + pauseNanos(++failures);
+  }
+
+  private void succeed(CompletableFuture<String> fetched, String valid) {
+    synchronized (this) {
+      fetching = null;
+      token = valid;
+      suspectToken = null;
+      failures = 0;
+    }
+    fetched.complete(valid);
   }
 
   private void abort(CompletableFuture<String> fetched, Throwable thrown) {

@@ -73,8 +73,12 @@ final class WriteIdentity {
     }
     if (slot == null && refusals < MAX_REFUSALS && !mayHaveHadEffect) {
       boolean resumed = waitedAt != NOT_WAITING && waitedAt != tickets.answers();
-      if (!tickets.isReady(
-          endNanos - step.nowNanos, resumed, withoutId != RetrySafety.ONCE, step)) {
+      long leftNanos = endNanos - step.nowNanos;
+      TicketPolicy.Decision decision = tickets.decide(leftNanos, resumed, step.nowNanos);
+      if (decision.asks()) {
+        tickets.ask(leftNanos / 2, step);
+      }
+      if (decision.waits()) {
         waitedAt = tickets.answers();
         return false;
       }
@@ -102,14 +106,14 @@ final class WriteIdentity {
   }
 
   /** Revises the decision on an attempt that had the ID. */
-  RetryDecision revise(RetryDecision decision, Status status, CallAttempts attempts, Step step) {
+  RetryDecision revise(RetryDecision decision, Status status, CallAttempts attempts) {
     if (isFinal(status)) {
       attempts.hadNoEffect();
     }
     boolean expired = ServerError.WRITE_ID_EXPIRED.is(status);
     if (expired
         || (status.getCode() == Status.Code.UNIMPLEMENTED && decision.advice() == Advice.FINAL)) {
-      tickets.refused(id(), step);
+      tickets.refused(id());
       refused = true;
       boolean hopeless = expired && attempts.hasUnanswered() && withoutId == RetrySafety.ONCE;
       return new RetryDecision(

@@ -6,15 +6,21 @@ import dev.balsa.client.engine.connection.FailoverClock;
 import dev.balsa.client.engine.connection.FailoverPolicy;
 
 /**
- * Keeps writes in order across connections. Part of the {@link DispatchCore}.
+ * Keeps writes in order across connections and logins. Part of the {@link DispatchCore}.
  *
  * <p>Only one connection keeps the order on the way. So a client with one endpoint sends a write on
  * another connection only after the earlier ones have ended or failed. Those with IDs soon do,
  * because they are copied. Without IDs, nothing may rescue them, so the wait is short.
+ *
+ * <p>A write with a new token waits in the same way, because the earlier ones may yet be refused.
  */
 final class WriteOrder {
 
+  /** On a network, a larger write has no order to keep, and its upload may take seconds. */
+  private static final int MAX_ORDERED_BYTES = 1_024;
+
   private final EndpointPool endpoints;
+  private long writes;
 
   /** Null until a client with one endpoint has sent a write. */
   private Run run;
@@ -22,14 +28,20 @@ final class WriteOrder {
   /** Since when a write has waited for the end of the run, on the {@link FailoverClock}. */
   private long switchingSince = FailoverPolicy.NEVER;
 
-  /** Consecutive writes on one connection. */
+  /** Consecutive writes on one connection, with one token. */
   static final class Run {
     private final Connection connection;
+    private final String token;
     private int unfinished;
     private int unfinishedWithIds;
 
-    private Run(Connection connection) {
+    private Run(Connection connection, String token) {
       this.connection = connection;
+      this.token = token;
+    }
+
+    private boolean continuesWith(Connection next, String nextToken) {
+      return connection == next && token.equals(nextToken);
     }
   }
 
@@ -37,9 +49,12 @@ final class WriteOrder {
     this.endpoints = endpoints;
   }
 
-  /** Whether the next write has to wait before it takes this connection. */
-  boolean holdsBack(Connection next) {
-    if (run == null || run.connection == next || run.unfinished == 0 || endpoints.size() != 1) {
+  /** Whether the next write has to wait before it takes this connection and token. */
+  boolean holdsBack(Connection next, String token) {
+    if (run == null
+        || run.continuesWith(next, token)
+        || run.unfinished == 0
+        || endpoints.size() != 1) {
       switchingSince = FailoverPolicy.NEVER;
       return false;
     }
@@ -48,15 +63,19 @@ final class WriteOrder {
     return run.unfinishedWithIds > 0 || clock.since(switchingSince) < clock.policy().switchDelay();
   }
 
-  /** Counts the first attempt of a write. */
+  /** Counts the attempt of an unsent write. */
   void sending(Attempt<?, ?> attempt) {
     Call<?, ?> write = attempt.call;
+    write.place = Math.min(write.place, writes++);
     if (endpoints.size() != 1 || write.run != null) {
       return;
     }
-    if (run == null || run.connection != attempt.connection) {
-      run = new Run(attempt.connection);
+    if (run == null || !run.continuesWith(attempt.connection, attempt.token)) {
+      run = new Run(attempt.connection, attempt.token);
       switchingSince = FailoverPolicy.NEVER;
+    }
+    if (write.bytes > MAX_ORDERED_BYTES && !attempt.connection.endpoint().isInProcess()) {
+      return;
     }
     write.run = run;
     write.runsWithId = attempt.writeId != null;

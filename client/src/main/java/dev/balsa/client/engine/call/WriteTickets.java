@@ -3,39 +3,20 @@ package dev.balsa.client.engine.call;
 import com.google.protobuf.BytesValue;
 import dev.balsa.api.GrpcError;
 import dev.balsa.api.WriteId;
+import dev.balsa.client.engine.call.TicketPolicy.Answer;
+import dev.balsa.client.engine.call.TicketPolicy.Decision;
+import dev.balsa.client.engine.call.TicketPolicy.Renewal;
 import dev.balsa.client.engine.failure.Failure;
 import dev.balsa.client.engine.failure.Failure.Kind;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Gives writes their IDs; the server's package {@code state.retry} has the design. Part of the
- * {@link DispatchCore}.
- *
- * <p>A write that finds the ticket old has it renewed in the background. If the ticket is twice as
- * old, the write waits for the new one. If none comes, it goes on with the old one, which is safe,
- * or without an ID; it gives up on an ID only when its time is nearly over or the request for the
- * ticket was refused. The answer that a cluster lacks the feature ages in the same way.
+ * {@link DispatchCore}. The {@link TicketPolicy} says when it needs a new ticket.
  */
 final class WriteTickets {
-  /**
-   * Short, because other clients can overrun the cache within seconds. The cluster then refuses the
-   * tickets from before, which leaves the outcome unknown if an attempt is unanswered.
-   */
-  private static final long TICKET_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-  /** Up to this age, a ticket serves while it is renewed, and for writes that may run twice. */
-  private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  /** A new cluster gets the feature as soon as its last founder has started. */
-  private static final long NOT_YET_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  private static final long UNSUPPORTED_NANOS = TimeUnit.SECONDS.toNanos(60);
-
-  /** With less time left, a write no longer waits for a ticket whose request has timed out. */
-  private static final long LAST_CHANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   /** The newest is used first, so that few slots have records. */
   private final ArrayDeque<WriteSlot> freeSlots = new ArrayDeque<>();
@@ -43,10 +24,8 @@ final class WriteTickets {
   private WriteId ticket;
   private long answeredNanos;
   private long askEndNanos;
-  private long freshNanos;
-  private boolean timedOut;
+  private Answer last = Answer.NONE;
   private boolean asking;
-  private boolean askedInTime;
 
   /** How many requests for a ticket have ended. */
   private long answers;
@@ -61,27 +40,21 @@ final class WriteTickets {
     return answers;
   }
 
-  /**
-   * Returns whether a write can {@link #take} its ID now; otherwise it waits for the next answer.
-   *
-   * @param leftNanos the time that the write has left, of which a request for a ticket gets half
-   * @param resumed whether it has waited for the last answer
-   * @param mayRunTwice whether it could go on without its ID
-   */
-  boolean isReady(long leftNanos, boolean resumed, boolean mayRunTwice, Step step) {
-    long ageNanos = step.nowNanos - answeredNanos;
-    boolean young = ageNanos < 2 * freshNanos;
-    boolean serves =
-        ticket != null && ageNanos < MAX_AGE_NANOS && (mayRunTwice || (asking && askedInTime));
-    boolean cannotWait = asking && askEndNanos - step.nowNanos >= leftNanos;
-    boolean insists = ticket == null && timedOut && leftNanos > LAST_CHANCE_NANOS;
-    if ((ageNanos >= freshNanos || insists) && !asking) {
-      step.add(new Effect.FetchTicket(Duration.ofNanos(leftNanos / 2)));
-      asking = true;
-      askedInTime = young;
-      askEndNanos = step.nowNanos + leftNanos / 2;
+  /** Applies the {@link TicketPolicy} to a write, and changes nothing. */
+  Decision decide(long leftNanos, boolean resumed, long nowNanos) {
+    Renewal renewal = Renewal.NONE;
+    if (asking) {
+      renewal = askEndNanos - nowNanos < leftNanos ? Renewal.ENDS_IN_TIME : Renewal.OUTLASTS_WRITE;
     }
-    return cannotWait || (!insists && (resumed || young || serves));
+    return TicketPolicy.decide(
+        last, Math.max(0, nowNanos - answeredNanos), renewal, leftNanos, resumed);
+  }
+
+  /** Asks for a ticket; {@link #answered} follows. */
+  void ask(long timeoutNanos, Step step) {
+    step.add(new Effect.FetchTicket(Duration.ofNanos(timeoutNanos)));
+    asking = true;
+    askEndNanos = step.nowNanos + timeoutNanos;
   }
 
   /** Whether writes go without IDs. May be called without the monitor. */
@@ -95,14 +68,13 @@ final class WriteTickets {
   void answered(BytesValue answer, Throwable failure, Step step) {
     if (failure == null) {
       ticket = WriteId.decode(answer.getValue().toByteArray());
-      freshNanos = ticket == null ? NOT_YET_NANOS : TICKET_NANOS;
+      last = ticket == null ? Answer.NOT_YET : Answer.TICKET;
     } else if (Failure.hasKind(failure, Kind.INVALID)) {
       ticket = null;
-      freshNanos = UNSUPPORTED_NANOS;
+      last = Answer.UNSUPPORTED;
     } else {
-      freshNanos = NOT_YET_NANOS;
+      last = ticket == null && isTimeout(failure) ? Answer.TIMED_OUT : Answer.NOT_YET;
     }
-    timedOut = isTimeout(failure);
     unsupported = ticket == null;
     answeredNanos = step.nowNanos;
     answers++;
@@ -121,8 +93,8 @@ final class WriteTickets {
     if (ticket == null) {
       return null;
     }
-    WriteSlot last = freeSlots.pollLast();
-    return last == null ? WriteSlot.first(ticket, random) : last.next(ticket, random);
+    WriteSlot free = freeSlots.pollLast();
+    return free == null ? WriteSlot.first(ticket, random) : free.next(ticket, random);
   }
 
   /** Frees the slot of a write that has ended. At most once, or two writes would share it. */
@@ -131,11 +103,10 @@ final class WriteTickets {
   }
 
   /** Makes writes start over with a new ticket and new slots, unless they have already. */
-  void refused(WriteId id, Step step) {
+  void refused(WriteId id) {
     freeSlots.clear();
     if (ticket != null && ticket.epoch() == id.epoch() && ticket.position() == id.position()) {
-      freshNanos = 0;
-      answeredNanos = step.nowNanos - MAX_AGE_NANOS;
+      last = Answer.NONE;
     }
   }
 

@@ -89,7 +89,7 @@ public final class Endpoint {
     return name;
   }
 
-  boolean isInProcess() {
+  public boolean isInProcess() {
     return inProcess;
   }
 
