@@ -133,7 +133,10 @@ final class TokenHolders {
 
   synchronized void removeExpired(long nowNanos) {
     for (NavigableSet<Holder> own : List.copyOf(byUser.values())) {
-      while (!own.isEmpty() && leastRecentlyUsed(own).endNanos - nowNanos < 0) {
+      // A use only postpones the end, so nothing needs sorting before the first end has passed.
+      while (!own.isEmpty()
+          && own.first().sortedEndNanos - nowNanos < 0
+          && leastRecentlyUsed(own).endNanos - nowNanos < 0) {
         remove(own.first());
       }
     }
