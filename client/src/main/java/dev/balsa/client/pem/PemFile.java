@@ -1,24 +1,19 @@
 package dev.balsa.client.pem;
 
 import dev.balsa.client.x509.ParsedCertificate;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.cert.CRLException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -26,8 +21,6 @@ import java.util.stream.Collectors;
  * key.
  */
 public final class PemFile {
-
-  private static final Pattern LIST_BOUNDARY = Pattern.compile("--(BEGIN|END) [A-Z0-9 ]*CRL");
 
   private final Path path;
 
@@ -70,7 +63,7 @@ public final class PemFile {
 
   /** Reads the serial numbers of all {@link #revocationLists}, whatever their issuers. */
   public Set<BigInteger> revoked() throws IOException {
-    return revocationLists().stream()
+    return revocationLists().readable().stream()
         .map(X509CRL::getRevokedCertificates)
         .filter(Objects::nonNull)
         .flatMap(Set::stream)
@@ -79,40 +72,12 @@ public final class PemFile {
   }
 
   /** Reads all certificate revocation lists, which may also be in DER; there is at least one. */
-  public List<X509CRL> revocationLists() throws IOException {
-    byte[] content = bytes();
-    List<X509CRL> found = new ArrayList<>();
+  public RevocationLists revocationLists() throws IOException {
     try {
-      CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      for (byte[] encoded : encodedLists(content)) {
-        factory
-            .generateCRLs(new ByteArrayInputStream(encoded))
-            .forEach(list -> found.add((X509CRL) list));
-      }
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      return RevocationLists.parse(bytes());
+    } catch (GeneralSecurityException e) {
       throw unreadable("certificate revocation list", e);
     }
-    if (found.isEmpty()) {
-      throw new IOException("no certificate revocation list found in " + path);
-    }
-    return List.copyOf(found);
-  }
-
-  /** A damaged list is not skipped like other text, because that would admit its certificates. */
-  private static List<byte[]> encodedLists(byte[] content) throws CRLException {
-    Optional<String> text = TextFiles.decode(content);
-    if (text.isEmpty()) {
-      return List.of(content);
-    }
-    List<byte[]> lists =
-        PemBlock.of(content).stream()
-            .filter(block -> block.label().endsWith("CRL"))
-            .map(PemBlock::content)
-            .toList();
-    if (LIST_BOUNDARY.matcher(text.get()).results().count() != 2L * lists.size()) {
-      throw new CRLException("a list is incomplete or damaged");
-    }
-    return lists;
   }
 
   private List<PemBlock> blocks() throws IOException {

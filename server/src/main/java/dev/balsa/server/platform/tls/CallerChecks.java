@@ -16,6 +16,7 @@ final class CallerChecks extends Distrust {
   private final AllowedCertificateNames names;
   private final ReloadingValue<X509ExtendedTrustManager> authorities;
   private final ReloadingValue<Revocations> revocations;
+  private volatile Revocations lastRead = Revocations.NONE;
 
   /**
    * Reads the files for the first time. If no client certificates are requested, it reads nothing,
@@ -37,7 +38,13 @@ final class CallerChecks extends Distrust {
         ReloadingValue.of(
             "the revocation lists of the " + port,
             Collections.singletonList(revoked),
-            () -> Revocations.read(revoked));
+            () -> revoked == null ? Revocations.NONE : readRevocations(revoked));
+  }
+
+  private Revocations readRevocations(Path file) throws IOException {
+    Revocations read = Revocations.read(file, lastRead);
+    lastRead = read;
+    return read;
   }
 
   /** The authorities; a context has a copy of their names, which it sends to clients. */

@@ -1,8 +1,10 @@
 package dev.balsa.server.platform.tls;
 
 import dev.balsa.client.pem.PemFile;
+import dev.balsa.client.pem.RevocationLists;
 import dev.balsa.client.tls.CertificateAlerts;
 import dev.balsa.client.x509.ParsedCertificate;
+import dev.balsa.server.platform.logging.Log;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -10,6 +12,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,26 +24,45 @@ import javax.security.auth.x500.X500Principal;
  * The revoked certificates of all lists in a file. Immutable.
  *
  * <p>Two authorities may use the same serial number, so a certificate is looked up in the lists of
- * its issuer. If there are none, every list counts, because etcd compares only serial numbers.
+ * its issuer. If there are none, the first list counts, as it does in etcd for every issuer.
  */
 final class Revocations {
 
-  private final Map<X500Principal, Set<BigInteger>> serialsByIssuer = new LinkedHashMap<>();
+  static final Revocations NONE = new Revocations();
 
-  private Revocations(List<X509CRL> lists) {
-    for (X509CRL list : lists) {
-      Set<BigInteger> serials =
-          serialsByIssuer.computeIfAbsent(list.getIssuerX500Principal(), issuer -> new HashSet<>());
-      Set<? extends X509CRLEntry> entries = list.getRevokedCertificates();
-      if (entries != null) {
-        entries.forEach(entry -> serials.add(entry.getSerialNumber()));
-      }
+  private static final Log LOG = Log.of(Revocations.class);
+
+  private final Map<X500Principal, Set<BigInteger>> serialsByIssuer = new LinkedHashMap<>();
+  private final Set<BigInteger> ofFirstList = new HashSet<>();
+
+  private Revocations() {}
+
+  /** Reads a file. If a part of it is damaged, the previous revocations stay in force, too. */
+  static Revocations read(Path file, Revocations previous) throws IOException {
+    RevocationLists lists = new PemFile(file).revocationLists();
+    Revocations read = new Revocations();
+    read.ofFirstList.addAll(serialsOf(lists.readable().get(0)));
+    lists.readable().forEach(list -> read.add(list.getIssuerX500Principal(), serialsOf(list)));
+    if (!lists.complete()) {
+      LOG.warn(
+          "skipped a damaged revocation list; its certificates may be admitted until you replace it",
+          "file",
+          file);
+      read.ofFirstList.addAll(previous.ofFirstList);
+      previous.serialsByIssuer.forEach(read::add);
     }
+    return read;
   }
 
-  /** Reads a file; null revokes nothing. */
-  static Revocations read(Path file) throws IOException {
-    return new Revocations(file == null ? List.of() : new PemFile(file).revocationLists());
+  private void add(X500Principal issuer, Collection<BigInteger> serials) {
+    serialsByIssuer.computeIfAbsent(issuer, absent -> new HashSet<>()).addAll(serials);
+  }
+
+  private static List<BigInteger> serialsOf(X509CRL list) {
+    Set<? extends X509CRLEntry> entries = list.getRevokedCertificates();
+    return entries == null
+        ? List.of()
+        : entries.stream().map(X509CRLEntry::getSerialNumber).toList();
   }
 
   /** Throws an exception if any certificate of a chain is revoked. */
@@ -48,8 +70,8 @@ final class Revocations {
     for (X509Certificate certificate : chain) {
       BigInteger serial = ParsedCertificate.of(certificate).serial();
       if (serialsByIssuer.values().stream().anyMatch(serials -> serials.contains(serial))) {
-        Set<BigInteger> ofIssuer = serialsByIssuer.get(issuerOf(certificate));
-        if (ofIssuer == null || ofIssuer.contains(serial)) {
+        Set<BigInteger> ofIssuer = serialsByIssuer.getOrDefault(issuerOf(certificate), ofFirstList);
+        if (ofIssuer.contains(serial)) {
           throw CertificateAlerts.revoked(
               "transport: certificate serial " + serial.toString(16) + " revoked");
         }

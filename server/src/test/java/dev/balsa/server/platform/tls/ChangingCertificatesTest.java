@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.pem.PemBlock;
 import dev.balsa.client.tls.Authorities;
@@ -283,12 +284,59 @@ class ChangingCertificatesTest {
   }
 
   @Test
-  void anIncompleteSecondListIsAnError() throws Exception {
-    Files.writeString(lists, Files.readString(lists).substring(0, 100), APPEND);
-    assertEquals(
-        "cannot read the certificate revocation list in "
-            + lists
-            + ": a list is incomplete or damaged",
-        assertThrows(IOException.class, this::open).getMessage());
+  void aLaterListDoesNotRevokeTheCertificatesOfAnAuthorityWithoutAList() throws Exception {
+    SslContext ann = client(authority, "ann");
+    Path first = TestAuthority.in(directory.resolve("a"), "a").revoke();
+    Path later = TestAuthority.in(directory.resolve("b"), "b").revoke(authority.lastSerial());
+    Files.writeString(lists, Files.readString(first) + Files.readString(later));
+    try (TlsGreeter port = new TlsGreeter(open())) {
+      assertEquals("ann", port.greets(ann));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "-----BEGIN X509 CRL-----\nMIIB",
+        "-----BEGIN X509 CRL-----\nMIIB\n-----END X509 CRL-----\n",
+        "-----BEGIN X509 CRL-----\nM\n-----END X509 CRL-----\n",
+        "# -----BEGIN X509 CRL-----\n# MIIB\n# -----END X509 CRL-----\n"
+      })
+  void aDamagedLaterListIsReportedAndTheOthersCount(String damaged) throws Exception {
+    SslContext ann = client(authority, "ann");
+    String first = Files.readString(authority.revoke(authority.lastSerial()));
+    SslContext bob = client(authority, "bob");
+    String last = Files.readString(authority.revoke(authority.lastSerial()));
+    Files.writeString(lists, first + damaged + last);
+    try (LogTap log = new LogTap(Revocations.class.getName());
+        TlsGreeter port = new TlsGreeter(open())) {
+      assertEquals(REJECTED, port.greets(ann));
+      assertEquals(REJECTED, port.greets(bob));
+      assertEquals("eve", port.greets(client(authority, "eve")));
+      assertEquals(1, log.lines.size(), log.lines::toString);
+    }
+  }
+
+  @Test
+  void aPartlyDamagedFileAddsRevocationsAndLiftsNone() throws Exception {
+    SslContext ann = client(authority, "ann");
+    String ofAnn = Files.readString(authority.revoke(authority.lastSerial()));
+    try (TlsGreeter port = new TlsGreeter(open())) {
+      SslContext bob = client(authority, "bob");
+      Files.writeString(authority.revoke(authority.lastSerial()), ofAnn.substring(0, 100), APPEND);
+      assertEquals(REJECTED, port.greets(bob));
+      assertEquals(REJECTED, port.greets(ann));
+      authority.revoke();
+      assertEquals("ann", port.greets(ann));
+    }
+  }
+
+  @Test
+  void aDamagedFirstListStopsTheStart() throws Exception {
+    String list = Files.readString(lists);
+    Files.writeString(lists, list.substring(0, 100) + list);
+    String message = assertThrows(IOException.class, this::open).getMessage();
+    assertTrue(
+        message.startsWith("cannot read the certificate revocation list in " + lists), message);
   }
 }
