@@ -233,6 +233,7 @@ class SpringCloudMemberTest extends SpringCloudCase {
     try (var app = run("balsa:config/," + VAULT, settings)) {
       assertHas(app, "limit", "7");
       assertEquals("default", secretOfTheBean(app));
+      assertHas(app, "secret", "default");
       assertEquals(1, named.count(LOGIN));
     }
   }

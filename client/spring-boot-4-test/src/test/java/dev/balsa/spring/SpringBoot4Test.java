@@ -19,6 +19,17 @@ class SpringBoot4Test extends SampleTest {
   class SettingsPrecedence extends SettingsPrecedenceTest {}
 
   @Nested
+  class EmptyImport extends EmptyImportTest {}
+
+  @Nested
+  @Tag("extended")
+  class OverriddenStore extends OverriddenStoreTest {}
+
+  @Nested
+  @Tag("extended")
+  class StoredCauses extends StoredCauseTest {}
+
+  @Nested
   class LateSettings extends LateSettingsTest {}
 
   @Nested

@@ -53,6 +53,7 @@ final class ModuleArrows implements Rule {
                   "io.micrometer.",
                   // Only if the application has them, to log early messages with their own time.
                   "ch.qos.logback.",
+                  "org.apache.commons.logging.", // Spring's own logging
                   "org.slf4j."),
           "server",
               List.of(

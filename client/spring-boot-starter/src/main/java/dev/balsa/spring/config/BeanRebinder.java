@@ -1,5 +1,6 @@
 package dev.balsa.spring.config;
 
+import dev.balsa.spring.config.imports.LateSettingsListener;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.HashSet;

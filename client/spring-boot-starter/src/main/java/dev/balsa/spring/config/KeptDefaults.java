@@ -1,5 +1,6 @@
 package dev.balsa.spring.config;
 
+import dev.balsa.spring.config.imports.StorePropertySource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

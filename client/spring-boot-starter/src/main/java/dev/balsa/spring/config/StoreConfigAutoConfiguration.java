@@ -1,6 +1,10 @@
 package dev.balsa.spring.config;
 
 import dev.balsa.spring.ImportStatus;
+import dev.balsa.spring.config.imports.LateSettingsListener;
+import dev.balsa.spring.config.imports.OpenSources;
+import dev.balsa.spring.config.imports.PlaceholderReferences;
+import dev.balsa.spring.config.imports.StorePropertySource;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
@@ -73,32 +77,24 @@ public class StoreConfigAutoConfiguration {
       OpenSources.in(context.getEnvironment()).ifPresent(open -> open.started(this::changed));
       attempt(
           "failed to check the settings of the imports",
-          () ->
-              imports().forEach(each -> LateSettingsListener.warn(each, context.getEnvironment())));
-      List<StorePropertySource> late = sources().filter(Follower::isLate).toList();
+          () -> LateSettingsListener.warn(context.getEnvironment()));
+      List<StorePropertySource> late = sources().filter(StorePropertySource::isLate).toList();
       attempt("failed to find the uses of @Value", () -> defaults.beforeFollowing(late));
       sources().forEach(store -> store.follow(this::changed));
       defaults.afterFollowing(late);
     }
 
-    private static boolean isLate(StorePropertySource store) {
-      return store.firstRevision() == 0;
-    }
-
     private Stream<StorePropertySource> sources() {
-      return imports().flatMap(each -> each.store().stream());
-    }
-
-    private Stream<StoreImport> imports() {
       return context.getEnvironment().getPropertySources().stream()
-          .filter(StoreImport.class::isInstance)
-          .map(StoreImport.class::cast);
+          .map(PropertySource::getSource)
+          .filter(StorePropertySource.class::isInstance)
+          .map(StorePropertySource.class::cast);
     }
 
     @Override
     public List<String> unread() {
       return sources()
-          .filter(store -> !store.read().isDone() || (isLate(store) && !defaults.known().isDone()))
+          .filter(store -> !store.read().isDone() || (store.isLate() && !defaults.known().isDone()))
           .map(PropertySource::getName)
           .toList();
     }

@@ -13,15 +13,12 @@
  * balsa} from all configuration except the store, and a {@code balsa.ssl.bundle} must be defined by
  * properties. A refresh of Spring Cloud keeps that client and the member.
  *
- * <p>Later changes are visible in the {@code Environment}, and in beans with
- * {@code @ConfigurationProperties} and setters, which are bound again. If a key is deleted, its
- * property returns to the default. The application event {@link
+ * <p>If a key is deleted, its property returns to the default. The application event {@link
  * dev.balsa.spring.config.ConfigurationChanged} names the changed properties, including those that
  * refer to them by a placeholder. The health detail {@code pendingRestart} names those without a
  * setter.
  *
- * <p>If a stored value can have failed a start, an embedded member runs on until a key of the
- * import changes, or {@code balsa.embedded.start-timeout} has passed, by default for 5 minutes. It
- * also does so if a property is missing, unless the store has never been written.
+ * <p>This package applies the changes. {@code imports} reads the store, and {@code failure} handles
+ * a failed start.
  */
 package dev.balsa.spring.config;

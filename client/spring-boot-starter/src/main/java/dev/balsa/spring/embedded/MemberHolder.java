@@ -10,6 +10,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
@@ -84,15 +86,17 @@ public final class MemberHolder implements AutoCloseable {
    * the start timeout has passed, or this thread is interrupted.
    */
   public void runUntil(CompletableFuture<?> event, String error) {
+    Log log = LogFactory.getLog("dev.balsa.embedded");
     Duration limit;
     synchronized (this) {
-      earlyLog.orElseThrow().printWarnings();
       limit = Objects.requireNonNullElse(startedWith.startTimeout(), CORRECTION_TIMEOUT);
-      earlyLog
-          .orElseThrow()
-          .log(
-              System.Logger.Level.ERROR,
-              error + ". The member keeps running for up to " + limit.toSeconds() + " s");
+      String text = error + ". The member keeps running for up to " + limit.toSeconds() + " s";
+      if (loggingReady) { // Spring Boot may already have removed its bridge from the JDK's logging
+        log.error(text);
+      } else {
+        earlyLog.orElseThrow().printWarnings();
+        earlyLog.orElseThrow().log(System.Logger.Level.ERROR, text);
+      }
     }
     CountDownLatch happened = new CountDownLatch(1);
     // Spring Boot's own hook skips a context that has failed.
@@ -108,13 +112,10 @@ public final class MemberHolder implements AutoCloseable {
       Runtime.getRuntime().addShutdownHook(stopper);
       try {
         boolean inTime = happened.await(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
-        earlyLog
-            .orElseThrow()
-            .log(
-                System.Logger.Level.INFO,
-                inTime && event.isDone()
-                    ? "the configuration has changed; stopping the member"
-                    : "the configuration was not corrected; stopping the member");
+        log.info(
+            inTime && event.isDone()
+                ? "the configuration has changed; stopping the member"
+                : "the configuration was not corrected; stopping the member");
       } finally {
         Runtime.getRuntime().removeShutdownHook(stopper);
       }

@@ -48,8 +48,11 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
     } else if (event instanceof ApplicationReadyEvent ready
         && owns(ready.getApplicationContext())) {
       new ReadyPublisher(ready.getApplicationContext()).publishAfter(holder);
-    } else if (event instanceof ApplicationFailedEvent && holder != null && !borrowed) {
-      holder.stop();
+    } else if (event instanceof ApplicationFailedEvent failed
+        && holder != null
+        && !borrowed
+        && (failed.getApplicationContext() == null || !failed.getApplicationContext().isActive())) {
+      holder.stop(); // Spring Boot closes an active context next, which stops the member
     }
   }
 

@@ -44,8 +44,9 @@ final class EarlyStart implements ApplicationListener<SpringApplicationEvent>, O
         DefaultProperties.put(environment, MemberHolder.SLICE_PROPERTY, true);
       }
       limitStart(test, environment);
-    } else if (event instanceof ApplicationFailedEvent) {
-      started.run();
+    } else if (event instanceof ApplicationFailedEvent failed
+        && (failed.getApplicationContext() == null || !failed.getApplicationContext().isActive())) {
+      started.run(); // an active context closes the server after its beans
     }
   }
 

@@ -1,4 +1,6 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
+
+import static dev.balsa.spring.config.imports.PlaceholderReferences.name;
 
 import dev.balsa.spring.BalsaConnectionDetails;
 import java.util.ArrayList;
@@ -99,10 +101,7 @@ record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
   }
 
   List<ConfigurationPropertyName> differences(ImportSettings later) {
-    return Stream.concat(values.keySet().stream(), later.values.keySet().stream())
-        .distinct()
-        .filter(name -> !Objects.equals(values.get(name), later.values.get(name)))
-        .toList();
+    return List.copyOf(Properties.differences(values, later.values));
   }
 
   boolean namesServers() {
@@ -126,7 +125,7 @@ record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
   }
 
   static boolean isEssentialToMember(ConfigurationPropertyName name) {
-    return ESSENTIAL.stream().anyMatch(each -> each.equals(name) || each.isAncestorOf(name));
+    return ESSENTIAL.stream().anyMatch(each -> LoadingProperties.covers(each, name));
   }
 
   static boolean selectsServers(ConfigurationPropertyName name) {
@@ -154,9 +153,5 @@ record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
 
   private static List<ConfigurationPropertyName> ofMember(String... names) {
     return Stream.of(names).map(MEMBER::append).toList();
-  }
-
-  private static ConfigurationPropertyName name(String written) {
-    return ConfigurationPropertyName.adapt(written, '.');
   }
 }

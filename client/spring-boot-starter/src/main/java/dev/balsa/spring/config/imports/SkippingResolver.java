@@ -1,4 +1,4 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
 import java.io.File;
 import java.util.Arrays;
@@ -6,17 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.springframework.boot.context.config.ConfigData;
-import org.springframework.boot.context.config.ConfigDataLoader;
-import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
-import org.springframework.boot.context.config.ConfigDataResource;
-import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.DeferredLogFactory;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.PropertySource;
 
 /**
@@ -24,13 +21,9 @@ import org.springframework.core.env.PropertySource;
  * placeholder as long as the store, which may have its value, has not been read, and all locations
  * after a {@link ConfigTakeover}.
  */
-final class SkippingResolver
-    implements ConfigDataLocationResolver<SkippingResolver.SkippedImport>,
-        ConfigDataLoader<SkippingResolver.SkippedImport>,
-        Ordered {
-
-  /** The property with the {@link Skipped}, which only the preview has. */
-  static final String IN_PREVIEW = "balsa.in-config-preview";
+@Order(Ordered.HIGHEST_PRECEDENCE)
+record SkippingResolver(DeferredLogFactory logs)
+    implements ConfigDataLocationResolver<ImportResource> {
 
   /** Spring Boot's own schemes, or none. A single letter is a drive. Group 1 is the path. */
   private static final Pattern LOCAL =
@@ -38,42 +31,18 @@ final class SkippingResolver
           "(?:resource:)?(?:classpath:|file:|configtree:|env:|(?![a-zA-Z][\\w+.*-]+:))"
               + "(.*?)(?:\\[[^]]*])*");
 
-  /** The kinds of imports that a preview has left out. */
-  static final class Skipped {
-    boolean store;
-    boolean remote;
-  }
-
-  /** An import that is left out. */
-  static final class SkippedImport extends ConfigDataResource {
-    private final List<PropertySource<?>> standIns;
-
-    SkippedImport(List<PropertySource<?>> standIns) {
-      this.standIns = standIns;
-    }
-  }
-
-  private final DeferredLogFactory logs;
-
-  SkippingResolver(DeferredLogFactory logs) {
-    this.logs = logs;
-  }
-
   @Override
   public boolean isResolvable(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
     Binder binder = context.getBinder();
     boolean hasPlaceholder = location.getValue().contains("${");
-    BindResult<Skipped> preview = binder.bind(IN_PREVIEW, Skipped.class);
+    var preview = binder.bind(ConfigPreview.PROPERTY, ConfigPreview.Skipped.class);
     if (!preview.isBound()) {
+      var open = binder.bind(OpenSources.PROPERTY, OpenSources.class);
       return takeover(context).isPresent()
-          || (hasPlaceholder
-              && binder
-                  .bind(OpenSources.PROPERTY, OpenSources.class)
-                  .map(OpenSources::deferLocation)
-                  .orElse(false));
+          || (hasPlaceholder && open.map(OpenSources::deferLocation).orElse(false));
     }
-    boolean store = location.hasPrefix(StoreResolver.SCHEME);
+    boolean store = location.hasPrefix(StorePropertySource.SCHEME);
     boolean remote = !store && !Arrays.stream(location.split()).allMatch(SkippingResolver::isLocal);
     preview.get().store |= store;
     preview.get().remote |= remote;
@@ -81,9 +50,7 @@ final class SkippingResolver
   }
 
   private Optional<ConfigTakeover> takeover(ConfigDataLocationResolverContext context) {
-    return Optional.ofNullable(
-            context.getBinder().bind(ConfigTakeover.PROPERTY, ConfigTakeover.class).orElse(null))
-        .filter(takeover -> takeover.covers(context, logs));
+    return ConfigTakeover.of(context).filter(takeover -> takeover.covers(context, logs));
   }
 
   /** A pipe, such as standard input, can be read only once. */
@@ -97,20 +64,16 @@ final class SkippingResolver
   }
 
   @Override
-  public List<SkippedImport> resolve(
+  public List<ImportResource> resolve(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-    return List.of(
-        new SkippedImport(
-            takeover(context).stream().<PropertySource<?>>map(ConfigTakeover::standIn).toList()));
+    var standIn = takeover(context).stream().<PropertySource<?>>map(ConfigTakeover::standIn);
+    return List.of(new ImportResource("skipped " + location, false, standIn::toList));
   }
 
   @Override
-  public ConfigData load(ConfigDataLoaderContext context, SkippedImport resource) {
-    return new ConfigData(resource.standIns);
-  }
-
-  @Override
-  public int getOrder() {
-    return HIGHEST_PRECEDENCE;
+  public List<ImportResource> resolveProfileSpecific(
+      ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles known) {
+    takeover(context).ifPresent(takeover -> takeover.profilesRepeated(known));
+    return List.of();
   }
 }

@@ -1,5 +1,8 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
+import static dev.balsa.spring.config.imports.PlaceholderReferences.name;
+
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -8,6 +11,8 @@ import org.springframework.core.env.PropertySource;
 
 /** The properties that Spring Boot and other imports read while the configuration is loaded. */
 final class LoadingProperties {
+
+  static final String VALIDATE_PROFILES = "spring.profiles.validate";
 
   private LoadingProperties() {}
 
@@ -27,14 +32,15 @@ final class LoadingProperties {
   }
 
   /** Returns those of the names that were looked up, alone or as part of an object. */
-  static List<String> lookedUp(List<String> names, Set<String> asked) {
-    List<ConfigurationPropertyName> parents = asked.stream().map(LoadingProperties::parse).toList();
+  static List<String> lookedUp(Set<String> names, Set<String> asked) {
+    List<ConfigurationPropertyName> parents = asked.stream().map(each -> name(each)).toList();
     return names.stream()
-        .filter(
-            name ->
-                parents.stream()
-                    .anyMatch(at -> at.equals(parse(name)) || at.isAncestorOf(parse(name))))
+        .filter(each -> parents.stream().anyMatch(at -> covers(at, name(each))))
         .toList();
+  }
+
+  static boolean covers(ConfigurationPropertyName parent, ConfigurationPropertyName name) {
+    return parent.equals(name) || parent.isAncestorOf(name);
   }
 
   /** Whether a property that was looked up is for another import, not for Spring Boot or Balsa. */
@@ -45,14 +51,13 @@ final class LoadingProperties {
         || !(name.startsWith("balsa.") || selectFiles(one, sources));
   }
 
-  private static ConfigurationPropertyName parse(String name) {
-    return ConfigurationPropertyName.adapt(name, '.');
-  }
-
   private static boolean reach(
       Set<String> names, List<PropertySource<?>> sources, String... prefixes) {
+    // Bypasses the imports, which would take this search for a use of their values.
+    List<PropertySource<?>> direct = new ArrayList<>(sources);
+    direct.replaceAll(each -> each.getSource() instanceof StorePropertySource store ? store : each);
     return !names.isEmpty()
-        && new PlaceholderReferences(new EnvironmentCopy(sources).getPropertySources())
+        && new PlaceholderReferences(new EnvironmentCopy(direct).getPropertySources())
             .withReferring(names).stream()
                 .anyMatch(name -> Stream.of(prefixes).anyMatch(name::startsWith));
   }

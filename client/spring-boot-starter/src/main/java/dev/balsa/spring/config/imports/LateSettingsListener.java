@@ -1,30 +1,29 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
-import dev.balsa.spring.embedded.DefaultProperties;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
 
 /** Lets the imports follow settings from sources that Spring adds after it has loaded them. */
-final class LateSettingsListener implements ApplicationListener<SpringApplicationEvent> {
+public final class LateSettingsListener implements ApplicationListener<SpringApplicationEvent> {
 
+  private static final String EARLY = "application.yml, the environment or the command line";
   private static final System.Logger LOG = System.getLogger(LateSettingsListener.class.getName());
 
-  /** False if this application only serves another one: Spring Cloud's bootstrap, or a refresh. */
   private boolean ownsImports;
 
   @Override
   public void onApplicationEvent(SpringApplicationEvent event) {
     if (event instanceof ApplicationEnvironmentPreparedEvent loaded) {
-      ConfigurableEnvironment environment = loaded.getEnvironment();
-      ownsImports =
-          DefaultProperties.get(environment, ConfigPreview.PROPERTY, ConfigPreview.class)
-              .filter(found -> found.isOf(environment))
-              .isPresent();
+      Optional<ConfigTakeover> own = ConfigTakeover.of(loaded.getEnvironment());
+      own.ifPresent(ConfigTakeover::requireFinished);
+      ownsImports = own.isPresent();
     } else if (event instanceof ApplicationPreparedEvent prepared && ownsImports) {
       // Initializers and tests have added their sources, and no condition has been evaluated.
       followServers(prepared.getApplicationContext().getEnvironment());
@@ -41,11 +40,11 @@ final class LateSettingsListener implements ApplicationListener<SpringApplicatio
    * Follows {@code @PropertySource}, too. Fails if the member, which has started for an import,
    * would run with other settings than the application's.
    */
-  static void beforeBeans(ConfigurableEnvironment environment) {
+  public static void beforeBeans(ConfigurableEnvironment environment) {
     followServers(environment);
     List<ConfigurationPropertyName> ignored = ignoredByMember(environment);
     if (!ignored.isEmpty()) {
-      throw new MemberChangedException(
+      throw new IllegalStateException(
           "the member has started for the balsa: import, but these settings changed afterwards: "
               + ImportSettings.describe(ignored, environment)
               + ". Move them to application.yml, the environment or the command line, together with"
@@ -54,10 +53,10 @@ final class LateSettingsListener implements ApplicationListener<SpringApplicatio
   }
 
   /** Returns the member's settings that stored values change, which would fail the next start. */
-  static List<String> changedByStore(ConfigurableEnvironment environment) {
+  public static List<String> changedByStore(ConfigurableEnvironment environment) {
     List<ConfigurationPropertyName> changed =
         ImportSettings.of(SettingsSources.withoutStore(environment))
-            .differences(ImportSettings.of(SettingsSources.of(environment)));
+            .differences(ImportSettings.of(EnvironmentCopy.sourcesOf(environment)));
     return ignoredByMember(environment).stream()
         .filter(changed::contains)
         .map(Object::toString)
@@ -75,33 +74,29 @@ final class LateSettingsListener implements ApplicationListener<SpringApplicatio
   }
 
   /** Warns of all that an import could not follow, once no more sources can come. */
-  static void warn(StoreImport imported, ConfigurableEnvironment environment) {
+  public static void warn(ConfigurableEnvironment environment) {
+    for (PropertySource<?> source : environment.getPropertySources()) {
+      if (source instanceof StoreImport imported) {
+        warn(imported, environment);
+      }
+    }
+  }
+
+  private static void warn(StoreImport imported, ConfigurableEnvironment environment) {
     List<ConfigurationPropertyName> outdated = imported.outdatedSettings(environment);
     if (!outdated.isEmpty()) {
       LOG.log(
           System.Logger.Level.WARNING,
-          imported.getName()
-              + " was read before these settings got their present values: "
-              + ImportSettings.describe(outdated, environment)
-              + ". If the import should use them, too, move them to application.yml, the"
-              + " environment or the command line");
+          "%s was read before these settings got their present values: %s. If the import should use them, too, move them to %s"
+              .formatted(
+                  imported.getName(), ImportSettings.describe(outdated, environment), EARLY));
     }
-    if (LoadingProperties.configureVault(imported.missedNames(), SettingsSources.of(environment))) {
+    if (LoadingProperties.configureVault(
+        imported.missedNames(), EnvironmentCopy.sourcesOf(environment))) {
       LOG.log(
           System.Logger.Level.WARNING,
-          imported.getName()
-              + " has settings for Vault, but got its own from another import, so Vault may have"
-              + " been read without them. Move either to application.yml, the environment or the"
-              + " command line");
-    }
-  }
-
-  /** Thrown if the member's settings have changed since it has started. */
-  static final class MemberChangedException extends IllegalStateException {
-    private static final long serialVersionUID = 1L;
-
-    MemberChangedException(String message) {
-      super(message);
+          "%s has settings for Vault, but got its own from another import, so Vault may have been read without them. Move either to %s"
+              .formatted(imported.getName(), EARLY));
     }
   }
 }

@@ -1,6 +1,8 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
 import java.util.function.Supplier;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
 import org.springframework.boot.autoconfigure.ssl.JksSslBundleProperties;
 import org.springframework.boot.autoconfigure.ssl.PemSslBundleProperties;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
@@ -8,11 +10,8 @@ import org.springframework.boot.autoconfigure.ssl.SslBundleProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.SslBundleKey;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslManagerBundle;
-import org.springframework.boot.ssl.SslOptions;
-import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.util.StringUtils;
 
 /**
@@ -46,35 +45,22 @@ final class EarlyBundle {
   }
 
   private static SslBundle bundle(SslBundleProperties properties, Supplier<SslBundle> files) {
-    return properties.isReloadOnUpdate() ? new Reloading(files) : files.get();
+    SslBundle first = files.get();
+    SslManagerBundle managers =
+        properties.isReloadOnUpdate() ? new Reloading(files) : first.getManagers();
+    return SslBundle.of(null, null, first.getOptions(), first.getProtocol(), managers);
   }
 
   /** Reads its files on each use, because there is no file watcher at this point. */
-  private record Reloading(Supplier<SslBundle> files) implements SslBundle {
-
+  private record Reloading(Supplier<SslBundle> files) implements SslManagerBundle {
     @Override
-    public SslStoreBundle getStores() {
-      return files.get().getStores();
+    public KeyManagerFactory getKeyManagerFactory() {
+      return files.get().getManagers().getKeyManagerFactory();
     }
 
     @Override
-    public SslBundleKey getKey() {
-      return files.get().getKey();
-    }
-
-    @Override
-    public SslOptions getOptions() {
-      return files.get().getOptions();
-    }
-
-    @Override
-    public String getProtocol() {
-      return files.get().getProtocol();
-    }
-
-    @Override
-    public SslManagerBundle getManagers() {
-      return files.get().getManagers();
+    public TrustManagerFactory getTrustManagerFactory() {
+      return files.get().getManagers().getTrustManagerFactory();
     }
   }
 }

@@ -1,5 +1,8 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
+import static dev.balsa.spring.config.imports.LoadingProperties.VALIDATE_PROFILES;
+
+import dev.balsa.client.UnavailableException;
 import dev.balsa.spring.embedded.MemberHolder;
 import java.util.HashSet;
 import java.util.List;
@@ -8,10 +11,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.function.BiConsumer;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
 import org.springframework.boot.context.config.ConfigDataNotFoundAction;
+import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.origin.Origin;
@@ -31,19 +35,18 @@ import org.springframework.core.env.PropertySource;
  */
 final class StoreImport extends EnumerablePropertySource<Object> implements OriginLookup<String> {
 
-  static final String VALIDATE_PROFILES = "spring.profiles.validate";
-
-  /** The name of a profile may be a placeholder for a value that has not been read yet. */
-  private static final Map<String, Object> WHILE_POSTPONED = Map.of(VALIDATE_PROFILES, false);
-
+  private static final String ON_NOT_FOUND = "spring.config.on-not-found";
   private static final System.Logger LOG = System.getLogger(StoreImport.class.getName());
 
   private final ConfigDataLocation location;
-  private final ApplicationProfiles profiles;
-  private final OpenSources open;
+  private final BiConsumer<String, Object> observer;
+
+  /** The application's imports; this one joins them when it is loaded. */
+  private final List<StoreImport> imports;
 
   private SettingsSources sources;
   private ImportSettings settings;
+  private volatile Profiles profiles;
 
   /** Whether other imports may still change the settings. */
   private volatile boolean provisional;
@@ -54,10 +57,11 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
   /** Later settings with which the store could not be read; null for none. */
   private ImportSettings unusable;
 
-  /** Null before the first read, while it is postponed, and in a slice test. */
+  /** Null if the store has not been read, as in a slice test. */
   private volatile StorePropertySource store;
 
   private volatile boolean postponed;
+  private boolean unreachable;
 
   /** Why the read was postponed; null if it was not tried. */
   private RuntimeException failure;
@@ -71,40 +75,32 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
   /** The properties whose values came after Spring Boot or another import had asked for them. */
   private final Set<String> missedNames = new HashSet<>();
 
-  /**
-   * @param loaded what Spring Boot has loaded when it finds the import
-   */
   StoreImport(
-      ConfigDataLocation location,
-      List<PropertySource<?>> loaded,
-      ConfigPreview.Result preview,
-      ApplicationProfiles profiles,
-      OpenSources open) {
-    super(StoreResolver.SCHEME + StoreConnection.prefixOf(location));
+      ConfigDataLocation location, List<StoreImport> imports, BiConsumer<String, Object> observer) {
+    super(StoreConnection.nameOf(location));
     this.location = location;
-    this.profiles = profiles;
-    this.open = open;
-    this.sources = new SettingsSources(preview.sources()).addedTo(loaded);
-    this.settings = ImportSettings.of(sources.sources());
-    this.provisional = preview.incomplete();
+    this.imports = imports;
+    this.observer = observer;
   }
 
-  /** Reads the store, unless this is a refresh of an import that is always up to date. */
-  void load() {
-    if (open.find(location).isEmpty()) {
-      read(false);
-      shown = values();
-      open.add(this);
+  /** Reads the store, given what Spring Boot has loaded so far. The profiles may be null. */
+  void load(List<PropertySource<?>> loaded, ConfigPreview.Result preview, Profiles known) {
+    profiles = known;
+    sources = new SettingsSources(preview.sources()).addedTo(loaded);
+    settings = ImportSettings.of(sources.sources());
+    provisional = preview.incomplete();
+
+    read(false);
+    shown = values();
+    imports.add(this);
+    if (!provisional) {
+      store().ifPresent(StorePropertySource::requireWellFormed);
     }
   }
 
-  /**
-   * @param othersFailed whether the other imports cannot be loaded without the store
-   */
   private void read(boolean othersFailed) {
     Binder binder = sources.binder();
     postponed = provisional;
-    failure = null;
     try {
       if (location.isOptional() && MemberHolder.isLeftOut(binder)) {
         return;
@@ -115,16 +111,33 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
       }
       StoreConnection connection = StoreConnection.of(location, binder);
       usesMember = connection.toMember();
-      boolean guessed = !usesMember && !settings.namesServers();
-      if (!provisional || !guessed || connection.defaultEndpointListens()) {
-        store = open.loaded(connection.read(profiles, open));
+      if (provisional && !usesMember) { // wait only for named servers, and only if it may help
+        unreachable =
+            othersFailed ? !settings.namesServers() : failedForOthers() || !connection.mayListen();
+      }
+      if (!unreachable) {
+        store =
+            connection.read(
+                () -> profiles, why -> unreachable = why instanceof UnavailableException);
         postponed = false;
       }
     } catch (RuntimeException e) {
-      if (!provisional || (e instanceof Properties.MalformedFileException && !usesMember)) {
+      if (!provisional) {
         throw e;
       }
       failure = e;
+    }
+  }
+
+  private boolean failedForOthers() {
+    return imports.stream().anyMatch(other -> other.unreachable && other.settings.equals(settings));
+  }
+
+  /** A refresh changes no profiles that are known. */
+  void selectDocuments(Profiles known, boolean refresh) {
+    if (profiles == null || !refresh) {
+      profiles = known;
+      store().ifPresent(StorePropertySource::select);
     }
   }
 
@@ -140,10 +153,16 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
     }
   }
 
-  /** Reads what the member's cluster has, because the other imports have failed without that. */
-  void afterFailure() {
-    if (memberLacksSettings() && postponed && failure == null) {
+  /** Reads a store that was left for later, because the other imports have failed without it. */
+  void afterFailure(RuntimeException ofOthers) {
+    if (postponed && imports.stream().allMatch(each -> each.failure == null)) {
       move(true);
+    }
+    try {
+      store().ifPresent(StorePropertySource::requireWellFormed);
+    } catch (Properties.MalformedFileException e) { // it may hold what they lacked
+      e.addSuppressed(ofOthers);
+      throw e;
     }
   }
 
@@ -153,11 +172,14 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
 
   /** Takes the settings of all imports, or fails if the store cannot be read with them. */
   void afterLoading(ConfigurableEnvironment environment) {
-    List<PropertySource<?>> loaded = SettingsSources.of(environment);
-    if (!provisional) {
-      storeSelectsFiles = LoadingProperties.selectFiles(values().keySet(), loaded);
-      return;
+    List<PropertySource<?>> loaded = EnvironmentCopy.sourcesOf(environment);
+    if (provisional) {
+      settle(environment, loaded);
     }
+    storeSelectsFiles = LoadingProperties.selectFiles(values().keySet(), loaded);
+  }
+
+  private void settle(ConfigurableEnvironment environment, List<PropertySource<?>> loaded) {
     provisional = false;
     try {
       update(loaded, true);
@@ -167,17 +189,15 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
         move(false);
       }
     } catch (ConfigDataLocationNotFoundException e) {
-      if (Binder.get(environment)
-              .bind("spring.config.on-not-found", ConfigDataNotFoundAction.class)
-              .orElse(ConfigDataNotFoundAction.FAIL)
-          == ConfigDataNotFoundAction.FAIL) {
+      var action = Binder.get(environment).bind(ON_NOT_FOUND, ConfigDataNotFoundAction.class);
+      if (action.orElse(null) != ConfigDataNotFoundAction.IGNORE) {
         throw e;
       }
     } finally {
       postponed = false;
       failure = null;
     }
-    storeSelectsFiles = LoadingProperties.selectFiles(values().keySet(), loaded);
+    store().ifPresent(StorePropertySource::requireWellFormed);
   }
 
   private void update(List<PropertySource<?>> loaded, boolean finished) {
@@ -189,7 +209,7 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
     if (usesMember
         && (changed.stream().anyMatch(ImportSettings::isOfMember)
             || MemberHolder.isRestricted(sources.binder()))) {
-      open.imports().stream().filter(StoreImport::usesMember).forEach(StoreImport::disconnect);
+      imports.stream().filter(StoreImport::usesMember).forEach(StoreImport::disconnect);
       MemberHolder.discardMember(sources.binder());
     }
     if (!changed.isEmpty()) {
@@ -198,7 +218,8 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
   }
 
   private void disconnect() {
-    store().ifPresent(open::close);
+    store().ifPresent(StorePropertySource::close);
+    unreachable = false;
     store = null;
     usesMember = false;
     postponed = true;
@@ -209,11 +230,7 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
     disconnect();
     read(othersFailed);
     Map<String, Object> now = values();
-    List<String> changed =
-        Stream.concat(shown.keySet().stream(), now.keySet().stream())
-            .filter(each -> !Objects.equals(shown.get(each), now.get(each)))
-            .toList();
-    missedNames.addAll(LoadingProperties.lookedUp(changed, asked));
+    missedNames.addAll(LoadingProperties.lookedUp(Properties.differences(shown, now), asked));
     shown = now;
   }
 
@@ -228,7 +245,7 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
       return;
     }
     SettingsSources laterSources =
-        sources.next(SettingsSources.of(environment), true, storeSelectsFiles);
+        sources.next(EnvironmentCopy.sourcesOf(environment), true, storeSelectsFiles);
     ImportSettings later = settings;
     try {
       later = ImportSettings.of(laterSources.sources());
@@ -236,8 +253,10 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
           && settings.differences(later).stream()
               .anyMatch(each -> ImportSettings.selectsServers(each) || !old.read().isDone())) {
         StoreConnection connection = StoreConnection.of(location, laterSources.binder());
-        store = connection.read(profiles, open);
-        open.close(old);
+        StorePropertySource next = connection.read(() -> profiles, why -> {});
+        next.requireWellFormed();
+        store = next;
+        old.close();
         usesMember = connection.toMember();
         sources = laterSources;
         settings = later;
@@ -250,7 +269,7 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
 
   /** Returns the settings for which the beans get other values than this import has used. */
   List<ConfigurationPropertyName> outdatedSettings(ConfigurableEnvironment environment) {
-    return settings.differences(ImportSettings.of(SettingsSources.of(environment)));
+    return settings.differences(ImportSettings.of(EnvironmentCopy.sourcesOf(environment)));
   }
 
   boolean usesMember() {
@@ -259,10 +278,6 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
 
   Optional<StorePropertySource> store() {
     return Optional.ofNullable(store);
-  }
-
-  ApplicationProfiles profiles() {
-    return profiles;
   }
 
   boolean isPostponed() {
@@ -295,7 +310,20 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
       asked.add(name);
     }
     StorePropertySource now = store;
-    return now != null ? now.getProperty(name) : postponed ? WHILE_POSTPONED.get(name) : null;
+    if (now == null) { // the name of a profile may be a placeholder for a value that comes later
+      return (postponed && name.equals(VALIDATE_PROFILES)) ? false : null;
+    }
+    Object value = now.getProperty(name);
+    if (value != null) {
+      observer.accept(name, value);
+    }
+    return value;
+  }
+
+  /** Returns the {@link StorePropertySource}, if there is one. */
+  @Override
+  public Object getSource() {
+    return Objects.requireNonNullElse(store, source);
   }
 
   @Override

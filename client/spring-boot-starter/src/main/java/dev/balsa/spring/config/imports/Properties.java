@@ -1,17 +1,18 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
 import dev.balsa.client.Bytes;
 import dev.balsa.client.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -31,7 +32,7 @@ import org.springframework.core.io.ByteArrayResource;
  *
  * @param files the content of keys that are files, by key
  * @param origins the key that each property comes from
- * @param profiles select the documents of a file
+ * @param profiles select the documents of a file; null until Spring Boot has determined them
  * @param names the same array as long as nothing changes, which is how Spring notices changes
  */
 record Properties(
@@ -39,7 +40,7 @@ record Properties(
     Map<String, StoredFile> files,
     Map<String, Object> values,
     Map<String, Origin> origins,
-    ApplicationProfiles profiles,
+    Supplier<org.springframework.boot.context.config.Profiles> profiles,
     String[] names) {
 
   private static final ConfigurationPropertyName ON_PROFILE =
@@ -83,29 +84,11 @@ record Properties(
   }
 
   /**
-   * Loads the properties at the start of an application.
+   * Returns the properties at a later revision.
    *
-   * @throws IllegalArgumentException if a key contains a malformed file
+   * @param strict whether a malformed file throws; else it is logged, and keeps its earlier content
    */
-  static Properties load(
-      String prefix,
-      long revision,
-      NavigableMap<Bytes, KeyValue> kvs,
-      ApplicationProfiles profiles) {
-    Properties nothing = new Properties(0, Map.of(), Map.of(), Map.of(), profiles, new String[0]);
-    return nothing.next(prefix, revision, kvs, true);
-  }
-
-  /**
-   * Returns the properties at a later revision. A malformed file is logged, and the key keeps its
-   * previous content.
-   */
-  Properties next(String prefix, long at, NavigableMap<Bytes, KeyValue> kvs) {
-    return next(prefix, at, kvs, false);
-  }
-
-  private Properties next(
-      String prefix, long at, NavigableMap<Bytes, KeyValue> kvs, boolean strict) {
+  Properties next(String prefix, long at, NavigableMap<Bytes, KeyValue> kvs, boolean strict) {
     Map<String, StoredFile> nextFiles = new HashMap<>();
     Map<String, Object> nextValues = new LinkedHashMap<>();
     Map<String, Origin> nextOrigins = new HashMap<>();
@@ -124,23 +107,22 @@ record Properties(
       Origin key = new StoreKey(kv.keyText());
       content.keySet().forEach(each -> nextOrigins.put(each, key));
     }
-    return nextValues.equals(values)
-        ? new Properties(at, nextFiles, values, nextOrigins, profiles, names)
-        : new Properties(
-            at,
-            nextFiles,
-            nextValues,
-            nextOrigins,
-            profiles,
-            nextValues.keySet().toArray(String[]::new));
+    boolean same = nextValues.equals(values);
+    String[] nextNames = same ? names : nextValues.keySet().toArray(String[]::new);
+    return new Properties(
+        at, nextFiles, same ? values : nextValues, nextOrigins, profiles, nextNames);
   }
 
   private Map<String, Object> applicable(StoredFile file) {
     Map<String, Object> content = new LinkedHashMap<>();
-    file.documents().stream()
-        .filter(each -> profiles.match(each.onProfile().toArray(String[]::new)))
-        .forEach(each -> content.putAll(each.content()));
+    file.documents().stream().filter(this::applies).forEach(each -> content.putAll(each.content()));
     return content;
+  }
+
+  private boolean applies(Document document) {
+    var known = profiles.get();
+    String[] wanted = document.onProfile().toArray(String[]::new);
+    return wanted.length == 0 || (known != null && Profiles.of(wanted).matches(known::isAccepted));
   }
 
   /** The keys of files that could not be parsed. */
@@ -151,10 +133,10 @@ record Properties(
   }
 
   /** The names of properties that were added, changed or removed in a later version. */
-  Set<String> differences(Properties later) {
-    Set<String> found = new HashSet<>(values.keySet());
-    found.addAll(later.values.keySet());
-    found.removeIf(name -> Objects.equals(values.get(name), later.values.get(name)));
+  static <K> Set<K> differences(Map<K, ?> values, Map<K, ?> later) {
+    Set<K> found = new LinkedHashSet<>(values.keySet());
+    found.addAll(later.keySet());
+    found.removeIf(name -> Objects.equals(values.get(name), later.get(name)));
     return found;
   }
 

@@ -1,8 +1,7 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -43,21 +42,18 @@ record SettingsSources(List<PropertySource<?>> sources) {
           }
         };
     binder.bind("balsa", Bindable.of(String.class), collector);
+    BootApi.expect(!loaded.isEmpty(), "its binder shows no property sources");
     return loaded;
   }
 
-  static List<PropertySource<?>> of(ConfigurableEnvironment environment) {
-    return environment.getPropertySources().stream()
-        .filter(Predicate.not(ConfigurationPropertySources::isAttachedConfigurationPropertySource))
+  static List<PropertySource<?>> withoutStore(ConfigurableEnvironment environment) {
+    return EnvironmentCopy.sourcesOf(environment).stream()
+        .filter(source -> !isStore(source))
         .toList();
   }
 
-  static List<PropertySource<?>> withoutStore(ConfigurableEnvironment environment) {
-    return of(environment).stream().filter(source -> !isStore(source)).toList();
-  }
-
-  static boolean isStore(PropertySource<?> source) {
-    return source.getName().startsWith(StoreResolver.SCHEME);
+  private static boolean isStore(PropertySource<?> source) {
+    return source.getName().startsWith(StorePropertySource.SCHEME);
   }
 
   /** Adds the sources that are missing from the loaded ones, each above its successor here. */

@@ -1,6 +1,5 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
-import dev.balsa.spring.embedded.DefaultProperties;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.cloud.CloudFoundryVcapEnvironmentPostProcessor;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
@@ -19,24 +18,13 @@ final class LoadedImportsProcessor {
 
   private LoadedImportsProcessor() {}
 
-  private static void process(ConfigurableEnvironment environment, DeferredLogFactory logs) {
-    DefaultProperties.get(environment, ConfigTakeover.PROPERTY, ConfigTakeover.class)
-        .filter(takeover -> takeover.isOf(environment))
-        .ifPresent(takeover -> takeover.finish(logs));
-  }
-
   /** For Spring Boot 3. Spring Boot 4.0 runs both. */
-  static final class Boot3 implements EnvironmentPostProcessor, Ordered {
-    private final DeferredLogFactory logs;
-
-    Boot3(DeferredLogFactory logs) {
-      this.logs = logs;
-    }
+  record Boot3(DeferredLogFactory logs) implements EnvironmentPostProcessor, Ordered {
 
     @Override
     public void postProcessEnvironment(
         ConfigurableEnvironment environment, SpringApplication application) {
-      process(environment, logs);
+      ConfigTakeover.of(environment).ifPresent(takeover -> takeover.finish(logs));
     }
 
     @Override
@@ -61,7 +49,7 @@ final class LoadedImportsProcessor {
     @Override
     public void postProcessEnvironment(
         ConfigurableEnvironment environment, SpringApplication application) {
-      process(environment, logs);
+      ConfigTakeover.of(environment).ifPresent(takeover -> takeover.finish(logs));
     }
   }
 }

@@ -1,41 +1,30 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
  * A bootstrap context whose changes reach the application's own only if they are committed. Remote
  * imports keep their clients there, and Spring Boot cannot replace one that has the wrong settings.
- *
- * <p>It uses reflection, because the types are in another package in Spring Boot 4.
  */
 final class BootstrapOverlay implements InvocationHandler {
 
-  static final Class<?> TYPE =
-      method(ConfigDataLocationResolverContext.class, "getBootstrapContext").getReturnType();
-
-  private static final Method FIND = method(TYPE, "getRegisteredInstanceSupplier");
-  private static final Method REGISTER = method(TYPE, "register");
-  private static final Method LISTEN = method(TYPE, "addCloseListener");
-  private static final Method CREATE = method(FIND.getReturnType(), "get");
-  private static final Method SCOPE = method(FIND.getReturnType(), "getScope");
-  private static final Method CONSTANT = method(FIND.getReturnType(), "of");
-
   private static final System.Logger LOG = System.getLogger(BootstrapOverlay.class.getName());
 
+  private final BootApi boot;
   private final Object real;
-  private final Object context;
+
+  /** This overlay as a bootstrap context. */
+  final Object context;
 
   // Guarded by this. The keys are types.
   private final Map<Object, Object> suppliers = new HashMap<>();
@@ -44,32 +33,24 @@ final class BootstrapOverlay implements InvocationHandler {
   private final List<Object> listeners = new ArrayList<>();
   private boolean committed;
 
-  BootstrapOverlay(Object real) {
+  BootstrapOverlay(BootApi boot, Object real) {
+    this.boot = boot;
     this.real = real;
-    this.context = Proxy.newProxyInstance(TYPE.getClassLoader(), new Class<?>[] {TYPE}, this);
-  }
-
-  private static Method method(Class<?> type, String name) {
-    return ClassUtils.getMethod(type, name, (Class<?>[]) null);
-  }
-
-  /** Returns this overlay as a {@link #TYPE}. */
-  Object context() {
-    return context;
+    this.context = boot.proxy(this);
   }
 
   @Override
   public synchronized Object invoke(Object proxy, Method method, Object[] arguments) {
     if (committed || method.getDeclaringClass() == Object.class) {
       return ReflectionUtils.invokeMethod(method, real, arguments);
-    } else if (method.equals(LISTEN)) {
+    } else if (method.equals(boot.listen)) {
       listeners.add(arguments[0]);
       return null;
     }
     Object type = arguments[0];
     Object supplier = suppliers.get(type);
     if (supplier == null) {
-      supplier = ReflectionUtils.invokeMethod(FIND, real, type);
+      supplier = ReflectionUtils.invokeMethod(boot.find, real, type);
     }
     return switch (method.getName()) {
       case "isRegistered" -> supplier != null;
@@ -88,9 +69,9 @@ final class BootstrapOverlay implements InvocationHandler {
     if (instances.containsKey(type)) {
       return instances.get(type);
     }
-    Object created = ReflectionUtils.invokeMethod(CREATE, supplier, context);
+    Object created = ReflectionUtils.invokeMethod(boot.create, supplier, context);
     if (created != null
-        && String.valueOf(ReflectionUtils.invokeMethod(SCOPE, supplier)).equals("SINGLETON")) {
+        && String.valueOf(ReflectionUtils.invokeMethod(boot.scope, supplier)).equals("SINGLETON")) {
       instances.put(type, created);
       if (suppliers.containsKey(type)) { // else the application has registered it, and owns it
         newestFirst.push(created);
@@ -103,21 +84,33 @@ final class BootstrapOverlay implements InvocationHandler {
   synchronized void commit() {
     committed = true;
     instances.forEach(
-        (type, made) -> suppliers.put(type, ReflectionUtils.invokeMethod(CONSTANT, null, made)));
+        (type, made) ->
+            suppliers.put(type, ReflectionUtils.invokeMethod(boot.constant, null, made)));
     suppliers.forEach(
         (type, supplier) -> {
           try {
-            ReflectionUtils.invokeMethod(REGISTER, real, type, supplier);
+            ReflectionUtils.invokeMethod(boot.register, real, type, supplier);
           } catch (IllegalStateException created) {
             LOG.log(System.Logger.Level.DEBUG, "the application keeps its own " + type, created);
           }
         });
-    listeners.forEach(listener -> ReflectionUtils.invokeMethod(LISTEN, real, listener));
+    listeners.forEach(listener -> ReflectionUtils.invokeMethod(boot.listen, real, listener));
   }
 
   /** Closes and forgets what the imports have created, so that they build their clients anew. */
   synchronized void discard() {
-    for (Object created : newestFirst) {
+    close(created -> true);
+    suppliers.clear();
+    listeners.clear();
+  }
+
+  /** Vault's container delivers each secret only once, so each load needs a new one. */
+  synchronized void discardLeases() {
+    close(created -> created.getClass().getSimpleName().equals("SecretLeaseContainer"));
+  }
+
+  private void close(Predicate<Object> selected) {
+    for (Object created : newestFirst.stream().filter(selected).toList()) {
       try {
         if (created instanceof DisposableBean bean) {
           bean.destroy();
@@ -128,9 +121,7 @@ final class BootstrapOverlay implements InvocationHandler {
         LOG.log(System.Logger.Level.WARNING, "failed to close a " + created.getClass(), e);
       }
     }
-    newestFirst.clear();
-    suppliers.clear();
-    instances.clear();
-    listeners.clear();
+    newestFirst.removeIf(selected);
+    instances.values().removeIf(selected);
   }
 }

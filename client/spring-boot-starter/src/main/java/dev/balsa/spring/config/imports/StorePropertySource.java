@@ -1,4 +1,4 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
@@ -6,32 +6,42 @@ import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.spring.config.imports.Properties.MalformedFileException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.EnumerablePropertySource;
 
 /** A property source with the current values in the store. */
-final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
+public final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     implements OriginLookup<String>, AutoCloseable {
+
+  static final String SCHEME = "balsa:";
 
   private static final System.Logger LOG = System.getLogger(StorePropertySource.class.getName());
   private static final long RETRY_MILLIS = 500;
 
-  private final StoreConnection connection;
+  private final Supplier<BalsaClient> clients;
   private final String prefix;
 
   /** The revision that the application's start has seen; 0 for none. */
-  private final long firstRevision;
+  private volatile long firstRevision;
+
+  /** Null unless the start has found a malformed file. */
+  private volatile MalformedFileException malformed;
 
   /** The first revision at which this source had keys; 0 if it never had any. */
   private volatile long firstRevisionWithKeys;
@@ -42,82 +52,66 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
   /** Held while the listener is called, so that it receives changes in order. */
   private final Object notifyLock = new Object();
 
-  // Guarded by telling.
+  // Guarded by notifyLock.
   private Properties lastNotified;
   private Consumer<Set<String>> listener;
 
   // Guarded by this.
   /** Null until the store has been read. */
-  private KeyRangeCache cache;
+  private volatile KeyRangeCache cache;
 
   /** Why the store cannot be read; null while it can. */
   private Throwable outage;
 
   private boolean closed;
 
-  /** After a restore, the same revision may have other content. Guarded by telling. */
+  /** After a restore, the same revision may have other content. Guarded by notifyLock. */
   private long restoresSeen;
 
-  /**
-   * Takes ownership of the client and the cache, and closes both.
-   *
-   * @throws IllegalArgumentException if a key contains a malformed file
-   */
-  StorePropertySource(
-      StoreConnection connection,
-      ApplicationProfiles profiles,
-      OpenSources open,
-      BalsaClient client,
-      KeyRangeCache cache) {
-    super(connection.toString(), client);
-    this.connection = connection;
-    this.prefix = connection.prefix();
-    this.firstRevision = cache.revision();
-    this.current = Properties.load(prefix, 0, new TreeMap<>(), profiles);
-    this.cache = cache;
-    open.add(this); // so that it is closed if the next line throws
-    this.current = Properties.load(prefix, firstRevision, keysOf(cache), profiles);
+  /** Starts without properties. */
+  StorePropertySource(String name, Supplier<BalsaClient> clients, Supplier<Profiles> profiles) {
+    super(name, clients.get());
+    this.clients = clients;
+    this.prefix = name.substring(SCHEME.length());
+    this.current = new Properties(0, Map.of(), Map.of(), Map.of(), profiles, new String[0]);
     this.lastNotified = current;
-    follow(cache);
-    profiles.whenKnown(this::select);
   }
 
-  /**
-   * Starts without properties, because the store cannot be read yet, and keeps trying.
-   *
-   * @param failure why it cannot be read
-   */
-  StorePropertySource(
-      StoreConnection connection,
-      ApplicationProfiles profiles,
-      OpenSources open,
-      BalsaClient client,
-      Throwable failure) {
-    super(connection.toString(), client);
-    this.connection = connection;
-    this.prefix = connection.prefix();
-    this.firstRevision = 0;
-    open.add(this);
-    this.current = Properties.load(prefix, 0, new TreeMap<>(), profiles);
-    this.lastNotified = current;
-    profiles.whenKnown(this::select);
-    rewatch(failure);
-  }
-
-  /**
-   * Selects the documents for the active profiles, before there are beans that need to follow
-   * changes.
-   */
-  private void select() {
-    KeyRangeCache from;
-    synchronized (this) {
-      from = cache;
+  /** Reads the store for the start of an application. */
+  void load(Duration timeout) throws InterruptedException, ExecutionException, TimeoutException {
+    KeyRangeCache first = KeyRangeCache.follow(source, KeyRange.prefix(prefix));
+    try {
+      // A request reports why it fails, while the cache would keep retrying.
+      long unused = source.kv().get(Get.key(prefix).countOnly()).await().count();
+      first.ready().toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      firstRevision = first.revision();
+      current = current.next(prefix, firstRevision, keysOf(first), true);
+      lastNotified = current;
+      follow(first);
+    } catch (MalformedFileException e) { // it does no harm if the import moves to another store
+      malformed = e;
+    } finally {
+      if (!read.isDone()) {
+        first.close();
+      }
     }
+  }
+
+  void requireWellFormed() {
+    if (malformed != null) {
+      close();
+      throw malformed;
+    }
+  }
+
+  /** Selects the documents for the active profiles, before any bean follows changes. */
+  void select() {
+    KeyRangeCache from = cache;
     if (from == null) {
       return;
     }
     synchronized (notifyLock) {
-      current = current.next(prefix, from.revision(), keysOf(from));
+      current = current.next(prefix, from.revision(), keysOf(from), false);
       lastNotified = current;
     }
   }
@@ -147,7 +141,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
    * Retries after a failure. For example, permissions may be revoked and granted again while the
    * application runs.
    */
-  private void rewatch(Throwable failure) {
+  void rewatch(Throwable failure) {
     boolean news;
     synchronized (this) {
       if (closed) {
@@ -202,7 +196,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
       long restores = source.restoresDetected();
       if (revision != current.revision() || restores != restoresSeen) {
         restoresSeen = restores;
-        current = current.next(prefix, revision, keysOf(from));
+        current = current.next(prefix, revision, keysOf(from), false);
         notifyListener();
       }
     }
@@ -221,7 +215,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     if (listener == null) {
       return;
     }
-    Set<String> names = lastNotified.differences(current);
+    Set<String> names = Properties.differences(lastNotified.values(), current.values());
     lastNotified = current;
     if (!names.isEmpty()) {
       listener.accept(names);
@@ -234,7 +228,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
    *
    * @param changed must not throw
    */
-  void follow(Consumer<Set<String>> changed) {
+  public void follow(Consumer<Set<String>> changed) {
     synchronized (notifyLock) {
       listener = changed;
       notifyListener();
@@ -248,25 +242,36 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     }
   }
 
-  StoreConnection connection() {
-    return connection;
+  /** Returns a new client of this store, which the caller closes. */
+  public BalsaClient connect() {
+    return clients.get();
   }
 
-  long firstRevisionWithKeys() {
-    return firstRevisionWithKeys;
+  public String prefix() {
+    return prefix;
   }
 
-  long firstRevision() {
-    return firstRevision;
+  /** Returns the revision whose keys the start has got, or that had none. */
+  public long seenRevision() {
+    return Math.max(firstRevision, firstRevisionWithKeys);
+  }
+
+  /** Whether the application has started without this store. */
+  public boolean isLate() {
+    return firstRevision == 0;
   }
 
   /** Completes when the store has been read for the first time, and the listener has been told. */
-  CompletableFuture<Void> read() {
+  public CompletableFuture<Void> read() {
     return read;
   }
 
-  Stream<String> malformedKeys() {
+  public Stream<String> malformedKeys() {
     return current.malformedKeys();
+  }
+
+  public boolean wasMalformed() {
+    return malformed != null;
   }
 
   synchronized boolean isClosed() {

@@ -1,17 +1,19 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
 /** Explains a start that failed because the store's configuration could not be read. */
+@Order(Ordered.HIGHEST_PRECEDENCE) // Spring Boot's would say that the location does not exist
 final class UnreadableStoreAnalyzer
-    extends AbstractFailureAnalyzer<ConfigDataLocationNotFoundException> implements Ordered {
+    extends AbstractFailureAnalyzer<ConfigDataLocationNotFoundException> {
 
   @Override
   protected FailureAnalysis analyze(Throwable root, ConfigDataLocationNotFoundException cause) {
-    return cause.getLocation().hasPrefix(StoreResolver.SCHEME)
+    return cause.getLocation().hasPrefix(StorePropertySource.SCHEME)
         ? new FailureAnalysis(
             cause.getMessage(),
             "Check balsa.endpoints and that the cluster is reachable, or import 'optional:"
@@ -19,10 +21,5 @@ final class UnreadableStoreAnalyzer
                 + "' to start without this configuration",
             cause)
         : null;
-  }
-
-  @Override
-  public int getOrder() {
-    return HIGHEST_PRECEDENCE; // before Spring Boot's, which says that the location does not exist
   }
 }

@@ -1,4 +1,4 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
 import java.util.HashSet;
 import java.util.Locale;
@@ -11,7 +11,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.PropertyPlaceholderHelper;
 
 /** Finds the properties whose values refer to others by placeholders such as {@code ${limit}}. */
-record PlaceholderReferences(MutablePropertySources sources) {
+public record PlaceholderReferences(MutablePropertySources sources) {
 
   private static final String START = "${";
 
@@ -19,7 +19,7 @@ record PlaceholderReferences(MutablePropertySources sources) {
       new PropertyPlaceholderHelper(START, "}", ":", '\\', true);
 
   /** Returns the given properties and all that refer to them, directly or indirectly. */
-  Set<String> withReferring(Set<String> changed) {
+  public Set<String> withReferring(Set<String> changed) {
     Set<ConfigurationPropertyName> names = new HashSet<>();
     changed.forEach(each -> names.add(name(each)));
     Set<String> all = new HashSet<>(changed);
@@ -36,13 +36,6 @@ record PlaceholderReferences(MutablePropertySources sources) {
       }
     }
     return all;
-  }
-
-  /** Whether a text refers to one of the properties, directly or indirectly. */
-  boolean refers(String text, Set<String> properties) {
-    Set<ConfigurationPropertyName> names = new HashSet<>();
-    properties.forEach(each -> names.add(name(each)));
-    return refersToAny(text, names);
   }
 
   /** Returns the property that an environment variable sets: {@code SHOP_URL} is shop.url. */
@@ -80,7 +73,7 @@ record PlaceholderReferences(MutablePropertySources sources) {
     return null;
   }
 
-  private static ConfigurationPropertyName name(String written) {
+  static ConfigurationPropertyName name(String written) {
     return ConfigurationPropertyName.adapt(written, '.');
   }
 }

@@ -1,4 +1,4 @@
-package dev.balsa.spring.config;
+package dev.balsa.spring.config.imports;
 
 import java.util.List;
 import java.util.function.Predicate;
@@ -7,17 +7,11 @@ import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
-/** An environment with the profiles and some of the property sources of another one. */
+/** An environment with the profiles and the property sources of another one. */
 final class EnvironmentCopy extends AbstractEnvironment {
 
-  EnvironmentCopy(ConfigurableEnvironment original, Predicate<PropertySource<?>> omitted) {
-    original.getPropertySources().stream()
-        .filter(
-            omitted
-                .or(ConfigurationPropertySources::isAttachedConfigurationPropertySource)
-                .negate())
-        .forEach(getPropertySources()::addLast);
-    ConfigurationPropertySources.attach(this);
+  EnvironmentCopy(ConfigurableEnvironment original) {
+    this(sourcesOf(original));
     setConversionService(original.getConversionService());
     setActiveProfiles(original.getActiveProfiles());
     setDefaultProfiles(original.getDefaultProfiles());
@@ -27,6 +21,13 @@ final class EnvironmentCopy extends AbstractEnvironment {
   EnvironmentCopy(List<PropertySource<?>> sources) {
     sources.forEach(getPropertySources()::addLast);
     ConfigurationPropertySources.attach(this);
+  }
+
+  /** Leaves out the source that Spring Boot attaches as a view of all others. */
+  static List<PropertySource<?>> sourcesOf(ConfigurableEnvironment environment) {
+    return environment.getPropertySources().stream()
+        .filter(Predicate.not(ConfigurationPropertySources::isAttachedConfigurationPropertySource))
+        .toList();
   }
 
   /** Spring Boot evaluates the properties for profiles itself, when it has read the files. */
