@@ -343,6 +343,9 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * not run them on the calling thread, and it must have more threads than there are blocked
      * callbacks. By default, the client uses threads of its own, on which 255 callbacks may block
      * at the same time, and any number may wait for requests of their own.
+     *
+     * <p>Replies complete on this executor, so its other tasks that wait for a reply or for {@link
+     * BalsaClient#close} count as blocked callbacks. The common pool has 256 spare threads.
      */
     public Builder executor(Executor callbacks) {
       executor = Optional.of(callbacks);

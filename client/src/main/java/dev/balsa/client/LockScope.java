@@ -29,6 +29,7 @@ final class LockScope<T> {
 
   Reply<T> begin() {
     acquisition.markAwaited(); // a blocked callback may wait for the reply
+    reply.followsWork();
     reply.onCancel(this::leaveQueue);
     Recovery.whenDone(reply, (result, failure) -> leaveQueue(), thrown -> leaveQueue());
     Recovery.whenDone(acquisition, this::acquired, onThrow);

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Callbacks run on the client's executor. With the default executor, they may block and wait for
  * other replies. {@link #cancel} cancels the request, but a write may still take effect.
  *
- * <p>The worker of a fork-join pool runs no other task while it is in {@link #await()}.
+ * <p>The worker of a fork-join pool runs no other task while it is in {@link #await()}, except for
+ * the reply of {@link Locks#withLockAsync}, whose work may be such a task.
  *
  * @param <T> the type of the result
  */
@@ -45,6 +46,9 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   /** Whether this is a stage that was chained to another reply. */
   private boolean chained;
+
+  /** Whether this completes only after work of the application. */
+  private boolean followsWork;
 
   /** Null unless this is the reply to a write. */
   private volatile PendingWrites pendingIn;
@@ -83,6 +87,11 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   /** Declares that the request changes nothing, so that its outcome is never unknown. */
   void readsOnly() {
     readsOnly = true;
+  }
+
+  /** Declares that this reply waits for work that the application may have given to any pool. */
+  void followsWork() {
+    followsWork = true;
   }
 
   /** Completes this reply like another one; the failure is null if that succeeded. */
@@ -147,7 +156,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   /** An application's stage may depend on a task that only the waiting worker is free to run. */
   private boolean waitsAsPlainFuture() {
-    return chained && ForkJoinTask.inForkJoinPool();
+    return (chained || followsWork) && ForkJoinTask.inForkJoinPool();
   }
 
   @Override
@@ -235,7 +244,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
    */
   public T await() {
     try {
-      return waitForResult();
+      return followsWork ? get() : waitForResult();
     } catch (InterruptedException e) {
       return interrupted(e);
     } catch (ExecutionException e) {
@@ -258,6 +267,9 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   public T await(Duration timeout) {
     try {
       long nanos = TimeUnit.NANOSECONDS.convert(timeout);
+      if (followsWork) {
+        return get(nanos, TimeUnit.NANOSECONDS);
+      }
       awaited = true;
       Waits.beforeGet(this, nanos);
       return super.get(nanos, TimeUnit.NANOSECONDS);

@@ -2,7 +2,6 @@ package dev.balsa.client.env;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -93,14 +92,14 @@ public final class Waits {
 
   /**
    * Precedes a {@code get} that is meant to slow its caller down. So a pool does not replace the
-   * worker, unless it also runs the client's callbacks, on which the wait may depend.
+   * worker, unless it may also run the client's callbacks, on which the wait can depend.
    *
-   * @param callbacks null for the client's own executor
+   * @param customExecutor whether the application has set the executor, which may wrap any pool
    */
-  public static void beforeBackpressure(CompletableFuture<?> future, Executor callbacks)
+  public static void beforeBackpressure(CompletableFuture<?> future, boolean customExecutor)
       throws InterruptedException {
     if (ForkJoinTask.inForkJoinPool()) {
-      WorkerWait.await(future, WorkerWait.FOREVER, ForkJoinTask.getPool().equals(callbacks));
+      WorkerWait.await(future, WorkerWait.FOREVER, customExecutor);
     } else {
       beforeGet(future);
     }

@@ -175,7 +175,7 @@ public final class Dispatcher implements WaitingWork {
         return;
       }
       try {
-        Waits.beforeBackpressure(space, settings.executor().orElse(null));
+        Waits.beforeBackpressure(space, settings.executor().isPresent());
         space.get();
       } catch (InterruptedException e) {
         // The request is queued all the same; waiting for its reply reports the interrupt.
