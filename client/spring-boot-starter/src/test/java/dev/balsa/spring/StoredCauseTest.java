@@ -1,6 +1,7 @@
 package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,21 +10,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Eventually;
+import dev.balsa.programs.Ports;
 import dev.balsa.spring.config.StoreConfigAutoConfiguration;
 import dev.balsa.spring.embedded.EmbeddedAutoConfiguration;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationRunner;
@@ -33,6 +40,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -125,6 +134,22 @@ public class StoredCauseTest {
     }
   }
 
+  record Size(@Value("${size}") String text) {}
+
+  @Import(Size.class)
+  static class ThroughProvider {
+    @Bean
+    String workers(ObjectProvider<Size> size) {
+      return pool(Integer.parseInt(size.getObject().text()));
+    }
+  }
+
+  @ConfigurationProperties("quota")
+  record Quota(Map<TimeUnit, Integer> per) {}
+
+  @EnableConfigurationProperties(Quota.class)
+  static class KeyOfMap {}
+
   static class Deleted {
     @Bean
     String workers(Environment environment) {
@@ -177,12 +202,12 @@ public class StoredCauseTest {
 
   @BeforeEach
   void store() {
+    store("threads=0\nlocal=1\nlogging.level.shop=off\nsize=large\nquota.per.weeks=2");
+  }
+
+  private void store(String properties) {
     try (EmbeddedBalsa earlier = EmbeddedBalsa.builder().directory(directory).start()) {
-      earlier
-          .client()
-          .kv()
-          .put("config/app.properties", "threads=0\nlocal=1\nlogging.level.shop=off")
-          .await();
+      earlier.client().kv().put("config/app.properties", properties).await();
     }
   }
 
@@ -226,6 +251,8 @@ public class StoredCauseTest {
         ThroughCondition.class,
         InListener.class,
         InLambda.class,
+        ThroughProvider.class,
+        KeyOfMap.class,
         Deleted.class
       })
   void theMemberWaitsHoweverTheValueArrives(Class<?> configuration) throws Exception {
@@ -264,6 +291,35 @@ public class StoredCauseTest {
     assertTrue(
         waits(
             application(UnrelatedBean.class).properties("spring.profiles.active=pool${threads}")));
+  }
+
+  /** The remote import may have the settings that protect the member's ports. */
+  @ParameterizedTest
+  @Tag("extended")
+  @CsvSource({
+    "spring.profiles.active=live, missing, false",
+    "malformed=\\u12, missing, false",
+    "malformed=\\u12, present, true",
+    "spring.profiles.active=not valid!, present, true"
+  })
+  void theOutageOfARemoteImportOpensNoPort(
+      String stored, String file, boolean waits, @TempDir Path files) throws Exception {
+    store(stored);
+    Files.writeString(files.resolve("present.properties"), "limit=7");
+    try (RemoteFiles remote = new RemoteFiles(files)) {
+      String imports =
+          "spring.config.import=" + remote.url("present") + ",balsa:other/,balsa:config/";
+      String later =
+          "spring.config.activate.on-profile=!test\nspring.config.import=" + remote.url(file);
+      Path local =
+          Files.writeString(files.resolve("local.properties"), imports + "\n#---\n" + later);
+      var application =
+          application(Settings.class)
+              .properties(
+                  "spring.config.import=" + local.toUri(),
+                  "balsa.embedded.flags.listen-client-urls=" + Ports.url(Ports.free()));
+      assertEquals(waits, waits(application));
+    }
   }
 
   @Test

@@ -56,7 +56,6 @@ final class ReadRecorder implements InstantiationAwareBeanPostProcessor {
   }
 
   private void record(String property, Object value) {
-
     inCreation.removeIf(bean -> !beans.isActuallyInCreation(bean));
     String other = beans == null && open.isLoaded() ? PREPARATION : NO_BEAN;
     for (String bean : inCreation.isEmpty() ? Set.of(other) : inCreation) {

@@ -1,11 +1,15 @@
 package dev.balsa.spring.config.failure;
 
 import dev.balsa.spring.config.imports.StorePropertySource;
+import java.text.ParseException;
+import java.time.DateTimeException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.factory.BeanCreationException;
@@ -14,6 +18,7 @@ import org.springframework.beans.factory.UnsatisfiedDependencyException;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.convert.ConversionFailedException;
 import org.springframework.util.PlaceholderResolutionException;
 
@@ -29,6 +34,9 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
           "org.springframework.boot.autoconfigure.web.ServerProperties",
           "org.springframework.boot.web.server.autoconfigure.ServerProperties");
 
+  private static final List<Class<? extends Throwable>> PARSER_ERRORS =
+      List.of(IllegalArgumentException.class, DateTimeException.class, ParseException.class);
+
   <T> Stream<T> causes(Class<T> type) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .limit(MAX_CAUSES)
@@ -37,11 +45,11 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
   }
 
   boolean isPossible() {
-
     // A store at revision 1 has never been written, as in a test, and has nothing to lose.
     boolean written = sources.stream().anyMatch(source -> source.seenRevision() != 1);
     return !suspects().isEmpty()
-        || sources.stream().anyMatch(StorePropertySource::wasMalformed)
+        || (!reads.open.lackSettings()
+            && sources.stream().anyMatch(StorePropertySource::wasMalformed))
         || (written && causes(Throwable.class).anyMatch(StoredCause::mayLackProperty));
   }
 
@@ -56,8 +64,37 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
             .anyMatch(frame -> frame.getMethodName().equals("getRequiredProperty"));
   }
 
-  /** Returns the stored properties that the failed code has read. */
+  /** Returns the stored properties that the failed code has read, or that its error quotes. */
   Set<String> suspects() {
+    if (reads.open.lackSettings()) {
+      // The missing settings may protect the member's ports. An outage must not open them.
+      return quotedBy(causes(Throwable.class));
+    }
+    // Spring records no dependency on a bean that is looked up, but a parser shows its input.
+    Set<String> suspects = quotedBy(PARSER_ERRORS.stream().flatMap(this::causes));
+    suspects.addAll(readByFailedCode());
+    return suspects;
+  }
+
+  private Set<String> quotedBy(Stream<Throwable> errors) {
+    String text = errors.map(Throwable::getMessage).toList().toString().replace('"', '\'');
+    return sources.stream()
+        .flatMap(source -> source.values().entrySet().stream())
+        .filter(
+            stored -> text.contains("'" + stored.getValue() + "'") || isBadMapKey(stored.getKey()))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Spring Boot converts the key of a map before it reads the value. */
+  private boolean isBadMapKey(String property) {
+    var name = ConfigurationPropertyName.adapt(property, '.');
+    return causes(BindException.class).anyMatch(bind -> bind.getName().isAncestorOf(name))
+        && causes(ConversionFailedException.class)
+            .anyMatch(key -> property.contains("" + key.getValue()));
+  }
+
+  private Set<String> readByFailedCode() {
     Map<String, Object> inputs = reads.inputsOf(failedBeans());
     if (causes(BindException.class).count() == 0) { // Spring Boot has accepted the log levels
       inputs.keySet().removeIf(name -> name.startsWith("logging.level."));

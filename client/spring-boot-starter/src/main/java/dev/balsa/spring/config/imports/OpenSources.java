@@ -40,6 +40,11 @@ public final class OpenSources {
     return loadingEnded;
   }
 
+  /** Whether remote imports, which may have further settings, have not been loaded yet. */
+  public boolean lackSettings() {
+    return imports.stream().allMatch(StoreImport::isProvisional);
+  }
+
   /** Reports the name and value of each stored property that is read, on the reading thread. */
   public void observeReads(BiConsumer<String, Object> next) {
     observer = next;

@@ -280,6 +280,10 @@ final class StoreImport extends EnumerablePropertySource<Object> implements Orig
     return Optional.ofNullable(store);
   }
 
+  boolean isProvisional() {
+    return provisional;
+  }
+
   boolean isPostponed() {
     return postponed;
   }

@@ -278,7 +278,7 @@ public final class StorePropertySource extends EnumerablePropertySource<BalsaCli
     return closed;
   }
 
-  Map<String, Object> values() {
+  public Map<String, Object> values() {
     return current.values();
   }
 
