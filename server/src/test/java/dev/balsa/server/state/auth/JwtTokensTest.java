@@ -294,7 +294,8 @@ class JwtTokensTest {
 
   @Test
   void unusedSimpleTokensExpire() {
-    TokenProvider tokens = AuthConfig.TokenKind.simple(1_000_000_000L).create(clock, new Random(3));
+    TokenProvider tokens =
+        AuthConfig.TokenKind.simple(1_000_000_000L, 256L << 20).create(clock, new Random(3));
     String prefix = tokens.newPrefix();
     assertTrue(prefix.matches("[a-zA-Z]{16}"), prefix);
     assertNotEquals(prefix, tokens.newPrefix());
@@ -313,7 +314,7 @@ class JwtTokensTest {
 
   @Test
   void revokesSimpleTokensOfOneUserOrAll() {
-    SimpleTokens tokens = new SimpleTokens(clock, new Random(3), 1_000_000_000L);
+    SimpleTokens tokens = new SimpleTokens(clock, new Random(3), 1_000_000_000L, 256L << 20);
     tokens.assign("alice", "a.1");
     tokens.assign("alice", "b.2");
     tokens.assign("bob", "c.3");
