@@ -10,7 +10,6 @@ import dev.balsa.server.storage.store.StoreLocation;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.prometheus.client.Gauge;
 import java.io.IOException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.zip.CRC32C;
@@ -33,7 +32,6 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   private final ServerCall<PeerMethods.SnapshotPart, Pong> call;
   private final PeerHost host;
   private final NetworkMetrics metrics;
-  private final Gauge.Child inflights;
   private final Environment environment;
   private final SerialBackgroundWork background;
   private final Runnable onDone;
@@ -74,7 +72,6 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
     this.from = Long.toHexString(caller.from());
     this.host = host;
     this.metrics = metrics;
-    this.inflights = metrics.snapshotReceiveInflights.labels(from);
     this.environment = environment;
     this.onDone = onDone;
     this.background = new SerialBackgroundWork(environment, this::work, this::failed);
@@ -84,7 +81,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   }
 
   void start() {
-    inflights.inc();
+    metrics.snapshotReceiveInflights.labels(from).inc();
     synchronized (call) {
       call.sendHeaders(new Metadata());
     }
@@ -232,7 +229,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
 
   private void end(Status status) {
     parts.clear();
-    inflights.dec();
+    metrics.snapshotReceiveInflights.labels(from).dec();
     synchronized (call) {
       callClosed = true;
       call.close(status, new Metadata());

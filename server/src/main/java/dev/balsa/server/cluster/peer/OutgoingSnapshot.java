@@ -12,7 +12,6 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.prometheus.client.Gauge;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,7 +35,6 @@ final class OutgoingSnapshot {
   private final StoreLocation.Outgoing snapshot;
   private final PeerHost host;
   private final NetworkMetrics metrics;
-  private final Gauge.Child inflights;
   private final Environment environment;
   private final ManagedChannel channel;
   private final ClientCall<PeerMethods.SnapshotPart, Pong> call;
@@ -86,7 +84,6 @@ final class OutgoingSnapshot {
     this.channel = channel;
     this.onDone = onDone;
     this.to = Long.toHexString(message.to());
-    this.inflights = metrics.snapshotSendInflights.labels(to);
     this.call = channel.newCall(PeerMethods.SNAPSHOT, CallOptions.DEFAULT);
     this.background = new SerialBackgroundWork(environment, this::work, this::failed);
     this.startNanos = environment.clock().nanoTime();
@@ -103,7 +100,7 @@ final class OutgoingSnapshot {
         snapshot.mark().index(),
         "bytes",
         snapshot.sizeBytes());
-    inflights.inc();
+    metrics.snapshotSendInflights.labels(to).inc();
     call.start(new Events(), handshake.toMetadata());
     call.request(Integer.MAX_VALUE);
     started = true;
@@ -200,7 +197,7 @@ final class OutgoingSnapshot {
     channel.shutdownNow();
     snapshot.close();
     clearProgress();
-    inflights.dec();
+    metrics.snapshotSendInflights.labels(to).dec();
     if (status.isOk()) {
       metrics.snapshotSendSuccess.labels(to).inc();
       metrics.snapshotSendSeconds.labels(to).observe(nanos / (double) TimeUnit.SECONDS.toNanos(1));

@@ -354,8 +354,6 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
       }
     }
     forgetLearned(next);
-    // All of them, because a transfer that ends after the removal creates its series again.
-    host.cluster().removed().forEach(id -> metrics.forgetPeer(host.memberId(), id));
   }
 
   private void countKnown(long memberId, boolean known) {

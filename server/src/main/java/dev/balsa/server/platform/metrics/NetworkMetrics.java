@@ -4,7 +4,6 @@ import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
 import io.prometheus.client.Histogram;
-import java.util.List;
 
 /**
  * {@code etcd_network_*}: bytes to and from clients and peers. Peer labels hold member ids in
@@ -102,27 +101,5 @@ public final class NetworkMetrics extends Series {
 
   NetworkMetrics(CollectorRegistry registry) {
     super(registry);
-  }
-
-  /** Drops the series of a removed member, which would add up as observers come and go. */
-  public void forgetPeer(long localId, long remoteId) {
-    String remote = Long.toHexString(remoteId);
-    List.of(activePeers, knownPeers, disconnectedPeers)
-        .forEach(family -> family.remove(Long.toHexString(localId), remote));
-    List.of(
-            peerReceivedBytes,
-            peerSentBytes,
-            peerReceivedFailures,
-            peerSentFailures,
-            peerRoundTripSeconds,
-            snapshotSendSuccess,
-            snapshotSendFailures,
-            snapshotSendInflights,
-            snapshotSendSeconds,
-            snapshotReceiveSuccess,
-            snapshotReceiveFailures,
-            snapshotReceiveInflights,
-            snapshotReceiveSeconds)
-        .forEach(family -> family.remove(remote));
   }
 }

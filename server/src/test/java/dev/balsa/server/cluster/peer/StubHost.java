@@ -33,7 +33,6 @@ public class StubHost implements PeerHost {
   public final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
   public final BlockingQueue<Message> undelivered = new LinkedBlockingQueue<>();
   public volatile List<MemberInfo> members = List.of();
-  public volatile List<Long> removedIds = List.of();
   public volatile boolean removed;
 
   /** A member of the given cluster. */
@@ -84,7 +83,7 @@ public class StubHost implements PeerHost {
 
   @Override
   public ClusterSnapshot cluster() {
-    return new ClusterSnapshot(members, removedIds, List.of(), null);
+    return new ClusterSnapshot(members, List.of(), List.of(), null);
   }
 
   @Override
