@@ -1,7 +1,5 @@
 package dev.balsa.tools.bench.compare;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import com.google.protobuf.ByteString;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.AuthenticateRequest;
