@@ -7,10 +7,15 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine;
 
 /** Runs and describes balsactl for tests of all tools. */
 public final class BalsaCtlRun {
+
+  /** Limits that a busy machine does not reach, unlike the defaults. A flag replaces them. */
+  static final Map<String, String> TIMEOUTS =
+      Map.of("ETCDCTL_DIAL_TIMEOUT", "45s", "ETCDCTL_COMMAND_TIMEOUT", "45s");
 
   private BalsaCtlRun() {}
 
@@ -34,6 +39,6 @@ public final class BalsaCtlRun {
   }
 
   private static Terminal terminal(InputStream in, OutputStream out, OutputStream err) {
-    return new Terminal(in, out, err, Ctl.TIMEOUTS, false, null);
+    return new Terminal(in, out, err, TIMEOUTS, false, null);
   }
 }

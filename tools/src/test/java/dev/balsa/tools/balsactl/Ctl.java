@@ -18,10 +18,6 @@ import java.util.concurrent.TimeUnit;
 /** Runs balsactl in this JVM, or etcdctl, against a server. */
 record Ctl(String endpoint, Clock clock) {
 
-  /** Limits that a busy machine does not reach, unlike the defaults. A flag replaces them. */
-  static final Map<String, String> TIMEOUTS =
-      Map.of("ETCDCTL_DIAL_TIMEOUT", "45s", "ETCDCTL_COMMAND_TIMEOUT", "45s");
-
   Ctl(String endpoint) {
     this(endpoint, Clock.system(ZoneId.systemDefault()));
   }
@@ -38,7 +34,7 @@ record Ctl(String endpoint, Clock clock) {
   Running start(Map<String, String> environment, String input, String... arguments) {
     List<String> words = new ArrayList<>(List.of("--endpoints=" + endpoint));
     words.addAll(List.of(arguments));
-    Map<String, String> variables = new HashMap<>(TIMEOUTS);
+    Map<String, String> variables = new HashMap<>(BalsaCtlRun.TIMEOUTS);
     variables.putAll(environment);
     return startExactly(variables, input, words);
   }
