@@ -193,7 +193,7 @@ class ChangingCertificatesTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the change time of a file")
   void aFileThatIsOverwrittenWithItsOldSizeAndTimeIsReloaded() throws Exception {
     Path file = Files.writeString(directory.resolve("file"), "old");
     Files.setLastModifiedTime(file, FileTime.fromMillis(0));

@@ -37,26 +37,26 @@ final class ReconnectLoad implements AutoCloseable {
   private final List<ReconnectingClient> clients = new ArrayList<>();
   private final ReconnectingClient.Plan plan;
   private final BalsaClient root;
-  private final Duration patience;
+  private final Duration maxWait;
   private Future<?> lastPut = CompletableFuture.completedFuture(null);
   private Future<?> writer = lastPut;
 
   /**
-   * @param patience the longest wait for the clients
+   * @param maxWait the longest wait for the clients
    */
-  ReconnectLoad(List<String> endpoints, Path certificate, Duration patience) throws IOException {
+  ReconnectLoad(List<String> endpoints, Path certificate, Duration maxWait) throws IOException {
     SslContext tls = GrpcSslContexts.forClient().trustManager(certificate.toFile()).build();
     if (tls.sessionContext() instanceof OpenSslSessionContext sessions) {
       sessions.setSessionCacheEnabled(false); // separate programs share no TLS sessions
     }
     this.plan = new ReconnectingClient.Plan(endpoints, tls, thread);
-    this.patience = patience;
+    this.maxWait = maxWait;
     this.root =
         BalsaClient.builder()
             .endpoints(endpoints.stream().map("https://"::concat).toArray(String[]::new))
             .tls(Tls.trusting(certificate))
             .user(ROOT, PASSWORD)
-            .requestTimeout(patience)
+            .requestTimeout(maxWait)
             .build();
   }
 
@@ -119,7 +119,7 @@ final class ReconnectLoad implements AutoCloseable {
   }
 
   private long awaitZero(ToLongFunction<ReconnectingClient> missing) throws InterruptedException {
-    long end = System.nanoTime() + patience.toNanos();
+    long end = System.nanoTime() + maxWait.toNanos();
     long left = sum(missing);
     while (left > 0 && System.nanoTime() - end < 0) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
