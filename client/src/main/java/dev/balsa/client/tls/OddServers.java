@@ -1,5 +1,10 @@
 package dev.balsa.client.tls;
 
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +22,14 @@ public final class OddServers {
    * The library of the last connection to a server.
    *
    * @param pending that connection, until the server has presented its certificate; then null
+   * @param silent whether the server is known to have sent nothing on that connection
    */
-  private record Attempt(TlsLibrary library, SSLEngine pending) {
+  private record Attempt(TlsLibrary library, SSLEngine pending, boolean silent) {
 
     /** Whether the handshake was aborted. If the server does not listen, it does not even start. */
     private boolean wasAborted() {
       return pending != null
+          && !silent
           && pending.isOutboundDone()
           && (library == TlsLibrary.JDK
               ? pending.isInboundDone()
@@ -44,7 +51,7 @@ public final class OddServers {
   }
 
   void recordAttempt(String host, int port, TlsLibrary library, SSLEngine with) {
-    last.put(nameOf(host, port), new Attempt(library, with));
+    last.put(nameOf(host, port), new Attempt(library, with, false));
   }
 
   /** Records the chain that a server presented. */
@@ -52,10 +59,49 @@ public final class OddServers {
     String name = nameOf(with.getPeerHost(), with.getPeerPort());
     List<TlsLibrary> capable = TlsLibrary.accepting(chain);
     if (capable.size() == 1) {
-      last.put(name, new Attempt(capable.get(0), null));
+      last.put(name, new Attempt(capable.get(0), null, false));
     } else {
       last.remove(name);
     }
+  }
+
+  /**
+   * Makes a handshake on a new socket count only if the server answers it. A server that is
+   * starting or overloaded would otherwise get the JDK's TLS, which costs several times as much.
+   */
+  public Channel observe(Channel socket) {
+    socket.pipeline().addFirst(new FirstAnswerHandler());
+    return socket;
+  }
+
+  private final class FirstAnswerHandler extends ChannelDuplexHandler {
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+      SslHandler tls = ctx.pipeline().get(SslHandler.class); // null while talking to a proxy
+      if (tls != null) {
+        recordSilence(tls.engine(), true);
+      }
+      var unused = ctx.write(message, promise);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+      SslHandler tls = ctx.pipeline().get(SslHandler.class);
+      if (tls != null) {
+        recordSilence(tls.engine(), false);
+        ctx.pipeline().remove(this);
+      }
+      ctx.fireChannelRead(message);
+    }
+  }
+
+  private void recordSilence(SSLEngine with, boolean silent) {
+    last.computeIfPresent(
+        nameOf(with.getPeerHost(), with.getPeerPort()),
+        (name, attempt) ->
+            with.equals(attempt.pending())
+                ? new Attempt(attempt.library(), with, silent)
+                : attempt);
   }
 
   private static String nameOf(String host, int port) {

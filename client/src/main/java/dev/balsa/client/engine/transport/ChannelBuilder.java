@@ -15,6 +15,8 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
@@ -116,9 +118,11 @@ public final class ChannelBuilder implements AutoCloseable {
       Address address, ChannelCredentials credentials, int firstAddress) {
     if (!address.isSocket()) {
       String target = new HostPort(address.host(), address.port()).target();
+      ChannelFactory<Channel> socket =
+          address.secure() ? () -> oddServers.observe(sockets.create()) : sockets::create;
       return names
           .startingAt(firstAddress)
-          .into(eventLoops().into(NettyChannelBuilder.forTarget(target, credentials), sockets));
+          .into(eventLoops().into(NettyChannelBuilder.forTarget(target, credentials), socket));
     }
     if (!Epoll.isAvailable()) {
       throw new UnsupportedOperationException(

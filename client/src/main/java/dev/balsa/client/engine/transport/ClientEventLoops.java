@@ -1,6 +1,8 @@
 package dev.balsa.client.engine.transport;
 
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
@@ -49,8 +51,8 @@ final class ClientEventLoops implements AutoCloseable {
   }
 
   /** Makes a TCP channel use these event loops. */
-  NettyChannelBuilder into(NettyChannelBuilder channel, ClientSockets sockets) {
-    return configureDomainSocket(channel).channelFactory(sockets::create);
+  NettyChannelBuilder into(NettyChannelBuilder channel, ChannelFactory<Channel> sockets) {
+    return configureDomainSocket(channel).channelFactory(sockets);
   }
 
   /** Makes a channel to a Unix domain socket use these event loops. */

@@ -10,6 +10,7 @@ import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NettyEventLoops;
 import dev.balsa.server.platform.env.PortSockets;
 import dev.balsa.server.platform.env.SocketFiles;
+import dev.balsa.server.platform.tls.TlsClient;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -65,7 +66,7 @@ public final class PeerEventLoops implements AutoCloseable {
   private final PeerTls tls;
 
   /** Created for the first call to an https address. */
-  private SslContext outgoing;
+  private TlsClient outgoing;
 
   /** Starts no thread yet. */
   public PeerEventLoops(PeerTls tls) {
@@ -84,11 +85,11 @@ public final class PeerEventLoops implements AutoCloseable {
     }
   }
 
-  /** The TLS context for calls to https addresses. */
-  synchronized SslContext outgoing() {
+  /** The TLS for calls to https addresses. */
+  private synchronized TlsClient outgoing() {
     if (outgoing == null) {
       try {
-        outgoing = tls.clientOrPlain().context();
+        outgoing = tls.clientOrPlain();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -137,22 +138,26 @@ public final class PeerEventLoops implements AutoCloseable {
     boolean file = SocketFiles.isSocketUrl(url);
     SocketAddress socketAddress = file ? SocketFiles.of(url) : INTERNET;
     NettyChannelBuilder builder = file ? toFile(url, socketAddress) : toHost(url);
+    ChannelFactory<Channel> plain = calling(socketAddress);
     builder
         .eventLoopGroup(threads)
-        .channelFactory(calling(socketAddress))
         .directExecutor()
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
         .proxyDetector(address -> null)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (url.getScheme().equals("http") || url.getScheme().equals("unix")) {
-      return builder.usePlaintext().build();
+      return builder.channelFactory(plain).usePlaintext().build();
     }
     String name = serverName.isEmpty() ? tls.serverName() : serverName;
     if (!name.isEmpty()) {
       builder.overrideAuthority(name);
     }
-    return builder.sslContext(outgoing()).build();
+    TlsClient secure = outgoing();
+    return builder
+        .channelFactory(() -> secure.observe(plain.newChannel()))
+        .sslContext(secure.context())
+        .build();
   }
 
   /** Creates a channel to an address inside this JVM; it connects on first use. */

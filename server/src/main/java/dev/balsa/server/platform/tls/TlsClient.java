@@ -9,6 +9,7 @@ import dev.balsa.client.tls.OddServers;
 import dev.balsa.client.tls.OutgoingTrust;
 import dev.balsa.client.tls.OwnKeys;
 import dev.balsa.client.tls.TlsLibrary;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 public final class TlsClient {
 
+  private final OddServers ofGrpc = new OddServers();
   private final SslContext context;
   private final SslContext http1;
   private final Supplier<KeyPairFiles> keys;
@@ -39,7 +41,6 @@ public final class TlsClient {
       Function<OddServers, ContextRecipe> recipe, TlsLibrary library, Supplier<KeyPairFiles> keys)
       throws IOException {
     this.keys = keys;
-    OddServers ofGrpc = new OddServers();
     OddServers ofHttp1 = new OddServers();
     this.context = new CallingContext(recipe.apply(ofGrpc), library, ofGrpc);
     this.http1 =
@@ -160,5 +161,10 @@ public final class TlsClient {
   /** The context for gRPC channels. */
   public SslContext context() {
     return context;
+  }
+
+  /** Prepares a new socket for {@link #context}; see {@link OddServers#observe}. */
+  public Channel observe(Channel socket) {
+    return ofGrpc.observe(socket);
   }
 }
