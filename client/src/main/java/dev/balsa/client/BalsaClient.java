@@ -350,7 +350,9 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * <p>Replies complete on this executor, so its other tasks that wait for a reply count as
      * blocked callbacks. So does {@link BalsaClient#close} while a write of several requests is
      * pending, such as a put with a TTL. If you pass the common pool itself, the client's own
-     * threads stand in when it has no spare thread left.
+     * threads stand in when it has no spare thread left. With a wrapper around it, a task that then
+     * begins to wait gets the pool's {@link java.util.concurrent.RejectedExecutionException}, as
+     * with any future.
      */
     public Builder executor(Executor callbacks) {
       executor = Optional.of(callbacks);

@@ -50,6 +50,7 @@ public final class Barrier {
   /** Waits until the barrier is open. */
   public Reply<@Nullable Void> pass() {
     Reply<Void> open = new Reply<>();
+    open.completesIn(engine);
     open.cancelHasNoEffect();
     open.onCancel(() -> {}); // so that a wait that times out cancels it
     check(open, open::completeExceptionally);

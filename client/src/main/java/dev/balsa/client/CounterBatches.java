@@ -74,6 +74,7 @@ final class CounterBatches {
   Reply<Long> add(Bytes prefix, long delta, long ttlSeconds) {
     Reply<Long> reply = new Reply<>();
     reply.onCancel(() -> {}); // so that it is cancelled, and not sent, if its caller stops waiting
+    reply.completesIn(calls.context());
     reply.direct(calls.immediateReplies());
     Addition addition =
         new Addition(

@@ -70,6 +70,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   }
 
   Reply<T> begin() {
+    chain.reply().completesIn(calls.context());
     calls.pendingWrites().add(chain.reply());
     calls.reserve(room);
     return chain.reply();

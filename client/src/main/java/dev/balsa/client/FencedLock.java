@@ -2,11 +2,10 @@ package dev.balsa.client;
 
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
-import dev.balsa.client.env.Waits;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -145,25 +144,19 @@ public final class FencedLock implements Lock {
       if (interruptible) {
         awaitInterruptibly(attempt.acquired());
       } else {
-        awaitUninterruptibly(attempt.acquired());
+        attempt.acquired().awaitUninterruptibly();
       }
       HeldLock lock = attempt.acquired().await();
       if (lock == null) {
-        awaitUninterruptibly(attempt.left()); // so that the next attempt does not find its key
+        attempt.left().awaitUninterruptibly(); // so that the next attempt does not find its key
       } else {
         holds.put(owner(), new Hold(lock));
       }
       return lock != null;
-    } catch (InterruptedException | Error e) {
+    } catch (InterruptedException | RejectedExecutionException | Error e) {
       Recovery.run(ABANDON, attempt);
       throw e;
     }
-  }
-
-  private static void awaitUninterruptibly(CompletableFuture<?> reply) {
-    CompletableFuture<?> ended = reply.exceptionally(reportedByTheCaller -> null);
-    Waits.beforeJoin(ended);
-    ended.join();
   }
 
   private static void awaitInterruptibly(Reply<?> reply) throws InterruptedException {
@@ -196,13 +189,14 @@ public final class FencedLock implements Lock {
       if (!held) {
         throw lossOf(hold);
       }
-      awaitUninterruptibly(
+      var unused =
           released.exceptionally(
               failure -> {
                 System.getLogger(FencedLock.class.getName())
                     .log(System.Logger.Level.DEBUG, "failed to release lock; will retry", failure);
                 return null;
-              }));
+              });
+      released.awaitUninterruptibly();
     }
   }
 

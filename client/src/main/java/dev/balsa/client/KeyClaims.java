@@ -63,6 +63,7 @@ final class KeyClaims {
   }
 
   private void ifAbsent(ReplyChain<Boolean> chain, Bytes key, Runnable next) {
+    chain.reply().completesIn(calls.context());
     calls.pendingWrites().add(chain.reply());
     chain.step(
         () -> kv.get(Get.key(key).keysOnly()),

@@ -193,6 +193,7 @@ public final class Lease implements AutoCloseable {
       again = new LinkedHashMap<>(put);
     }
     Reply<Lease> regranted = new Reply<>();
+    regranted.completesIn(renewer.engine);
     Reply<Lease> granting = leases.grant(ttl());
     regranted.onCancel(() -> granting.cancel(true));
     Recovery.whenDone(
@@ -236,6 +237,7 @@ public final class Lease implements AutoCloseable {
   public Reply<@Nullable Void> revoke() {
     detach();
     Reply<Void> revoked = new Reply<>();
+    revoked.completesIn(renewer.engine);
     Recovery.whenDone(
         leases.revoke(id),
         (header, failure) -> {

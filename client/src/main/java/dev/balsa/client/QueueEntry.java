@@ -286,6 +286,7 @@ final class QueueEntry {
    */
   Reply<Void> remove() {
     Reply<Void> attempt = new Reply<>();
+    attempt.completesIn(queues.engine);
     Reply<Void> over = new Reply<>();
     Consumer<Throwable> finish =
         failure -> {

@@ -121,6 +121,7 @@ final class QueueTicket implements QueueWatches.Monitored {
    */
   <T> Reply<T> acquire(WaitLimit limit, Function<QueueTicket, T> result) {
     Reply<T> acquired = new Reply<>();
+    acquired.completesIn(engine);
     acquired.cancelHasNoEffect();
     acquired.onCancel(this::leaveQuietly);
     Consumer<Throwable> giveUp =

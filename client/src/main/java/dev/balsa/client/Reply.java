@@ -1,6 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.settings.DurationText;
+import dev.balsa.client.engine.threads.Callbacks;
 import dev.balsa.client.env.Recovery;
 import dev.balsa.client.env.Waits;
 import java.time.Duration;
@@ -10,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -49,6 +52,9 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   /** Whether this completes only after work of the application. */
   private boolean followsWork;
+
+  /** Whether the callback that completes this may need a thread of the waiting caller's pool. */
+  private boolean mayNeedPool = true;
 
   /** Null unless this is the reply to a write. */
   private volatile PendingWrites pendingIn;
@@ -92,6 +98,11 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   /** Declares that this reply waits for work that the application may have given to any pool. */
   void followsWork() {
     followsWork = true;
+  }
+
+  /** Declares whose executor completes this reply, so that a full pool need not reject a wait. */
+  void completesIn(ClientContext context) {
+    mayNeedPool = Callbacks.mayShareCallersPool(context.settings());
   }
 
   /** Completes this reply like another one; the failure is null if that succeeded. */
@@ -180,7 +191,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
         awaitHandOver();
       }
     }
-    Waits.beforeGet(this);
+    Waits.beforeGet(this, mayNeedPool);
     return super.get();
   }
 
@@ -189,7 +200,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     waiter = completion;
     var unused = handle((result, failure) -> completion.complete(() -> {}));
     try {
-      Waits.beforeGet(completion);
+      Waits.beforeGet(completion, false);
       completion.get();
     } finally {
       completion.complete(() -> {}); // after an interrupt; a task that came just then still runs
@@ -202,7 +213,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
       throws InterruptedException, ExecutionException, TimeoutException {
     awaited = true;
     if (!waitsAsPlainFuture()) {
-      Waits.beforeGet(this, unit.toNanos(timeout));
+      Waits.beforeGet(this, unit.toNanos(timeout), mayNeedPool);
     }
     return super.get(timeout, unit);
   }
@@ -211,9 +222,16 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   public T join() {
     awaited = true;
     if (!waitsAsPlainFuture()) {
-      Waits.beforeJoin(this);
+      Waits.beforeJoin(this, mayNeedPool);
     }
     return super.join();
+  }
+
+  /** Waits for any outcome. An interrupt stays set. */
+  void awaitUninterruptibly() {
+    CompletableFuture<?> ended = exceptionally(reportedByTheCaller -> null);
+    Waits.beforeJoin(ended, mayNeedPool);
+    ended.join();
   }
 
   /**
@@ -234,6 +252,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   public <U extends @Nullable Object> Reply<U> newIncompleteFuture() {
     Reply<U> stage = new Reply<>();
     stage.chained = true;
+    stage.mayNeedPool = mayNeedPool;
     return stage;
   }
 
@@ -250,6 +269,8 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
       return interrupted(e);
     } catch (ExecutionException e) {
       throw unwrapped(e.getCause());
+    } catch (RejectedExecutionException e) {
+      return rejected(e);
     } catch (Error e) {
       return aborted(e);
     }
@@ -272,7 +293,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
         return get(nanos, TimeUnit.NANOSECONDS);
       }
       awaited = true;
-      Waits.beforeGet(this, nanos);
+      Waits.beforeGet(this, nanos, mayNeedPool);
       return super.get(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       return interrupted(e);
@@ -285,6 +306,8 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
           : noResponse("no response within " + DurationText.of(timeout), e);
     } catch (ExecutionException e) {
       throw unwrapped(e.getCause());
+    } catch (RejectedExecutionException e) {
+      return rejected(e);
     } catch (Error e) {
       return aborted(e);
     }
@@ -294,6 +317,14 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     Thread.currentThread().interrupt();
     if (giveUp()) {
       throw noResponse("interrupted while waiting for the response", e);
+    }
+    return outcome();
+  }
+
+  /** A caller that cannot wait must not get a lock later. Other requests go on. */
+  private T rejected(RejectedExecutionException e) {
+    if (!cancelHasNoEffect || giveUp()) {
+      throw e;
     }
     return outcome();
   }

@@ -37,6 +37,7 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
     this.immediateReplies = immediateReplies;
     this.result = result;
     this.depth = depth;
+    reply.completesIn(context);
     reply.onCancel(() -> request.cancel());
   }
 

@@ -44,6 +44,8 @@ final class SessionAcquisition<T> {
   }
 
   SessionAcquisition<T> begin() {
+    acquired.completesIn(engine);
+    left.completesIn(engine);
     acquired.cancelHasNoEffect();
     acquired.onCancel(this::withdraw);
     Recovery.whenDone(acquired, (any, failure) -> withdraw(), thrown -> withdraw());

@@ -43,7 +43,7 @@ final class SessionPool {
   private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
-  private final ClientContext engine;
+  final ClientContext engine;
   private final Leases leases;
 
   // Guarded by this.
@@ -283,6 +283,7 @@ final class SessionPool {
       return;
     }
     Reply<Void> done = new Reply<>();
+    done.completesIn(engine);
     var unused =
         CompletableFuture.allOf(last.stream().map(this::end).toArray(Reply<?>[]::new))
             .whenComplete((revoked, failure) -> done.settle(null, failure));

@@ -80,6 +80,7 @@ final class SessionUse {
       return repeated ? ticket.lease().revoke() : released;
     }
     Reply<Void> done = new Reply<>();
+    done.completesIn(pool.engine);
     Consumer<Throwable> finish =
         failure -> {
           if (ticket.isInDoubt()) {

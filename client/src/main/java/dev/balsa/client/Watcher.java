@@ -103,6 +103,7 @@ public final class Watcher implements AutoCloseable {
     this.demand = demand;
     nextRevision = watch.request().getStartRevision();
     epoch = streams.engine.epoch();
+    started.completesIn(streams.engine);
   }
 
   /**

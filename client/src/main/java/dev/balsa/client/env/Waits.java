@@ -1,5 +1,6 @@
 package dev.balsa.client.env;
 
+import dev.balsa.client.env.WorkerWait.Compensation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinTask;
@@ -11,6 +12,10 @@ import java.util.concurrent.locks.LockSupport;
  * Lets a simulated thread wait in virtual time, and keeps the worker of a fork-join pool from
  * running other tasks while it waits. Call one of the {@code before} methods just before a blocking
  * method of a future; {@code Reply} does so itself.
+ *
+ * <p>With {@code mayNeedPool}, the future may depend on a task of the worker's own pool. If that
+ * pool cannot replace the worker, it then throws {@code RejectedExecutionException}: its last
+ * worker could otherwise wait forever.
  */
 public final class Waits {
 
@@ -50,7 +55,7 @@ public final class Waits {
   public static boolean isDoneWithin(CompletableFuture<?> future, long nanos) {
     try {
       if (nanos > 0) {
-        beforeGet(future, nanos);
+        beforeGet(future, nanos, false);
         future.get(nanos, TimeUnit.NANOSECONDS);
       }
       return future.isDone();
@@ -63,30 +68,32 @@ public final class Waits {
   }
 
   /** Precedes {@code get}. */
-  public static void beforeGet(CompletableFuture<?> future) throws InterruptedException {
+  public static void beforeGet(CompletableFuture<?> future, boolean mayNeedPool)
+      throws InterruptedException {
     if (Thread.currentThread() instanceof ManagedThread thread) {
       thread.await(future);
     } else if (ForkJoinTask.inForkJoinPool()) {
-      WorkerWait.await(future, WorkerWait.FOREVER, true);
+      WorkerWait.await(future, WorkerWait.FOREVER, Compensation.requiredIf(mayNeedPool));
     }
   }
 
   /** Precedes {@code get} with a timeout. */
-  public static void beforeGet(CompletableFuture<?> future, long nanos)
+  public static void beforeGet(CompletableFuture<?> future, long nanos, boolean mayNeedPool)
       throws InterruptedException, TimeoutException {
     if (Thread.currentThread() instanceof ManagedThread thread) {
       thread.await(future, nanos);
-    } else if (ForkJoinTask.inForkJoinPool() && !WorkerWait.await(future, nanos, true)) {
+    } else if (ForkJoinTask.inForkJoinPool()
+        && !WorkerWait.await(future, nanos, Compensation.requiredIf(mayNeedPool))) {
       throw new TimeoutException();
     }
   }
 
   /** Precedes {@code join}. */
-  public static void beforeJoin(CompletableFuture<?> future) {
+  public static void beforeJoin(CompletableFuture<?> future, boolean mayNeedPool) {
     if (Thread.currentThread() instanceof ManagedThread thread) {
       thread.awaitUninterruptibly(future);
     } else if (ForkJoinTask.inForkJoinPool()) {
-      WorkerWait.awaitUninterruptibly(future);
+      WorkerWait.awaitUninterruptibly(future, Compensation.requiredIf(mayNeedPool));
     }
   }
 
@@ -99,9 +106,12 @@ public final class Waits {
   public static void beforeBackpressure(CompletableFuture<?> future, boolean customExecutor)
       throws InterruptedException {
     if (ForkJoinTask.inForkJoinPool()) {
-      WorkerWait.await(future, WorkerWait.FOREVER, customExecutor);
+      WorkerWait.await(
+          future,
+          WorkerWait.FOREVER,
+          customExecutor ? Compensation.IF_POSSIBLE : Compensation.NONE);
     } else {
-      beforeGet(future);
+      beforeGet(future, false);
     }
   }
 }

@@ -15,6 +15,18 @@ final class WorkerWait implements ForkJoinPool.ManagedBlocker {
 
   static final long FOREVER = Long.MAX_VALUE;
 
+  /** Whether the pool starts another worker during a wait. */
+  enum Compensation {
+    NONE,
+    IF_POSSIBLE,
+    /** A pool at its limit rejects the wait, as it does for a plain future. */
+    REQUIRED;
+
+    static Compensation requiredIf(boolean required) {
+      return required ? REQUIRED : IF_POSSIBLE;
+    }
+  }
+
   private final CountDownLatch done = new CountDownLatch(1);
   private final long nanos;
 
@@ -22,12 +34,8 @@ final class WorkerWait implements ForkJoinPool.ManagedBlocker {
     this.nanos = nanos;
   }
 
-  /**
-   * Returns whether the future is done in time.
-   *
-   * @param compensated whether the pool may start another worker meanwhile
-   */
-  static boolean await(CompletableFuture<?> future, long nanos, boolean compensated)
+  /** Returns whether the future is done in time. */
+  static boolean await(CompletableFuture<?> future, long nanos, Compensation compensation)
       throws InterruptedException {
     if (future.isDone()) {
       return true;
@@ -38,12 +46,15 @@ final class WorkerWait implements ForkJoinPool.ManagedBlocker {
         CompletableFuture.anyOf(future, over)
             .whenComplete((result, failure) -> wait.done.countDown());
     try {
-      if (compensated) {
+      if (compensation != Compensation.NONE) {
         ForkJoinPool.managedBlock(wait);
       } else {
         wait.block();
       }
     } catch (RejectedExecutionException noSpareWorker) {
+      if (compensation == Compensation.REQUIRED) {
+        throw noSpareWorker;
+      }
       wait.block();
     } finally {
       over.complete(null); // or each wait that times out would leave a dependent on the future
@@ -52,12 +63,13 @@ final class WorkerWait implements ForkJoinPool.ManagedBlocker {
   }
 
   /** Waits until the future is done. An interrupt stays set. */
-  static void awaitUninterruptibly(CompletableFuture<?> future) {
+  static void awaitUninterruptibly(CompletableFuture<?> future, Compensation compensation) {
     boolean interrupted = false;
     try {
       while (!future.isDone()) {
         try {
-          await(future, FOREVER, !interrupted); // a pool that is stopping would throw again
+          // A pool that is stopping would throw again.
+          await(future, FOREVER, interrupted ? Compensation.NONE : compensation);
         } catch (InterruptedException e) {
           interrupted = true;
         }

@@ -1,6 +1,9 @@
 package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.HeldLock;
@@ -8,10 +11,16 @@ import dev.balsa.client.Reply;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Eventually;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -45,11 +54,7 @@ class PoolStarvationTest {
     ForkJoinPool pool = oneWorker(1);
     String value = "x".repeat(1 << 20);
     try (BalsaClient client =
-        balsa
-            .clientBuilder()
-            .executor(Executors.unconfigurableExecutorService(pool))
-            .requestTimeout(TTL)
-            .build()) {
+        balsa.clientBuilder().executor(wrapped(pool)).requestTimeout(TTL).build()) {
       var last =
           CompletableFuture.completedFuture("last")
               .thenComposeAsync(
@@ -100,6 +105,73 @@ class PoolStarvationTest {
         Named.of("timed await", reply -> reply.await(TTL)));
   }
 
+  @ParameterizedTest
+  @MethodSource("waits")
+  void aFullPoolRejectsAWaitIfTheExecutorWrapsIt(Consumer<Reply<?>> wait) {
+    ForkJoinPool pool = oneWorker(0);
+    try (BalsaClient client = balsa.clientBuilder().executor(wrapped(pool)).build();
+        HeldLock held = balsa.client().locks().acquire("wrapped", TTL).await()) {
+      Reply<HeldLock> next = client.locks().acquire("wrapped", TTL);
+      Future<?> waiter = CompletableFuture.runAsync(() -> wait.accept(next), pool);
+      try {
+        Eventually.until("the wait has ended", waiter::isDone);
+      } finally {
+        next.cancel(false);
+      }
+      Throwable failure = assertThrows(ExecutionException.class, waiter::get).getCause();
+      assertInstanceOf(RejectedExecutionException.class, failure);
+      assertTrue(held.isHeld());
+    } finally {
+      pool.shutdown();
+    }
+  }
+
+  @Test
+  void aCallerWhoseWaitIsRejectedLeavesTheLocksQueue() throws Exception {
+    ForkJoinPool pool = oneWorker(0);
+    try (BalsaClient client = balsa.clientBuilder().executor(wrapped(pool)).build()) {
+      Runnable byReply = () -> client.locks().acquire("left", TTL).await();
+      for (Runnable wait : List.of(byReply, client.locks().reentrant("left", TTL)::lock)) {
+        HeldLock held = balsa.client().locks().acquire("left", TTL).await(Duration.ofMinutes(1));
+        Future<?> waiter = CompletableFuture.runAsync(wait, pool);
+        Eventually.until("the wait has ended", waiter::isDone);
+        assertThrows(ExecutionException.class, waiter::get);
+        held.close();
+      }
+      balsa.client().locks().acquire("left", TTL).await(Duration.ofMinutes(1)).close();
+    } finally {
+      pool.shutdown();
+    }
+  }
+
+  @Test
+  void theLastWorkerOfAPoolMayWaitIfTheExecutorHasItsOwnThreads() throws Exception {
+    ForkJoinPool pool = oneWorker(0);
+    ExecutorService own = Executors.newFixedThreadPool(2);
+    try {
+      for (var builder : List.of(balsa.clientBuilder(), balsa.clientBuilder().executor(own))) {
+        try (BalsaClient client = builder.build()) {
+          Callable<Long> work =
+              () -> {
+                client.kv().put("own", "v").await();
+                client.kv().put("own", "v", TTL).await();
+                client.kv().putIfAbsent("own", "v").await();
+                client.leases().grant(TTL).await().revoke().await();
+                client.locks().acquire("own", TTL).await().close();
+                client.locks().barrier("own").pass().await();
+                return client.kv().counter("own/count").incrementAndGet().await();
+              };
+          FutureTask<Long> task = new FutureTask<>(work);
+          pool.execute(task);
+          assertTrue(task.get() > 0);
+        }
+      }
+    } finally {
+      pool.shutdown();
+      own.shutdown();
+    }
+  }
+
   /** As with any future, the pool rejects the wait of its last worker. */
   @ParameterizedTest
   @MethodSource("waits")
@@ -121,6 +193,10 @@ class PoolStarvationTest {
       work.cancel(false);
       pool.shutdown();
     }
+  }
+
+  private static ExecutorService wrapped(ForkJoinPool pool) {
+    return Executors.unconfigurableExecutorService(pool);
   }
 
   private static ForkJoinPool oneWorker(int spares) {

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Predicate;
 
 /** Runs callbacks and delayed tasks, also while the client is being closed. Thread-safe. */
@@ -48,6 +49,12 @@ public final class Callbacks implements AutoCloseable {
       executor = given;
       closeExecutor = () -> {};
     }
+  }
+
+  /** Whether callbacks may depend on a fork-join pool whose workers all wait for them. */
+  public static boolean mayShareCallersPool(ClientSettings settings) {
+    Executor given = settings.executor().orElse(null);
+    return given != null && !(given instanceof ThreadPoolExecutor) && !CommonPool.is(given);
   }
 
   /** Runs a task after a delay, or when this is closed, whichever comes first. */
