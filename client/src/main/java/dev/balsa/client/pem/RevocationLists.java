@@ -30,17 +30,29 @@ public record RevocationLists(List<X509CRL> readable, boolean complete) {
     List<String> blocks = BEFORE_BLOCK.splitAsStream(text).filter(BOUNDARY.asPredicate()).toList();
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<X509CRL> found = new ArrayList<>();
-    for (String part : blocks.isEmpty() ? List.of(text) : blocks) {
-      found.addAll(listsIn(part.getBytes(ISO_8859_1), factory));
+    for (String block : blocks) {
+      found.addAll(listsIn(block.getBytes(ISO_8859_1), factory));
     }
     boolean complete =
-        !found.isEmpty() && BOUNDARY.matcher(text).results().count() <= 2L * found.size();
+        BOUNDARY.matcher(text).results().count() <= 2L * found.size()
+            && blocks.stream().noneMatch(block -> block.contains("\0")); // DER or UTF-16 follows
+    if (blocks.isEmpty() || startsWithDer(plain)) {
+      String head = blocks.isEmpty() ? text : BEFORE_BLOCK.split(text, 2)[0];
+      List<X509CRL> leading = listsIn(head.getBytes(ISO_8859_1), factory);
+      found.addAll(0, leading);
+      complete &= !leading.isEmpty();
+    }
     if (!complete) {
       X509CRL first = (X509CRL) factory.generateCRL(new ByteArrayInputStream(plain));
       found.remove(first);
       found.add(0, first);
     }
     return new RevocationLists(List.copyOf(found), complete);
+  }
+
+  /** Whether there is a SEQUENCE of over 127 bytes, with which no text begins. */
+  private static boolean startsWithDer(byte[] content) {
+    return content.length > 1 && content[0] == 0x30 && content[1] < 0;
   }
 
   /** Parses one PEM block, or else DER; empty if it is damaged. */

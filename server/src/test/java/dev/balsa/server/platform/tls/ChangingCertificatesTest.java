@@ -318,6 +318,28 @@ class ChangingCertificatesTest {
   }
 
   @Test
+  void aListInDerCountsBeforeOneInPemAndIsReportedAfterIt() throws Exception {
+    SslContext ann = client(authority, "ann");
+    byte[] der =
+        PemBlock.of(Files.readAllBytes(authority.revoke(authority.lastSerial()))).get(0).content();
+    SslContext bob = client(authority, "bob");
+    byte[] pem = Files.readAllBytes(authority.revoke(authority.lastSerial()));
+    Files.write(Files.write(lists, der), pem, APPEND);
+    try (LogTap log = new LogTap(Revocations.class.getName());
+        TlsGreeter port = new TlsGreeter(open())) {
+      assertEquals(REJECTED, port.greets(ann));
+      assertEquals(REJECTED, port.greets(bob));
+      assertEquals(List.of(), log.lines);
+    }
+    Files.write(Files.write(lists, pem), der, APPEND);
+    try (LogTap log = new LogTap(Revocations.class.getName());
+        TlsGreeter port = new TlsGreeter(open())) {
+      assertEquals(REJECTED, port.greets(bob));
+      assertEquals(1, log.lines.size(), log.lines::toString);
+    }
+  }
+
+  @Test
   void aPartlyDamagedFileAddsRevocationsAndLiftsNone() throws Exception {
     SslContext ann = client(authority, "ann");
     String ofAnn = Files.readString(authority.revoke(authority.lastSerial()));
