@@ -22,7 +22,7 @@ public final class OddServers {
    * The library of the last connection to a server.
    *
    * @param pending that connection, until the server has presented its certificate; then null
-   * @param silent whether the server is known to have sent nothing on that connection
+   * @param silent whether the server is known not to have reacted to that connection
    */
   private record Attempt(TlsLibrary library, SSLEngine pending, boolean silent) {
 
@@ -66,32 +66,61 @@ public final class OddServers {
   }
 
   /**
-   * Makes a handshake on a new socket count only if the server answers it. A server that is
-   * starting or overloaded would otherwise get the JDK's TLS, which costs several times as much.
+   * Makes a handshake on a new socket not count if this side gives up before the server has
+   * reacted. A server that is starting or overloaded would otherwise get the JDK's TLS, which costs
+   * several times as much.
    */
   public Channel observe(Channel socket) {
-    socket.pipeline().addFirst(new FirstAnswerHandler());
+    socket.pipeline().addFirst(new FirstReactionHandler());
     return socket;
   }
 
-  private final class FirstAnswerHandler extends ChannelDuplexHandler {
+  /** Some servers refuse a handshake without an alert, so closing the socket is a reaction, too. */
+  private final class FirstReactionHandler extends ChannelDuplexHandler {
+    /** Null before the ClientHello, such as while talking to a proxy. */
+    private SSLEngine waiting;
+
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-      SslHandler tls = ctx.pipeline().get(SslHandler.class); // null while talking to a proxy
-      if (tls != null) {
-        recordSilence(tls.engine(), true);
+      SslHandler tls = ctx.pipeline().get(SslHandler.class);
+      if (waiting == null && tls != null) {
+        waiting = tls.engine();
+        recordSilence(waiting, true);
       }
       var unused = ctx.write(message, promise);
     }
 
     @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+      if (ctx.channel().isActive()) {
+        waiting = null; // what happens from now on is no reaction
+      }
+      var unused = ctx.close(promise);
+    }
+
+    @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-      SslHandler tls = ctx.pipeline().get(SslHandler.class);
-      if (tls != null) {
-        recordSilence(tls.engine(), false);
+      reacted(ctx);
+      ctx.fireChannelRead(message);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+      reacted(ctx);
+      ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+      reacted(ctx);
+      ctx.fireExceptionCaught(cause);
+    }
+
+    private void reacted(ChannelHandlerContext ctx) {
+      if (waiting != null) {
+        recordSilence(waiting, false);
         ctx.pipeline().remove(this);
       }
-      ctx.fireChannelRead(message);
     }
   }
 
