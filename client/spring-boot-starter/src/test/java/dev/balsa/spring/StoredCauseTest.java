@@ -55,6 +55,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** A member outlasts a failed start if, and only if, a stored value has reached the failed code. */
 @Timeout(300)
@@ -114,6 +116,14 @@ public class StoredCauseTest {
     String workers(@Value("#{${alias} * 2}") int threads) {
       return pool(threads);
     }
+  }
+
+  record InOtherCase(@Value("#{'${size}'.toUpperCase()}") TimeUnit unit) {}
+
+  @EnableScheduling
+  static class AsRate {
+    @Scheduled(fixedRateString = "${threads}")
+    void run() {}
   }
 
   static class ThroughCondition {
@@ -325,6 +335,8 @@ public class StoredCauseTest {
         ThroughEnvironment.class,
         ThroughOtherBeans.class,
         ThroughExpression.class,
+        InOtherCase.class,
+        AsRate.class,
         ThroughCondition.class,
         InListener.class,
         InLambda.class,

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -15,6 +16,9 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -47,6 +51,14 @@ public record BeanDeclaration(Class<?> type, Method factoryMethod) {
     return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
         .map(each -> each.getName().replaceFirst("\\$\\$.*", ""))
         .filter(name -> !name.startsWith("java."));
+  }
+
+  /** Whether a stack trace has its code, or the code that schedules its methods. */
+  boolean appearsIn(Set<String> trace) {
+    return classNames().anyMatch(trace::contains)
+        || (trace.contains(ScheduledTaskRegistrar.class.getName())
+            && isOfApplication(type.getName())
+            && AnnotationMetadata.introspect(type).hasAnnotatedMethods(Scheduled.class.getName()));
   }
 
   /** Returns the types of beans that it may look up, for which Spring records no dependency. */

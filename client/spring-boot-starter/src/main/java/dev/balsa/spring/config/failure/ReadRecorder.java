@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -112,10 +113,8 @@ final class ReadRecorder implements InstantiationAwareBeanPostProcessor {
     return true;
   }
 
-  /** Returns the beans that have code of these classes. */
-  Stream<String> beansOf(Set<String> classes) {
-    return types.keySet().stream()
-        .filter(bean -> declaration(bean).classNames().anyMatch(classes::contains));
+  Stream<String> beansThat(Predicate<BeanDeclaration> match) {
+    return types.keySet().stream().filter(bean -> match.test(declaration(bean)));
   }
 
   private BeanDeclaration declaration(String bean) {
@@ -152,7 +151,7 @@ final class ReadRecorder implements InstantiationAwareBeanPostProcessor {
     Map<String, Object> inputs = new TreeMap<>(readBy(Phase.CONDITIONS));
     var annotation = Objects.requireNonNullElse(condition.getMetaSource(), condition);
     if (Stream.of(condition.getStringArray("value")).noneMatch(BeanDeclaration::isOfApplication)) {
-      String text = letters(annotation.synthesize().toString());
+      String text = letters(annotation.synthesize());
       inputs
           .keySet()
           .removeIf(name -> !Stream.of(letters(name).split("\\.")).allMatch(text::contains));
@@ -160,8 +159,8 @@ final class ReadRecorder implements InstantiationAwareBeanPostProcessor {
     return inputs;
   }
 
-  private static String letters(String name) {
-    return name.toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
+  static String letters(Object text) {
+    return text.toString().toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
   }
 
   private Map<String, Object> readBy(Object reader) {

@@ -1,5 +1,7 @@
 package dev.balsa.spring.config.failure;
 
+import static dev.balsa.spring.config.failure.ReadRecorder.letters;
+
 import dev.balsa.spring.config.failure.ReadRecorder.Phase;
 import dev.balsa.spring.config.imports.StorePropertySource;
 import java.util.HashSet;
@@ -108,7 +110,7 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
             causes(ConversionFailedException.class).map(ConversionFailedException::getValue))
         .filter(String.class::isInstance)
         .findFirst()
-        .ifPresent(text -> inputs.values().removeIf(value -> !overlap("" + value, "" + text)));
+        .ifPresent(text -> inputs.values().removeIf(v -> !overlap(letters(v), letters(text))));
     return inputs.keySet();
   }
 
@@ -132,7 +134,7 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
       if (classes.stream().anyMatch(name -> name.matches(".*WebServer(?!ApplicationContext).*"))) {
         classes.addAll(SERVER_SETTINGS);
       }
-      reads.beansOf(classes).forEach(readers::add);
+      reads.beansThat(bean -> bean.appearsIn(classes)).forEach(readers::add);
       classes.stream().filter(BeanDeclaration::isOfApplication).forEach(readers::add);
     } else if (!(lacksBean && innermost.get() instanceof UnsatisfiedDependencyException)) {
       readers.add(innermost.get().getBeanName()); // else its code has not run
