@@ -200,7 +200,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     waiter = completion;
     var unused = handle((result, failure) -> completion.complete(() -> {}));
     try {
-      Waits.beforeGet(completion, false);
+      Waits.beforeGet(completion, mayNeedPool);
       completion.get();
     } finally {
       completion.complete(() -> {}); // after an interrupt; a task that came just then still runs

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -289,7 +290,7 @@ final class SessionPool {
             .whenComplete((revoked, failure) -> done.settle(null, failure));
     try {
       done.await(CLOSE_TIMEOUT);
-    } catch (BalsaException e) {
+    } catch (BalsaException | RejectedExecutionException e) {
       System.getLogger(SessionPool.class.getName())
           .log(System.Logger.Level.DEBUG, "failed to revoke unused leases; they will expire", e);
     }

@@ -101,17 +101,15 @@ public final class Waits {
    * Precedes a {@code get} that is meant to slow its caller down. So a pool does not replace the
    * worker, unless it may also run the client's callbacks, on which the wait can depend.
    *
-   * @param customExecutor whether the application has set the executor, which may wrap any pool
+   * @param customExecutor whether the application has set the executor
    */
-  public static void beforeBackpressure(CompletableFuture<?> future, boolean customExecutor)
+  public static void beforeBackpressure(
+      CompletableFuture<?> future, boolean customExecutor, boolean mayNeedPool)
       throws InterruptedException {
-    if (ForkJoinTask.inForkJoinPool()) {
-      WorkerWait.await(
-          future,
-          WorkerWait.FOREVER,
-          customExecutor ? Compensation.IF_POSSIBLE : Compensation.NONE);
+    if (ForkJoinTask.inForkJoinPool() && !customExecutor) {
+      WorkerWait.await(future, WorkerWait.FOREVER, Compensation.NONE);
     } else {
-      beforeGet(future, false);
+      beforeGet(future, mayNeedPool);
     }
   }
 }

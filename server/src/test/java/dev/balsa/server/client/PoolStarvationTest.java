@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fork-join worker that waits for the client leaves room for the tasks that end its wait. */
 class PoolStarvationTest {
@@ -49,9 +50,10 @@ class PoolStarvationTest {
     balsa.close();
   }
 
-  @Test
-  void aFullQueueDrainsIfTheExecutorWrapsTheCallersPool() {
-    ForkJoinPool pool = oneWorker(1);
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aFullQueueDrainsIfTheExecutorWrapsTheCallersPool(int spares) {
+    ForkJoinPool pool = oneWorker(spares);
     String value = "x".repeat(1 << 20);
     try (BalsaClient client =
         balsa.clientBuilder().executor(wrapped(pool)).requestTimeout(TTL).build()) {
@@ -121,6 +123,22 @@ class PoolStarvationTest {
       Throwable failure = assertThrows(ExecutionException.class, waiter::get).getCause();
       assertInstanceOf(RejectedExecutionException.class, failure);
       assertTrue(held.isHeld());
+    } finally {
+      pool.shutdown();
+    }
+  }
+
+  @Test
+  void aFullPoolAlsoRejectsAWaitForAReplyThatItsCallerMayComplete() {
+    ForkJoinPool pool = oneWorker(0);
+    try (BalsaClient client = balsa.clientBuilder().executor(wrapped(pool)).build()) {
+      balsa.client().kv().put("no number", "text").await();
+      Future<?> waiter =
+          CompletableFuture.runAsync(
+              () -> client.kv().counter("no number").incrementAndGet().await(), pool);
+      Eventually.until("the wait has ended", waiter::isDone);
+      Throwable failure = assertThrows(ExecutionException.class, waiter::get).getCause();
+      assertInstanceOf(RejectedExecutionException.class, failure);
     } finally {
       pool.shutdown();
     }

@@ -16,6 +16,7 @@ import dev.balsa.client.engine.failure.Failure;
 import dev.balsa.client.engine.restore.ResponseFacts;
 import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.engine.settings.ClientSettings;
+import dev.balsa.client.engine.threads.Callbacks;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.ClientEnvironment;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -175,8 +177,11 @@ public final class Dispatcher implements WaitingWork {
         return;
       }
       try {
-        Waits.beforeBackpressure(space, settings.executor().isPresent());
+        Waits.beforeBackpressure(
+            space, settings.executor().isPresent(), Callbacks.mayShareCallersPool(settings));
         space.get();
+      } catch (RejectedExecutionException lastWorker) {
+        // The queue may need this thread to drain, so it takes the request at once.
       } catch (InterruptedException e) {
         // The request is queued all the same; waiting for its reply reports the interrupt.
         Thread.currentThread().interrupt();
