@@ -30,12 +30,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,17 +73,21 @@ class GivenUpRequestTest {
                     .intercept(way));
   }
 
-  /** A call that ends with this status as soon as it starts. */
-  private static final class Refused<Q, A> extends ClientCall<Q, A> {
-    private final Status status;
+  /** A call that reaches no server, and hands out its listener when it starts. */
+  private static final class StubbedCall<Q, A> extends ClientCall<Q, A> {
+    private final Consumer<Listener<A>> onStart;
 
-    private Refused(Status status) {
-      this.status = status;
+    private StubbedCall(Consumer<Listener<A>> onStart) {
+      this.onStart = onStart;
+    }
+
+    static <Q, A> StubbedCall<Q, A> refused(Status status) {
+      return new StubbedCall<>(listener -> listener.onClose(status, new Metadata()));
     }
 
     @Override
     public void start(Listener<A> listener, Metadata headers) {
-      listener.onClose(status, new Metadata());
+      onStart.accept(listener);
     }
 
     @Override
@@ -182,7 +185,7 @@ class GivenUpRequestTest {
   @Test
   void cancellingWhileTheNextAttemptStartsCancelsThatAttempt() throws Exception {
     AtomicReference<Reply<?>> asked = new AtomicReference<>();
-    CountDownLatch handedOut = new CountDownLatch(1);
+    BlockingQueue<ClientCall.Listener<?>> started = new LinkedBlockingQueue<>();
     AtomicInteger attempts = new AtomicInteger();
     BlockingQueue<Object> ends = new LinkedBlockingQueue<>();
     ClientInterceptor way =
@@ -193,31 +196,24 @@ class GivenUpRequestTest {
             if (method != KVGrpc.getRangeMethod()) {
               return next.newCall(method, options);
             }
+            // No server gets it, because a quick response would leave nothing to cancel.
+            ClientCall<Q, A> unanswered = new StubbedCall<>(started::add);
             if (attempts.incrementAndGet() == 1) {
-              return new Refused<>(Status.UNAVAILABLE);
+              return unanswered;
             }
-            awaitQuietly(handedOut);
             try {
               assertTrue(asked.get().cancel(true));
             } catch (RuntimeException | Error e) {
               ends.add(e);
             }
-            return noting(next.newCall(method, options), ends);
+            return noting(unanswered, ends);
           }
         };
     try (BalsaClient client = through(way).build()) {
       asked.set(client.kv().get(KEY));
-      handedOut.countDown();
+      started.take().onClose(Status.UNAVAILABLE, new Metadata());
       assertEquals("cancelled by the caller", ends.take());
       assertTrue(asked.get().isCancelled());
-    }
-  }
-
-  private static void awaitQuietly(CountDownLatch latch) {
-    try {
-      assertTrue(latch.await(1, TimeUnit.MINUTES));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 
@@ -242,7 +238,7 @@ class GivenUpRequestTest {
             boolean first =
                 method == AuthGrpc.getAuthenticateMethod() && logIns.incrementAndGet() == 1;
             return first
-                ? new Refused<>(Status.PERMISSION_DENIED.withDescription("not today"))
+                ? StubbedCall.refused(Status.PERMISSION_DENIED.withDescription("not today"))
                 : next.newCall(method, options);
           }
         };
