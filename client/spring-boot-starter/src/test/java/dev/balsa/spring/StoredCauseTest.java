@@ -57,6 +57,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 
 /** A member outlasts a failed start if, and only if, a stored value has reached the failed code. */
 @Timeout(300)
@@ -124,6 +125,23 @@ public class StoredCauseTest {
   static class AsRate {
     @Scheduled(fixedRateString = "${threads}")
     void run() {}
+  }
+
+  static class AsInheritedRate extends AsRate {}
+
+  @EnableScheduling
+  static class AsOneOfTwoSchedules {
+    @Scheduled(cron = "@yearly")
+    @Scheduled(fixedRateString = "${threads}")
+    void run() {}
+  }
+
+  @EnableScheduling
+  static class AsRegisteredRate {
+    @Bean
+    SchedulingConfigurer tasks(@Value("${threads}") long rate) {
+      return tasks -> tasks.addFixedRateTask(() -> {}, Duration.ofSeconds(rate));
+    }
   }
 
   static class ThroughCondition {
@@ -272,6 +290,8 @@ public class StoredCauseTest {
     }
   }
 
+  record TypoBesideDash(@Value("${cron}") String cron, @Value("${local}") int local) {}
+
   static class MissingBean {
     @Bean
     String workers(@Value("${threads}") int threads, Duration missing) {
@@ -336,7 +356,6 @@ public class StoredCauseTest {
         ThroughOtherBeans.class,
         ThroughExpression.class,
         InOtherCase.class,
-        AsRate.class,
         ThroughCondition.class,
         InListener.class,
         InLambda.class,
@@ -384,6 +403,26 @@ public class StoredCauseTest {
   void theMemberWaitsIfTheValueHasSelectedAProfile() throws Exception {
     store("spring.profiles.active=live");
     assertTrue(waits(application(InProfile.class)));
+  }
+
+  @ParameterizedTest
+  @Tag("extended")
+  @ValueSource(
+      classes = {
+        AsRate.class,
+        AsInheritedRate.class,
+        AsOneOfTwoSchedules.class,
+        AsRegisteredRate.class
+      })
+  void theMemberWaitsIfTheSchedulerRefusesTheValue(Class<?> configuration) throws Exception {
+    assertTrue(waits(application(configuration)));
+  }
+
+  @Test
+  @Tag("extended")
+  void aStoredDashIsNotTakenForALocalTypo() throws Exception {
+    store("cron=" + Scheduled.CRON_DISABLED);
+    assertFalse(waits(application(TypoBesideDash.class)));
   }
 
   @Test

@@ -16,8 +16,8 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -53,12 +53,18 @@ public record BeanDeclaration(Class<?> type, Method factoryMethod) {
         .filter(name -> !name.startsWith("java."));
   }
 
-  /** Whether a stack trace has its code, or the code that schedules its methods. */
+  /** Whether a stack trace has its code, or the code that schedules its tasks. */
   boolean appearsIn(Set<String> trace) {
     return classNames().anyMatch(trace::contains)
         || (trace.contains(ScheduledTaskRegistrar.class.getName())
             && isOfApplication(type.getName())
-            && AnnotationMetadata.introspect(type).hasAnnotatedMethods(Scheduled.class.getName()));
+            && schedulesTasks());
+  }
+
+  private boolean schedulesTasks() {
+    return SchedulingConfigurer.class.isAssignableFrom(type)
+        || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+            .anyMatch(method -> MergedAnnotations.from(method).isPresent(Scheduled.class));
   }
 
   /** Returns the types of beans that it may look up, for which Spring records no dependency. */

@@ -159,7 +159,7 @@ final class ReadRecorder implements InstantiationAwareBeanPostProcessor {
     return inputs;
   }
 
-  static String letters(Object text) {
+  private static String letters(Object text) {
     return text.toString().toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
   }
 

@@ -1,11 +1,10 @@
 package dev.balsa.spring.config.failure;
 
-import static dev.balsa.spring.config.failure.ReadRecorder.letters;
-
 import dev.balsa.spring.config.failure.ReadRecorder.Phase;
 import dev.balsa.spring.config.imports.StorePropertySource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -110,8 +109,13 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
             causes(ConversionFailedException.class).map(ConversionFailedException::getValue))
         .filter(String.class::isInstance)
         .findFirst()
-        .ifPresent(text -> inputs.values().removeIf(v -> !overlap(letters(v), letters(text))));
+        .ifPresent(text -> inputs.values().removeIf(v -> !overlap(relaxed(v), relaxed(text))));
     return inputs.keySet();
+  }
+
+  /** An expression may have made {@code READ_ONLY} of {@code read-only}. */
+  private static String relaxed(Object text) {
+    return text.toString().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   private static boolean overlap(String value, String text) {
