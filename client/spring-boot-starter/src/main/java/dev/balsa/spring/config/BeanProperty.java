@@ -3,10 +3,8 @@ package dev.balsa.spring.config;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -17,55 +15,35 @@ import org.springframework.util.StringUtils;
 /**
  * A property as Spring Boot binds it: unlike a JavaBean's, its accessors need not be public.
  *
- * @param getter null if there is none
+ * @param getter null if there is none; the field of that name is then read
  * @param setter null if there is none
- * @param field read where there is no getter; may be null, too
  */
-record BeanProperty(String name, Method getter, Method setter, Field field) {
+record BeanProperty(Class<?> owner, String name, Method getter, Method setter) {
 
   static Stream<BeanProperty> of(Object bean) {
     Class<?> type = ClassUtils.getUserClass(bean);
-    Map<String, BeanProperty> found = new TreeMap<>();
-    Arrays.stream(ReflectionUtils.getUniqueDeclaredMethods(type, BeanProperty::isAccessor))
-        .forEach(method -> found.merge(nameOf(method), of(type, method), BeanProperty::and));
-    return found.values().stream();
-  }
-
-  private static BeanProperty of(Class<?> type, Method method) {
-    ReflectionUtils.makeAccessible(method);
-    String name = nameOf(method);
-    Field field = ReflectionUtils.findField(type, name);
-    return method.getParameterCount() == 0
-        ? new BeanProperty(name, method, null, field)
-        : new BeanProperty(name, null, method, field);
-  }
-
-  private BeanProperty and(BeanProperty other) {
-    return new BeanProperty(
-        name,
-        Optional.ofNullable(getter).orElse(other.getter),
-        Optional.ofNullable(setter).orElse(other.setter),
-        field);
+    Map<String, Method> getters = new HashMap<>();
+    Map<String, Method> setters = new HashMap<>();
+    for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, BeanProperty::isAccessor)) {
+      ReflectionUtils.makeAccessible(method);
+      (method.getParameterCount() == 0 ? getters : setters).putIfAbsent(nameOf(method), method);
+    }
+    return Stream.concat(getters.keySet().stream(), setters.keySet().stream())
+        .distinct()
+        .sorted()
+        .map(name -> new BeanProperty(type, name, getters.get(name), setters.get(name)));
   }
 
   private static boolean isAccessor(Method method) {
-    String prefix = method.getName().startsWith("is") ? "is" : "get";
-    boolean named =
-        method.getParameterCount() == 0
-            ? method.getName().startsWith(prefix)
-            : method.getParameterCount() == 1 && method.getName().startsWith("set");
-    return named
-        && !nameOf(method).isEmpty()
+    return method.getParameterCount() <= 1
+        && method.getName().matches(method.getParameterCount() == 0 ? "(get|is).+" : "set.+")
         && !method.isBridge()
         && method.getDeclaringClass() != Object.class
         && (method.getModifiers() & (Modifier.PRIVATE | Modifier.PROTECTED | Modifier.STATIC)) == 0;
   }
 
   private static String nameOf(Method method) {
-    int prefix = method.getName().startsWith("is") ? 2 : 3;
-    return method.getName().length() < prefix
-        ? ""
-        : StringUtils.uncapitalizeAsProperty(method.getName().substring(prefix));
+    return StringUtils.uncapitalizeAsProperty(method.getName().replaceFirst("^(get|is|set)", ""));
   }
 
   /** Its name in the configuration. */
@@ -75,7 +53,7 @@ record BeanProperty(String name, Method getter, Method setter, Field field) {
   }
 
   boolean isReadable() {
-    return getter != null || field != null;
+    return getter != null || ReflectionUtils.findField(owner, name) != null;
   }
 
   boolean isWritable() {
@@ -86,6 +64,7 @@ record BeanProperty(String name, Method getter, Method setter, Field field) {
     if (getter != null) {
       return ReflectionUtils.invokeMethod(getter, bean);
     }
+    Field field = ReflectionUtils.findField(owner, name);
     ReflectionUtils.makeAccessible(field);
     return ReflectionUtils.getField(field, bean);
   }

@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
@@ -82,21 +81,19 @@ final class BeanRebinder {
         changed.stream()
             .map(name -> ConfigurationPropertyName.adapt(name, '.'))
             .collect(Collectors.toSet());
-    ConfigurationPropertiesBean.getAll(context)
-        .forEach(
-            (name, bean) -> {
-              try {
-                rebind(name, bean, names);
-              } catch (RuntimeException | Error e) {
-                LOG.log(System.Logger.Level.ERROR, name + " cannot be rebound to " + changed, e);
-              }
-            });
+    for (ConfigurationPropertiesBean bean : ConfigurationPropertiesBean.getAll(context).values()) {
+      try {
+        rebind(bean, names);
+      } catch (RuntimeException | Error e) {
+        LOG.log(System.Logger.Level.ERROR, bean.getName() + " cannot be rebound to " + changed, e);
+      }
+    }
     checkValues();
   }
 
   private void checkValues() {
     Map<String, String> before = failingValues;
-    Map<String, String> now = new TreeMap<>(new ValueCheck(context.getBeanFactory()).failures());
+    Map<String, String> now = new ValueCheck(context.getBeanFactory()).failures();
     try {
       LateSettingsListener.changedByStore(context.getEnvironment())
           .forEach(name -> now.put(name, "the member needs it before it can read the store"));
@@ -113,54 +110,45 @@ final class BeanRebinder {
         });
   }
 
-  private void rebind(
-      String name, ConfigurationPropertiesBean bean, Set<ConfigurationPropertyName> names) {
+  private void rebind(ConfigurationPropertiesBean bean, Set<ConfigurationPropertyName> names) {
     ConfigurationPropertyName root = ConfigurationPropertyName.of(bean.getAnnotation().prefix());
     if (names.stream().noneMatch(root::isAncestorOf)) {
       return;
     }
-    RejectedProperties rejected =
-        bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT
-            ? rebindByConstructor(name, bean.getInstance(), root, names)
-            : rebindBySetters(name, bean.getInstance(), root, names);
+    String name = bean.getName();
+    RejectedProperties rejected = new RejectedProperties();
+    if (bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
+      Set<ConfigurationPropertyName> all = changes.computeIfAbsent(name, any -> new HashSet<>());
+      names.stream().filter(root::isAncestorOf).forEach(all::add);
+      rebindByConstructor(name, bean.getInstance(), new ChangedProperties(root, all, rejected));
+    } else {
+      rebindBySetters(name, bean.getInstance(), new ChangedProperties(root, names, rejected));
+    }
     rejections.put(name, rejected.names(root));
-    rejected
-        .reasons()
-        .forEach(
-            reason ->
-                LOG.log(
-                    System.Logger.Level.ERROR,
-                    "failed to rebind bean " + name + "; keeping its previous value of " + reason));
+    for (String reason : rejected.reasons()) {
+      LOG.log(
+          System.Logger.Level.ERROR,
+          "failed to rebind bean " + name + "; keeping its previous value of " + reason);
+    }
   }
 
-  private RejectedProperties rebindBySetters(
-      String name,
-      Object live,
-      ConfigurationPropertyName root,
-      Set<ConfigurationPropertyName> names) {
+  private void rebindBySetters(String name, Object live, ChangedProperties change) {
     Object second = secondInstance(name, live);
     Object bound = second == null ? live : second;
-    RejectedProperties rejected = new RejectedProperties();
     Object unused =
-        lenient.during(rejected, () -> binder.postProcessBeforeInitialization(bound, name));
+        lenient.during(
+            change.rejected(), () -> binder.postProcessBeforeInitialization(bound, name));
     if (second != null) {
-      new ChangedProperties(names, rejected).copy(second, live, root);
+      change.copy(second, live);
     }
-    return rejected;
   }
 
   /**
    * A record is only checked. A Kotlin data class may also have setters, which get the changes when
    * all values are valid: the constructor takes all of them or none.
    */
-  private RejectedProperties rebindByConstructor(
-      String name,
-      Object live,
-      ConfigurationPropertyName root,
-      Set<ConfigurationPropertyName> names) {
-    Set<ConfigurationPropertyName> all = changes.computeIfAbsent(name, any -> new HashSet<>());
-    names.stream().filter(root::isAncestorOf).forEach(all::add);
-    RejectedProperties rejected = new RejectedProperties();
+  private void rebindByConstructor(String name, Object live, ChangedProperties change) {
+    RejectedProperties rejected = change.rejected();
     Object second;
     try {
       Class<?> type = ClassUtils.getUserClass(live);
@@ -169,13 +157,12 @@ final class BeanRebinder {
               rejected, () -> ConstructorBound.from(context.getBeanFactory(), name, type));
     } catch (ConfigurationPropertiesBindException e) { // the constructor rejects the defaults, too
       if (rejected.reasons().isEmpty()) {
-        rejected.add(root, null, e.getMostSpecificCause());
+        rejected.add(change.root(), null, e.getMostSpecificCause());
       }
-      return rejected;
+      return;
     }
     if (rejected.reasons().isEmpty()) {
-      List<ConfigurationPropertyName> constant =
-          new ChangedProperties(all, rejected).copyWritable(second, live, root);
+      List<ConfigurationPropertyName> constant = change.copyWritable(second, live);
       List<String> later =
           second.equals(live) ? List.of() : constant.stream().map(Object::toString).toList();
       pending.put(name, later);
@@ -189,7 +176,6 @@ final class BeanRebinder {
                 + "; it takes the change at the next start");
       }
     }
-    return rejected;
   }
 
   /**

@@ -11,31 +11,32 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 /**
  * Copies changed properties from one bean to another of the same class.
  *
+ * @param root the prefix of the bean
  * @param names the changed properties
  * @param rejected the properties that keep their old values
  */
-record ChangedProperties(Set<ConfigurationPropertyName> names, RejectedProperties rejected) {
+record ChangedProperties(
+    ConfigurationPropertyName root,
+    Set<ConfigurationPropertyName> names,
+    RejectedProperties rejected) {
 
-  void copy(Object from, Object to, ConfigurationPropertyName root) {
-    BeanProperty.of(to).forEach(property -> copyIfChanged(from, to, root, property));
+  void copy(Object from, Object to) {
+    BeanProperty.of(to).forEach(property -> copyIfChanged(from, to, property));
   }
 
   /**
    * Copies only the properties with a setter, because the others of a bean that is bound through
    * its constructor are meant to be constant. Returns the changed properties that have none.
    */
-  List<ConfigurationPropertyName> copyWritable(
-      Object from, Object to, ConfigurationPropertyName root) {
+  List<ConfigurationPropertyName> copyWritable(Object from, Object to) {
     List<BeanProperty> writable = BeanProperty.of(to).filter(BeanProperty::isWritable).toList();
-    writable.forEach(property -> copyIfChanged(from, to, root, property));
+    writable.forEach(property -> copyIfChanged(from, to, property));
     return names.stream()
-        .filter(root::isAncestorOf)
         .filter(name -> writable.stream().noneMatch(each -> covers(each.under(root), name)))
         .toList();
   }
 
-  private void copyIfChanged(
-      Object from, Object to, ConfigurationPropertyName root, BeanProperty property) {
+  private void copyIfChanged(Object from, Object to, BeanProperty property) {
     ConfigurationPropertyName name = property.under(root);
     if (names.stream().anyMatch(each -> covers(name, each))) {
       try {
@@ -57,6 +58,7 @@ record ChangedProperties(Set<ConfigurationPropertyName> names, RejectedPropertie
     return ConfigurationPropertyName.adapt(name.toString().replace('-', '.'), '.');
   }
 
+  @SuppressWarnings("unchecked")
   private void copy(Object from, Object to, ConfigurationPropertyName name, BeanProperty property) {
     if (!property.isReadable()) {
       rejected.add(name, null, "it has a setter, but no getter or field with the same name");
@@ -65,15 +67,17 @@ record ChangedProperties(Set<ConfigurationPropertyName> names, RejectedPropertie
     Object next = property.read(from);
     Object now = property.read(to);
     if (isNested(property, next, now)) { // the application may keep a reference to the nested bean
-      copy(next, now, name);
+      new ChangedProperties(name, names, rejected).copy(next, now);
     } else if (rejected.concerns(name) && !keepRejectedEntries(name, next, now)) {
       return;
     } else if (property.isWritable()) {
       property.write(to, next);
     } else if (now instanceof Map<?, ?> map && next instanceof Map<?, ?> content) {
-      replace(map, content);
+      ((Map<Object, Object>) map).putAll(content); // readers never miss an entry that remains
+      map.keySet().retainAll(content.keySet());
     } else if (now instanceof Collection<?> elements && next instanceof Collection<?> content) {
-      replace(elements, content);
+      elements.clear();
+      ((Collection<Object>) elements).addAll(content);
     }
   }
 
@@ -103,18 +107,5 @@ record ChangedProperties(Set<ConfigurationPropertyName> names, RejectedPropertie
           }
         });
     return true;
-  }
-
-  /** Replaces the content of a map. Entries that remain are visible to readers at all times. */
-  @SuppressWarnings("unchecked")
-  private static void replace(Map<?, ?> map, Map<?, ?> content) {
-    ((Map<Object, Object>) map).putAll(content);
-    map.keySet().retainAll(content.keySet());
-  }
-
-  @SuppressWarnings("unchecked")
-  private static void replace(Collection<?> elements, Collection<?> content) {
-    elements.clear();
-    ((Collection<Object>) elements).addAll(content);
   }
 }

@@ -14,6 +14,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The application's local configuration: its files, without the store and other remote imports.
@@ -44,9 +45,9 @@ final class ConfigPreview {
   private final SpringApplication application;
   private final ConfigurableEnvironment original;
   private final Object bootstrap;
+  private final Supplier<Result> result = SingletonSupplier.of(this::preview);
 
   // Guarded by this.
-  private Result result;
   private ConfigurableEnvironment beforeLoading;
 
   ConfigPreview(BootApi boot, ApplicationEnvironmentPreparedEvent begun, Object bootstrap) {
@@ -57,10 +58,7 @@ final class ConfigPreview {
   }
 
   synchronized Result get() {
-    if (result == null) {
-      result = preview();
-    }
-    return result;
+    return result.get();
   }
 
   /** Notes which sources the environment has before Spring Boot loads its configuration. */

@@ -3,20 +3,15 @@ package dev.balsa.spring.config.imports;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
-import org.springframework.util.PropertyPlaceholderHelper;
 
 /** Finds the properties whose values refer to others by placeholders such as {@code ${limit}}. */
 public record PlaceholderReferences(MutablePropertySources sources) {
-
-  private static final String START = "${";
-
-  private static final PropertyPlaceholderHelper PLACEHOLDERS =
-      new PropertyPlaceholderHelper(START, "}", ":", '\\', true);
 
   /** Returns the given properties and all that refer to them, directly or indirectly. */
   public Set<String> withReferring(Set<String> changed) {
@@ -44,33 +39,24 @@ public record PlaceholderReferences(MutablePropertySources sources) {
   }
 
   private boolean refersToAny(String value, Set<ConfigurationPropertyName> names) {
-    if (!value.contains(START)) {
+    if (!value.contains("${")) {
       return false;
     }
     Set<String> asked = new HashSet<>();
+    var recording =
+        new PropertySourcesPlaceholdersResolver(sources) {
+          @Override
+          protected String resolvePlaceholder(String placeholder) {
+            asked.add(placeholder);
+            return super.resolvePlaceholder(placeholder);
+          }
+        };
     try {
-      String unused =
-          PLACEHOLDERS.replacePlaceholders(
-              value,
-              placeholder -> {
-                asked.add(placeholder);
-                return raw(placeholder);
-              });
+      Object unused = recording.resolvePlaceholders(value);
     } catch (IllegalArgumentException circular) {
       return false; // no property can have such a value
     }
     return asked.stream().anyMatch(each -> names.contains(name(each)));
-  }
-
-  /** The value with unresolved placeholders, which are followed in turn. */
-  private String raw(String name) {
-    for (PropertySource<?> source : sources) {
-      Object value = source.getProperty(name);
-      if (value != null) {
-        return value.toString();
-      }
-    }
-    return null;
   }
 
   static ConfigurationPropertyName name(String written) {

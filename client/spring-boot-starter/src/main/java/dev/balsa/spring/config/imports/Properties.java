@@ -58,13 +58,9 @@ record Properties(
   /**
    * A document of a file. Later documents override earlier ones.
    *
-   * @param onProfile the profiles for which it applies; empty for all
+   * @param onProfile the profiles for which it applies; null for all
    */
-  record Document(List<String> onProfile, Map<String, Object> content) {
-    Document {
-      onProfile.forEach(Profiles::of); // a malformed expression makes the file malformed
-    }
-  }
+  record Document(Profiles onProfile, Map<String, Object> content) {}
 
   /** Where a property comes from, as Spring Boot shows it in messages and in the actuator. */
   record StoreKey(String key) implements Origin {
@@ -112,8 +108,8 @@ record Properties(
 
   private boolean applies(Document document) {
     var known = profiles.get();
-    String[] wanted = document.onProfile().toArray(String[]::new);
-    return wanted.length == 0 || (known != null && Profiles.of(wanted).matches(known::isAccepted));
+    Profiles wanted = document.onProfile();
+    return wanted == null || (known != null && wanted.matches(known::isAccepted));
   }
 
   /** The keys of files that could not be parsed. */
@@ -175,9 +171,11 @@ record Properties(
     return documents;
   }
 
-  private static List<String> onProfile(PropertySource<?> document) {
+  /** A malformed expression throws, which makes the file malformed. */
+  private static Profiles onProfile(PropertySource<?> document) {
     return new Binder(ConfigurationPropertySource.from(document))
-        .bind(ON_PROFILE, Bindable.listOf(String.class))
-        .orElse(List.of());
+        .bind(ON_PROFILE, Bindable.of(String[].class))
+        .map(wanted -> wanted.length == 0 ? null : Profiles.of(wanted))
+        .orElse(null);
   }
 }

@@ -41,9 +41,8 @@ import org.springframework.boot.ssl.SslBundles;
  */
 record StoreConnection(
     ConfigDataLocation location,
-    BalsaConnectionDetails details,
+    Supplier<BalsaClient> clients,
     BalsaProperties cluster,
-    SslBundles bundles,
     boolean inThisJvm,
     boolean toMember) {
 
@@ -56,21 +55,18 @@ record StoreConnection(
     Optional<BalsaConnectionDetails> local =
         test.map(Optional::of)
             .orElseGet(() -> MemberHolder.forImport(settings, !location.isOptional()));
+    BalsaConnectionDetails details = local.orElse(() -> ClientFactory.at(cluster));
+    SslBundles bundles = EarlyBundle.of(settings, cluster.ssl().bundle());
     return new StoreConnection(
         location,
-        local.orElse(() -> ClientFactory.at(cluster)),
+        () -> ClientFactory.settings(details.client(), cluster, bundles).build(),
         cluster,
-        EarlyBundle.of(settings, cluster.ssl().bundle()),
         local.isPresent(),
         local.isPresent() && !test.isBound());
   }
 
   static String nameOf(ConfigDataLocation location) {
     return SCHEME + location.getNonPrefixedValue(SCHEME).strip();
-  }
-
-  private BalsaClient connect() {
-    return ClientFactory.settings(details.client(), cluster, bundles).build();
   }
 
   /** Returns false if no endpoint accepts a connection. A request would wait for one instead. */
@@ -115,7 +111,7 @@ record StoreConnection(
 
   /** Returns the keys as a property source that follows later changes. */
   StorePropertySource read(Supplier<Profiles> profiles, Consumer<Throwable> onFailure) {
-    StorePropertySource store = new StorePropertySource(nameOf(location), this::connect, profiles);
+    StorePropertySource store = new StorePropertySource(nameOf(location), clients, profiles);
     try {
       store.load(cluster.requestTimeout());
     } catch (InterruptedException e) {
