@@ -808,6 +808,39 @@
       </properties>
     </profile>
     <profile>
+      <!--
+        The budgets of -Pextended -Dtest.depth=short that are properties; tests take the others from dev.balsa.programs.Depth. It follows
+        the profile "extended", whose settings it overrides.
+      -->
+      <id>short-searches</id>
+      <activation>
+        <property>
+          <name>test.depth</name>
+          <value>short</value>
+        </property>
+      </activation>
+      <properties>
+        <interop.seed>${fuzz.seed}</interop.seed>
+        <interop.requests>4000</interop.requests>
+        <fuzz.scale>4</fuzz.scale>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <!-- The generated applications of the starter's EmptyImportTest. -->
+                  <applications>15</applications>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <!-- Also runs every test that needs a program, the extended ones too, with an empty PATH. Each has to skip. -->
       <id>without-programs</id>
       <build>

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.recipes.LeaderWork;
+import dev.balsa.programs.Depth;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ public class LockInterleavingsTest {
 
   private static final Duration TTL = Duration.ofMinutes(10);
   private static final int FEW = 50 * Integer.getInteger("fuzz.scale", 1);
-  private static final int MANY = Integer.getInteger("interleavings", 100);
+  private static final int MANY = Integer.getInteger("interleavings", Depth.budget(20, 100));
 
   /** A client, after whose threads no key may be left. */
   public abstract static class Scenario {
@@ -96,7 +97,9 @@ public class LockInterleavingsTest {
     AssertionError found =
         assertThrows(
             AssertionError.class,
-            () -> Interleavings.explore(50, CarelessWait.class, "timeOut complete"));
+            () ->
+                Interleavings.explore(
+                    Depth.budget(MANY, 50), CarelessWait.class, "timeOut complete"));
     assertTrue(found.getMessage().contains("exactly one side"), found::getMessage);
   }
 

@@ -3,6 +3,7 @@ package dev.balsa.spring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.Depth;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the commands in {@code client/bin}, which build applications outside the checkout. They need
@@ -29,8 +30,13 @@ class OutsideApplicationsTest {
 
   private record Result(int exitCode, String output) {}
 
+  /** {@code all-tests} runs the programs of the latest release as a part of their own. */
+  static List<String> releases() {
+    return Depth.isShort() ? List.of("238e671") : List.of("238e671", "b980511f");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"238e671", "b980511f"})
+  @MethodSource("releases")
   void programsOfTheFirstAndTheLatestReleaseStillWork(String release) throws Exception {
     assumeTrue(run("git", "cat-file", "-e", release).exitCode() == 0, "needs git's history");
     assertSucceeds("../bin/older-programs", release);

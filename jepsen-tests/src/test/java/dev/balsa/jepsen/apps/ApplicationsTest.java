@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.jepsen.sim.SeedResult;
+import dev.balsa.programs.Depth;
 import java.util.EnumSet;
 import java.util.logging.LogManager;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,8 +39,9 @@ class ApplicationsTest {
   @Test
   @Timeout(3_600) // for all variants
   void applicationsKeepTheirPromisesInTheFirstSeeds() throws InterruptedException {
-    int seeds = Boolean.getBoolean("test.all.variants") ? 200 : 2;
-    for (long seed = 1; seed <= seeds; seed++) {
+    int seeds = Boolean.getBoolean("test.all.variants") ? Depth.budget(20, 200) : 2;
+    long first = Depth.seed(1);
+    for (long seed = first; seed < first + seeds; seed++) {
       run(AppSettings.draw(seed));
     }
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.jepsen.sim.SeedResult;
+import dev.balsa.programs.Depth;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -42,7 +43,8 @@ class FailoverDelaysTest {
   @Test
   @Tag("extended")
   void noRequestFailsOrWaitsLongInTheFirstSeeds() throws InterruptedException {
-    for (long seed = 1; seed <= 100; seed++) {
+    long first = Depth.seed(1);
+    for (long seed = first; seed < first + Depth.budget(15, 100); seed++) {
       assertClean(AppSettings.drawFailover(seed));
     }
   }

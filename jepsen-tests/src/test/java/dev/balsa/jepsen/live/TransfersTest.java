@@ -12,6 +12,7 @@ import dev.balsa.client.Maintenance.MemberStatus;
 import dev.balsa.client.Put;
 import dev.balsa.client.recipes.Stm;
 import dev.balsa.jepsen.live.tls.TlsFiles;
+import dev.balsa.programs.Depth;
 import dev.balsa.programs.cluster.LiveCluster;
 import dev.balsa.programs.cluster.MemberFault;
 import java.io.IOException;
@@ -45,8 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "finds the owners of sockets in /proc")
 class TransfersTest {
-  private static final int ROUNDS = Integer.getInteger("transfers.rounds", 100);
-  private static final long SEED = Long.getLong("live.seed", 20_260_101);
+  private static final int ROUNDS = Integer.getInteger("transfers.rounds", Depth.budget(12, 100));
+  private static final long SEED = Long.getLong("live.seed", Depth.seed(20_260_101));
   private static final List<Integer> MEMBERS = List.of(0, 1, 2);
   private static final List<MemberFault> FAULTS = List.of(MemberFault.values());
   private static final int ACCOUNTS = 12;

@@ -3,6 +3,7 @@ package dev.balsa.jepsen.requests;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.balsa.jepsen.requests.Setup.Feature;
+import dev.balsa.programs.Depth;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,8 +31,9 @@ class RequestsTest {
   @Test
   @Tag("extended")
   void noRequestOrToolStopsAMemberOfACluster() {
-    long seed = Long.getLong("requests.seed", System.currentTimeMillis());
-    run(new Setup(CHECKOUT, 3, 96, 2.5, Setup.featuresOf(seed)), seed, List.of(), 1_000);
+    long seed = Long.getLong("requests.seed", Depth.seed(System.currentTimeMillis()));
+    Setup setup = new Setup(CHECKOUT, 3, 96, Depth.isShort() ? 1.25 : 2.5, Setup.featuresOf(seed));
+    run(setup, seed, List.of(), Depth.budget(150, 1_000)); // begins with one step of each kind
   }
 
   @Test

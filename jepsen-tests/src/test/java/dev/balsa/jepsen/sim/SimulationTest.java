@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Depth;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,8 @@ import picocli.CommandLine;
 /** Runs fixed seeds and some new random ones. */
 class SimulationTest {
 
-  private static final long FIXED_SEEDS = Boolean.getBoolean("test.all.variants") ? 25 : 5;
+  private static final long FIXED_SEEDS =
+      Boolean.getBoolean("test.all.variants") ? Depth.budget(5, 25) : 5;
   private static final long FRESH_SEEDS = 30;
   private static final long SEEDS_WITH_FEATURES = 11;
   private static final int THREADS = 2;
@@ -68,7 +70,7 @@ class SimulationTest {
   @Test
   @Tag("extended")
   void aClusterKeepsItsPromisesUnderFreshSeeds() {
-    long first = Long.getLong("sim.seed", System.nanoTime() & 0xffff_ffffL);
+    long first = Long.getLong("sim.seed", Depth.seed(System.nanoTime() & 0xffff_ffffL));
     var unused = assertClean(first, FRESH_SEEDS, PLAIN);
   }
 

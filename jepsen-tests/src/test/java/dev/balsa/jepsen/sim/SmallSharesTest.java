@@ -2,6 +2,7 @@ package dev.balsa.jepsen.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Depth;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,16 +33,19 @@ class SmallSharesTest {
   @Test
   @Tag("extended")
   void staticAndSelfManagingClustersBehaveAlike() {
+    List<String> expected =
+        List.of(
+            "compactions for a share",
+            "shares filled by watchers",
+            "clusters that kept their retention until they were full");
     for (boolean selfManaging : List.of(false, true)) {
       Set<String> happened = new TreeSet<>();
       for (long seed = 1; seed <= 24; seed++) {
         happened.addAll(run(seed, selfManaging));
+        if (Depth.isShort() && happened.containsAll(expected)) {
+          break;
+        }
       }
-      List<String> expected =
-          List.of(
-              "compactions for a share",
-              "shares filled by watchers",
-              "clusters that kept their retention until they were full");
       assertTrue(happened.containsAll(expected), happened::toString);
     }
   }

@@ -1,17 +1,22 @@
 package dev.balsa.jepsen.sweep;
 
+import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.jepsen.sweep.Sweep.Outcome;
+import dev.balsa.programs.Depth;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -30,6 +35,7 @@ class SweepTest {
 
   private static final long SEED = Long.getLong("sweep.seed", 1);
   private static final int SAMPLE = Integer.getInteger("sweep.sample", 5);
+  private static final int SHORT_SAMPLE = 400;
   private static final int ATTEMPTS = 5;
   private static final int MAX_MATCHES = 2;
 
@@ -248,9 +254,42 @@ class SweepTest {
   void aMemberKeepsItsPromisesWhateverFails() throws Exception {
     try (Sweep all = new Sweep(2 * Runtime.getRuntime().availableProcessors())) {
       List<SweepCase> cases = all.cases(List.of(Scenario.values()), List.of(Variant.values()));
+      if (Depth.isShort()) {
+        cases = sampleOfEveryKind(cases, SHORT_SAMPLE, Depth.seed(SEED));
+      }
       int reached = cases.size() - missed(all, missed(all, cases)).size(); // timing varies
       assertTrue(reached > 0.9 * cases.size(), reached + " of " + cases.size() + " were reached");
     }
+  }
+
+  @Test
+  @Tag("extended")
+  void theSmallestSampleStillFailsEveryCallInEveryWay() throws Exception {
+    List<SweepCase> cases = casesOf(Scenario.WRITES, Variant.STANDALONE);
+    List<SweepCase> sample = sampleOfEveryKind(cases, 0, 1);
+    assertEquals(byKind(cases).keySet(), byKind(sample).keySet());
+    assertTrue(sample.size() <= byKind(cases).size(), sample::toString);
+    assertEquals(sample, sampleOfEveryKind(cases, 0, 1));
+    assertNotEquals(sample, sampleOfEveryKind(cases, 0, 2));
+  }
+
+  /** Draws {@code count} cases, and one more for each kind that is not among them. */
+  private static List<SweepCase> sampleOfEveryKind(List<SweepCase> cases, int count, long seed) {
+    Set<SweepCase> chosen = new HashSet<>(Sweep.sample(cases, count, seed));
+    // With the same seed, this picks a case that is chosen already if the kind has one.
+    byKind(cases).values().forEach(kind -> chosen.addAll(Sweep.sample(kind, 1, seed)));
+    System.out.println(chosen.size() + " of " + cases.size() + " cases");
+    return cases.stream().filter(chosen::contains).toList();
+  }
+
+  /** Groups the cases twice: by scenario and variant, and by call and failure. */
+  private static Map<String, List<SweepCase>> byKind(List<SweepCase> cases) {
+    Map<String, List<SweepCase>> kinds = new HashMap<>();
+    kinds.putAll(
+        cases.stream().collect(groupingBy(each -> each.scenario() + " " + each.variant())));
+    kinds.putAll(
+        cases.stream().collect(groupingBy(each -> each.point().call() + " " + each.failure())));
+    return kinds;
   }
 
   /** Lists the cases anew. Those of background work vary from run to run. */

@@ -9,6 +9,7 @@ import dev.balsa.client.PutResult;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Watch;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Depth;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,12 +33,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExpiringKeysUnderLoadTest {
 
   private static final int KEYS = 1_000;
-  private static final long REFRESHES = Long.getLong("refreshes", 10_000_000);
+  private static final long REFRESHES =
+      Long.getLong("refreshes", Depth.budget(300_000, 10_000_000));
   private static final int REFRESHES_PER_COMPACTION = 20_000;
   private static final int AT_ONCE = 200;
   private static final Duration MONTH = Duration.ofDays(30);
 
-  private final SplittableRandom random = new SplittableRandom(1);
+  private final SplittableRandom random = new SplittableRandom(Depth.seed(1));
 
   /** The heap is read after compactions, because the history takes what its retention says. */
   @ParameterizedTest(name = "random times to live: {0}")

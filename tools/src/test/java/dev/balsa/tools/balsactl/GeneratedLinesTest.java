@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.Depth;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
@@ -62,7 +63,7 @@ class GeneratedLinesTest {
   @AutoClose private final Socket peer = new Socket();
 
   private final List<String> found = new ArrayList<>();
-  private long seed = Long.getLong("lines.seed", new Random().nextInt(1 << 30));
+  private long seed = Long.getLong("lines.seed", Depth.seed(new Random().nextInt(1 << 30)));
   private int lines;
   private int listed;
 
@@ -87,7 +88,8 @@ class GeneratedLinesTest {
       data = first.fill();
     }
     long end =
-        System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("lines.seconds", 60)) / share;
+        System.nanoTime()
+            + TimeUnit.SECONDS.toNanos(Long.getLong("lines.seconds", Depth.budget(20, 60))) / share;
     System.out.println("first seed " + seed);
     do {
       Random random = new Random(seed);

@@ -1,13 +1,16 @@
 package dev.balsa.tools.days;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.programs.Depth;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -40,43 +43,68 @@ class OrdinaryDaysTest {
   @Test
   @Tag("extended")
   @Needs(Program.ETCD)
-  void jetcdIsServedOnEveryDay() {
-    assertServedOnEveryDay(Library.JETCD);
+  void jetcdIsServedOnOrdinaryDays() {
+    assertServedOnOrdinaryDays(Library.JETCD);
   }
 
   @Test
   @Tag("extended")
   @Needs({Program.ETCD, Program.GO})
-  void theGoClientIsServedOnEveryDay() {
-    assertServedOnEveryDay(Library.GO);
+  void theGoClientIsServedOnOrdinaryDays() {
+    assertServedOnOrdinaryDays(Library.GO);
   }
 
   @Test
   @Tag("extended")
   @Needs({Program.ETCD, Program.PYTHON3_ETCD3GW})
-  void etcd3gwIsServedOnEveryDay() {
-    assertServedOnEveryDay(Library.ETCD3GW);
+  void etcd3gwIsServedOnOrdinaryDays() {
+    assertServedOnOrdinaryDays(Library.ETCD3GW);
   }
 
   @Test
   @Tag("extended")
   @Needs({Program.ETCD, Program.PYTHON3_ETCD3})
-  void pythonEtcd3IsServedOnEveryDay() {
-    assertServedOnEveryDay(Library.PYTHON_ETCD3);
+  void pythonEtcd3IsServedOnOrdinaryDays() {
+    assertServedOnOrdinaryDays(Library.PYTHON_ETCD3);
   }
 
   @Test
   @Tag("extended")
   void anApplicationWithEmbeddedMembersIsServed() {
-    assertServedOnEveryDay(Library.IN_PROCESS);
+    assertServedOnOrdinaryDays(Library.IN_PROCESS);
   }
 
-  private static void assertServedOnEveryDay(Library library) {
+  private static void assertServedOnOrdinaryDays(Library library) {
     List<String> arguments = new ArrayList<>(List.of("--quick", "--clients=" + library));
     String previous = System.getProperty("balsa.previous", "");
     if (!previous.isEmpty()) {
       arguments.add("--earlier=" + previous);
     }
+    if (!Depth.isShort() || library == Library.IN_PROCESS) {
+      assertServed(arguments);
+      return;
+    }
+    assertAll(daysOfShortRun(library).stream().map(day -> () -> assertServedOn(day, arguments)));
+  }
+
+  /** etcd's own client has every day. The seed deals the days with an event to the other three. */
+  private static List<Day> daysOfShortRun(Library library) {
+    int place = List.of(Library.JETCD, Library.ETCD3GW, Library.PYTHON_ETCD3).indexOf(library);
+    if (place < 0) {
+      return List.of(Day.values());
+    }
+    List<Day> events = List.copyOf(EnumSet.complementOf(EnumSet.of(Day.QUIET)));
+    return List.of(Day.QUIET, events.get(Math.floorMod(Depth.seed(1) + place, events.size())));
+  }
+
+  private static void assertServedOn(Day day, List<String> common) {
+    List<String> arguments = new ArrayList<>(common);
+    arguments.add("--days=" + day);
+    if (day == Day.UPGRADE) {
+      // A release without the password cache takes minutes to log in all clients.
+      arguments.add("--flag=--bcrypt-cost=4");
+    }
+    System.out.println("ordinary-days " + String.join(" ", arguments));
     assertServed(arguments);
   }
 
