@@ -4,6 +4,8 @@
 version=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$here/pom.xml" | head -1)
 published=$work/published
 maven=$here/client/target/outside/maven
+# These builds end too soon to gain from the JVM's optimizing compiler.
+export MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}"
 
 publish() { # ARTIFACT POM [DIRECTORY OF ITS TARGET]
   local place=$published/dev/balsa/$1/$version
