@@ -31,11 +31,7 @@ jobs:
           sudo systemctl mask etcd haproxy
           sudo apt-get update
           sudo apt-get install -y --no-install-recommends etcd-server etcd-client haproxy logrotate strace python3-etcd3 python3-etcd3gw
-      - name: Build the previous release for the rollback test and the ordinary days
-        run: |
-          git worktree add "$RUNNER_TEMP/previous" b980511f
-          mvn -B -ntp -q -f "$RUNNER_TEMP/previous" -DskipTests package
-      - run: mvn -B -ntp verify -Pextended -Dfuzz.seed=random -Dbalsa.previous="$RUNNER_TEMP/previous"
+      - run: tools/dist/all-tests b980511f
       - name: Upgrade from the last release of each earlier cluster format, and go back to it
         run: |
           for release in 182f6760 9eacf4c7; do
@@ -48,4 +44,6 @@ jobs:
         uses: actions/upload-artifact@v7
         with:
           name: test-reports
-          path: '**/target/surefire-reports'
+          path: |
+            target/all-tests/*/short
+            tools/target/surefire-reports

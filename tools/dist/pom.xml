@@ -92,6 +92,8 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
+                  <!-- all-tests skips the Ant tasks that build, but needs this one. -->
+                  <skip>false</skip>
                   <target>
                     <exec executable="${project.basedir}/test/archive" osfamily="unix" failonerror="true"/>
                   </target>
@@ -117,6 +119,8 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
+                  <!-- all-tests skips the Ant tasks that build, but needs this one. -->
+                  <skip>false</skip>
                   <target>
                     <exec executable="${project.basedir}/test/deb" osfamily="unix" failonerror="true"/>
                     <exec executable="${project.basedir}/test/resuming" osfamily="unix" failonerror="true"/>
