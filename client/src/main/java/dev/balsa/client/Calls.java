@@ -132,7 +132,7 @@ final class Calls {
       accepted = true;
     } finally {
       if (!accepted) { // an interceptor may throw when it captures the context
-        pendingWrites.remove(reply);
+        reply.leavePending();
       }
     }
     return reply;

@@ -1,61 +1,86 @@
 package dev.balsa.client;
 
 import dev.balsa.client.env.ClientEnvironment;
-import java.util.Map;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * The writes that a client has accepted and not ended, for which {@link BalsaClient#close} waits.
- * It holds their replies, because a write can take several requests. Thread-safe.
+ * It holds their replies, because a write can take several requests. They form a linked ring,
+ * because every write would pay for hashing. Thread-safe.
  */
 final class PendingWrites {
 
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Set<Reply<?>> replies;
   private final ClientEnvironment environment;
 
-  /** The ends for which a closing thread waits. The replies may need that thread to complete. */
-  private final Map<Reply<?>, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
+  /** Has no reply. Its monitor guards the fields of all links. */
+  private final Link head = new Link(null);
+
+  /** The place of one write. Outside the ring, it is its own neighbour. */
+  final class Link {
+    private final Reply<?> reply;
+    private Link previous = this;
+    private Link next = this;
+
+    /** What a closing thread waits for, or null. The reply may need that thread to complete. */
+    private CompletableFuture<Void> end;
+
+    private Link(Reply<?> reply) {
+      this.reply = reply;
+    }
+
+    /** Ends the write. May be repeated. */
+    void remove() {
+      CompletableFuture<Void> awaited;
+      synchronized (head) {
+        previous.next = next;
+        next.previous = previous;
+        previous = this;
+        next = this;
+        awaited = end;
+      }
+      if (awaited != null) {
+        awaited.complete(null);
+      }
+    }
+  }
 
   PendingWrites(ClientEnvironment environment) {
     this.environment = environment;
-    replies = environment.newConcurrentSet();
   }
 
-  /** Adds a write before it begins. It stays until its outcome is known. */
+  /** Adds a write once, before it begins. It stays until its outcome is known. */
   void add(Reply<?> reply) {
-    reply.pendingIn(this);
-    replies.add(reply);
-  }
-
-  void remove(Reply<?> reply) {
-    replies.remove(reply);
-    CompletableFuture<Void> end = ends.get(reply);
-    if (end != null) {
-      end.complete(null);
+    Link link = new Link(reply);
+    synchronized (head) {
+      link.previous = head.previous;
+      link.next = head;
+      head.previous.next = link;
+      head.previous = link;
+      reply.pendingAt(link);
     }
   }
 
   /** Waits briefly for the writes so far. Later ones do not prolong that; an interrupt ends it. */
   void awaitBriefly() {
-    CompletableFuture<?>[] accepted =
-        Stream.of(replies.toArray(Reply<?>[]::new))
-            .map(this::endOf)
-            .toArray(CompletableFuture<?>[]::new);
-    environment.await(CompletableFuture.allOf(accepted), CLOSE_NANOS);
+    environment.await(CompletableFuture.allOf(ends()), CLOSE_NANOS);
   }
 
-  private CompletableFuture<Void> endOf(Reply<?> reply) {
-    reply.markAwaited();
-    CompletableFuture<Void> end = ends.computeIfAbsent(reply, any -> new CompletableFuture<>());
-    if (reply.isDone() || !replies.contains(reply)) {
-      end.complete(null);
+  private CompletableFuture<?>[] ends() {
+    List<CompletableFuture<Void>> ends = new ArrayList<>();
+    synchronized (head) {
+      for (Link link = head.next; link != head; link = link.next) {
+        if (!link.reply.isDone()) {
+          link.reply.markAwaited();
+          link.end = link.end == null ? new CompletableFuture<>() : link.end;
+          ends.add(link.end);
+        }
+      }
     }
-    return end;
+    return ends.toArray(CompletableFuture<?>[]::new);
   }
 }

@@ -56,8 +56,8 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   /** Whether the callback that completes this may need a thread of the waiting caller's pool. */
   private boolean mayNeedPool = true;
 
-  /** Null unless this is the reply to a write. */
-  private volatile PendingWrites pendingIn;
+  /** Null unless this is the reply to a write that has not ended. */
+  private volatile PendingWrites.Link pending;
 
   Reply() {}
 
@@ -140,10 +140,10 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   }
 
   /**
-   * Makes this reply leave a set when it completes. A dependent would prevent {@link #handOver}.
+   * Makes this reply leave a ring when it completes. A dependent would prevent {@link #handOver}.
    */
-  void pendingIn(PendingWrites writes) {
-    pendingIn = writes;
+  void pendingAt(PendingWrites.Link link) {
+    pending = link;
   }
 
   @Override
@@ -160,9 +160,10 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   /** Lets a closing client go on, although this reply may still wait for the executor. */
   void leavePending() {
-    PendingWrites writes = pendingIn;
-    if (writes != null) {
-      writes.remove(this);
+    PendingWrites.Link link = pending;
+    if (link != null) {
+      link.remove();
+      pending = null;
     }
   }
 
