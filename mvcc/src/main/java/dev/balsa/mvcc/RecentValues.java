@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * A lock-free cache on the heap for the current versions of recently read keys: a two-way
- * set-associative table of fixed size. Thread-safe without locks: a slot refers to an immutable
- * object with final fields, and a reader accepts it only after checking that it is the requested
+ * set-associative table of fixed size. Thread-safe without locks: a slot refers to a version
+ * through final fields, and a reader accepts it only after checking that it is the requested
  * version.
  *
  * <pre>
@@ -32,9 +32,26 @@ final class RecentValues {
   private static final int ADMITTED_ONE_IN = 16;
 
   /**
-   * A transaction may change a key several times; the sub revision distinguishes these versions.
+   * A key leaves the cache if more of its versions in a row are not read. Each young collection
+   * would otherwise copy the latest version of every busy key that was ever read.
    */
-  private record Place(KeyValue kv, int sub) {
+  static final int MAX_UNREAD_VERSIONS = 8;
+
+  private static final class Place {
+    final KeyValue kv;
+
+    /** Distinguishes the versions of a key that one transaction has changed several times. */
+    final int sub;
+
+    /** The versions written since the key was last read. A lost update only costs a miss. */
+    int unread;
+
+    Place(KeyValue kv, int sub, int unread) {
+      this.kv = kv;
+      this.sub = sub;
+      this.unread = unread;
+    }
+
     boolean isVersion(byte[] key, long main, int wantedSub) {
       return kv.modRevision() == main && sub == wantedSub && kv.keyEquals(key);
     }
@@ -95,7 +112,7 @@ final class RecentValues {
       if (newer != null) {
         set(first + 1, newer);
       }
-      set(first, new Place(kv, sub));
+      set(first, new Place(kv, sub, 0));
       keepWithinLimits();
     }
   }
@@ -126,7 +143,7 @@ final class RecentValues {
 
   private boolean isOf(KeyValue kv, int at) {
     Place place = slots.getAcquire(at);
-    return place != null && place.kv().hasSameKey(kv);
+    return place != null && place.kv.hasSameKey(kv);
   }
 
   /**
@@ -135,8 +152,9 @@ final class RecentValues {
    */
   private void replace(int at, int sub, KeyValue kv) {
     Place old = slots.getAcquire(at);
-    if (old != null && old.kv().modRevision() <= kv.modRevision()) {
-      set(at, fits(kv) ? new Place(kv, sub) : null);
+    if (old != null && old.kv.modRevision() <= kv.modRevision()) {
+      boolean stays = fits(kv) && old.unread < MAX_UNREAD_VERSIONS;
+      set(at, stays ? new Place(kv, sub, old.unread + 1) : null);
       keepWithinLimits();
     }
   }
@@ -159,7 +177,7 @@ final class RecentValues {
   }
 
   private static long bytesOf(Place place) {
-    return place == null ? 0 : place.kv().wire().length;
+    return place == null ? 0 : place.kv.wire().length;
   }
 
   /** The version of {@code key} at a revision, or null if it is not cached. */
@@ -168,8 +186,14 @@ final class RecentValues {
     Place place = slots.getAcquire(first);
     if (place == null || !place.isVersion(key, main, sub)) {
       place = slots.getAcquire(first + 1);
+      if (place == null || !place.isVersion(key, main, sub)) {
+        return null;
+      }
     }
-    return place != null && place.isVersion(key, main, sub) ? place.kv() : null;
+    if (place.unread != 0) { // readers of a quiet key must not write to a shared cache line
+      place.unread = 0;
+    }
+    return place.kv;
   }
 
   /** The total length of all versions. */

@@ -71,6 +71,24 @@ final class RecentValuesTest {
   }
 
   @Test
+  void aBusyKeyStaysWhileItIsReadAndLeavesWhenItIsOnlyWritten() {
+    RecentValues recent = new RecentValues(4, 100, 1_000);
+    long revision = 1;
+    recent.put(0, version(1, revision, 10));
+    for (int read = 0; read < 3; read++) {
+      for (int write = 0; write < RecentValues.MAX_UNREAD_VERSIONS; write++) {
+        recent.refresh(0, version(1, ++revision, 10));
+      }
+      assertEquals(revision, recent.get(key(1), revision, 0).modRevision());
+    }
+    for (int write = 0; write <= RecentValues.MAX_UNREAD_VERSIONS; write++) {
+      recent.refresh(0, version(1, ++revision, 10));
+    }
+    assertNull(recent.get(key(1), revision, 0));
+    assertEquals(0, recent.bytes());
+  }
+
+  @Test
   void anOversizedValueEvictsTheOldVersion() {
     RecentValues recent = new RecentValues(4, 100, 1_000);
     recent.put(0, version(1, 5, 10));
