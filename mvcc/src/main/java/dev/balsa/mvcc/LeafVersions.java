@@ -21,6 +21,9 @@ final class LeafVersions {
   /** Versions are collected up to about this length. */
   private static final int MAX_BYTES = 1 << 20;
 
+  /** From this length on, copying a version costs more than a part of its own in the list. */
+  private static final int LARGE_BYTES = 4 << 10;
+
   private final StoredValues values;
   private final ValueRing ring;
   private final ListParts parts;
@@ -118,7 +121,7 @@ final class LeafVersions {
   /** Collects a version, which either has a place in the ring or was read. */
   private void add(IndexEntry entry, int position, long place, KeyValue kv) {
     int length = kv == null ? ValueRing.lengthAt(place) : kv.wire().length;
-    if (length > ValueRing.MAX_LENGTH) {
+    if (length > ValueRing.MAX_LENGTH || needsNoCopy(entry, position, kv)) {
       end();
       parts.add(kv);
       return;
@@ -133,6 +136,17 @@ final class LeafVersions {
     lengths[count] = length;
     ends[count] = bytes() + ListParts.framedSize(length);
     count++;
+  }
+
+  /**
+   * Whether a large version goes only into the list, as at its first read. One that follows
+   * collected versions joins them, so that a scattered leaf is still noticed.
+   */
+  private boolean needsNoCopy(IndexEntry entry, int position, KeyValue kv) {
+    return count == 0
+        && kv != null
+        && kv.wire().length >= LARGE_BYTES
+        && !ring.shouldCache(entry, position, kv.wire().length);
   }
 
   private KeyValue stored(IndexEntry entry, int position) {

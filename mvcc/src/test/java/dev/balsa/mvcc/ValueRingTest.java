@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.backend.ScratchSpace;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,11 @@ class ValueRingTest {
   }
 
   private void put(int key, int fill) {
-    byte[] value = new byte[VALUE_BYTES];
+    put(key, fill, VALUE_BYTES);
+  }
+
+  private void put(int key, int fill, int length) {
+    byte[] value = new byte[length];
     Arrays.fill(value, (byte) fill);
     store.beginBatch();
     store.apply(Op.Put.of(key(key), value));
@@ -87,6 +92,24 @@ class ValueRingTest {
     assertTrue(kept > KEYS * VALUE_BYTES, () -> kept + " bytes");
     assertEquals(first.bytes(), list().bytes());
     assertEquals(kept, ring().bytes());
+  }
+
+  @Test
+  void aListOfLargeAndSmallValuesIsTheSameBeforeAndAfterItIsCached() {
+    for (int key = 0; key < KEYS; key++) {
+      put(key, key, key % 10 == 9 ? 100 : 10_000);
+    }
+    byte[] first = concatenated(list());
+    assertEquals(0, ring().bytes());
+    assertArrayEquals(first, concatenated(list()));
+    assertTrue(ring().bytes() > KEYS * 9_000, () -> ring().bytes() + " bytes");
+    assertArrayEquals(first, concatenated(list()));
+  }
+
+  private static byte[] concatenated(EncodedRange list) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    list.parts().forEach(part -> all.write(part.bytes(), part.offset(), part.length()));
+    return all.toByteArray();
   }
 
   @Test
