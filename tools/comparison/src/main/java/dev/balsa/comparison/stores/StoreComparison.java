@@ -18,8 +18,10 @@ public final class StoreComparison {
 
   private static final String USAGE =
       """
-      usage: run stores [--earlier CHECKOUT] [--runs N] [--start-only] [--warmup SECONDS] [--keep]
+      usage: run stores [--earlier CHECKOUT] [--options OPTIONS] [--runs N] [--start-only]
+                        [--warmup SECONDS] [--keep]
         --earlier     a built checkout of Balsa, for another column
+        --options     for the JVMs of all stores, separated by spaces
         --runs        of each store, in turn; the table has the medians; default: 1
         --start-only  end with the first write
         --warmup      limit of the wait for idle compilers; default: 300
@@ -27,6 +29,7 @@ public final class StoreComparison {
       Needs Linux. One run of one store takes up to 7 minutes.""";
 
   private final List<Column> columns = new ArrayList<>();
+  private List<String> options = List.of();
   private int runs = 1;
   private boolean startOnly;
   private Duration warmUp = Duration.ofSeconds(300);
@@ -37,10 +40,11 @@ public final class StoreComparison {
     columns.add(new Column("RheaKV", StoreInstance.RHEAKV, libraries("rheakv")));
     for (var words = arguments.iterator(); words.hasNext(); ) {
       String option = words.next();
-      String value =
-          option.matches("--earlier|--runs|--warmup") && words.hasNext() ? words.next() : "";
+      boolean hasValue = option.matches("--earlier|--options|--runs|--warmup") && words.hasNext();
+      String value = hasValue ? words.next() : "";
       switch (option) {
         case "--earlier" -> columns.add(earlier(Path.of(value)));
+        case "--options" -> options = jvmOptions(value);
         case "--runs" -> runs = positive(option, value);
         case "--start-only" -> startOnly = true;
         case "--warmup" -> warmUp = Duration.ofSeconds(positive(option, value));
@@ -61,6 +65,13 @@ public final class StoreComparison {
     }
     String name = checkout.toAbsolutePath().normalize().getFileName().toString();
     return new Column(name, StoreInstance.BALSA, libraries);
+  }
+
+  private static List<String> jvmOptions(String value) {
+    if (!value.strip().startsWith("-")) {
+      throw new IllegalArgumentException("--options takes options of the JVM, not '" + value + "'");
+    }
+    return List.of(value.strip().split("\\s+", -1));
   }
 
   private static int positive(String option, String value) {
@@ -94,7 +105,8 @@ public final class StoreComparison {
     for (int run = 1; run <= runs; run++) {
       for (Column column : columns) {
         System.err.println("measuring " + column.title());
-        try (StoreTrial trial = new StoreTrial(column, work.folder(column.title() + "-" + run))) {
+        Path folder = work.folder(column.title() + "-" + run);
+        try (StoreTrial trial = new StoreTrial(column, options, folder)) {
           var measured = startOnly ? trial.measureStart() : trial.measureAll(warmUp);
           results.computeIfAbsent(column, any -> new ArrayList<>()).add(measured);
         } catch (IOException e) {

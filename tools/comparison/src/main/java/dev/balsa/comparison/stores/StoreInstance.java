@@ -11,8 +11,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * An application with a member inside. It prints 0 after its first write, and then answers each
@@ -25,11 +27,17 @@ public final class StoreInstance {
 
   private static final int KEYS = 10_000;
 
+  /** Longer latencies count as this. */
+  private static final int MAX_LATENCY_MILLIS = 10_000;
+
   /** RheaKV fails a write if the election takes longer than its retries. */
   private static final int FIRST_WRITE_ATTEMPTS = 100;
 
   private final Store store;
   private int nextKey;
+
+  /** How many requests of the last load took each number of whole milliseconds. */
+  private AtomicIntegerArray latencies = new AtomicIntegerArray(MAX_LATENCY_MILLIS + 1);
 
   private StoreInstance(Store store) {
     this.store = store;
@@ -81,6 +89,9 @@ public final class StoreInstance {
       return store.isLeader() ? 1 : 0;
     }
     int argument = Integer.parseInt(command[1]);
+    if (command[0].equals("at-least")) {
+      return IntStream.rangeClosed(argument, MAX_LATENCY_MILLIS).mapToLong(latencies::get).sum();
+    }
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Long.parseLong(command[2]));
     return switch (command[0]) {
       case "latency" -> medianPutNanos(argument, endNanos);
@@ -108,9 +119,11 @@ public final class StoreInstance {
       throws InterruptedException, ExecutionException {
     Semaphore room = new Semaphore(inFlight);
     AtomicReference<Throwable> failure = new AtomicReference<>();
+    latencies = new AtomicIntegerArray(MAX_LATENCY_MILLIS + 1);
     long count = 0;
     for (; System.nanoTime() - endNanos < 0; count++) {
       room.acquire();
+      long startNanos = System.nanoTime();
       var unused =
           request
               .apply(key())
@@ -119,6 +132,8 @@ public final class StoreInstance {
                     if (thrown != null) {
                       failure.set(thrown);
                     }
+                    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                    latencies.incrementAndGet((int) Math.min(millis, MAX_LATENCY_MILLIS));
                     room.release();
                   });
     }

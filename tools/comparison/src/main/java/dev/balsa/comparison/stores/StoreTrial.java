@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,27 +27,33 @@ final class StoreTrial implements AutoCloseable {
   private static final int ROUNDS_IN_A_MINUTE = 6;
   private static final long SAMPLE_MILLIS = 5_000;
 
+  /** Long enough for several flushes and collections, which decide the p99. */
+  private static final long WARM_PUTS_MILLIS = 15_000;
+
   /** The share of one core that the compilers of all instances may take when they count as idle. */
   private static final double IDLE_COMPILERS = 0.1;
 
   private final Column column;
+  private final List<String> options;
   private final Path work;
   private final ThreeInstances instances = new ThreeInstances();
   private final Map<StoreRow, Double> results = new EnumMap<>(StoreRow.class);
 
-  StoreTrial(Column column, Path work) {
+  StoreTrial(Column column, List<String> options, Path work) {
     this.column = column;
+    this.options = options;
     this.work = work;
   }
 
   /** Measures the rows up to {@link StoreRow#LAMBDAS}. */
   Map<StoreRow, Double> measureStart() throws IOException {
-    List<String> program =
+    List<String> program = new ArrayList<>(options);
+    program.addAll(
         List.of(
             "-Xlog:class+load:file=" + work.resolve("classes-%p.log") + ":none:filecount=0",
             "-XX:-UseDynamicNumberOfCompilerThreads", // a thread's CPU time ends with it
             StoreInstance.class.getName(),
-            column.system());
+            column.system()));
     results.put(StoreRow.START, instances.start(column.libraries(), program, work));
     results.put(StoreRow.START_CPU, instances.sum(InstanceProcess::cpuSeconds));
     results.put(StoreRow.CLASSES, instances.sum(each -> classes(each, "")) / 3);
@@ -71,9 +78,11 @@ final class StoreTrial implements AutoCloseable {
     }
     results.put(StoreRow.MINUTE_PUT, putMillis(SAMPLE_MILLIS));
     results.put(StoreRow.MINUTE_PUTS, rate("put", SAMPLE_MILLIS));
+    results.put(StoreRow.MINUTE_P99, p99Millis());
     results.put(StoreRow.COMPILER, awaitIdleCompilers(warmUp));
     results.put(StoreRow.WARM_PUT, putMillis(SAMPLE_MILLIS));
-    results.put(StoreRow.WARM_PUTS, rate("put", SAMPLE_MILLIS));
+    results.put(StoreRow.WARM_PUTS, rate("put", WARM_PUTS_MILLIS));
+    results.put(StoreRow.WARM_P99, p99Millis());
     results.put(StoreRow.WARM_GETS, rate("get", SAMPLE_MILLIS));
     return results;
   }
@@ -116,6 +125,20 @@ final class StoreTrial implements AutoCloseable {
   private double rate(String request, long millis) throws IOException {
     long startNanos = System.nanoTime();
     return instances.askAll(request + " " + IN_FLIGHT, millis) / secondsSince(startNanos);
+  }
+
+  /** The p99 of the last load over all instances, rounded up. */
+  private double p99Millis() throws IOException {
+    double slowest = requestsOfAtLeast(0) / 100;
+    int millis = 1;
+    while (requestsOfAtLeast(millis) > slowest) {
+      millis++;
+    }
+    return millis;
+  }
+
+  private double requestsOfAtLeast(int millis) throws IOException {
+    return instances.sum(each -> each.ask("at-least " + millis));
   }
 
   private static double secondsSince(long startNanos) {
