@@ -55,9 +55,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
-import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.SchedulingConfigurer;
 
 /** A member outlasts a failed start if, and only if, a stored value has reached the failed code. */
 @Timeout(300)
@@ -120,29 +118,6 @@ public class StoredCauseTest {
   }
 
   record InOtherCase(@Value("#{'${size}'.toUpperCase()}") TimeUnit unit) {}
-
-  @EnableScheduling
-  static class AsRate {
-    @Scheduled(fixedRateString = "${threads}")
-    void run() {}
-  }
-
-  static class AsInheritedRate extends AsRate {}
-
-  @EnableScheduling
-  static class AsOneOfTwoSchedules {
-    @Scheduled(cron = "@yearly")
-    @Scheduled(fixedRateString = "${threads}")
-    void run() {}
-  }
-
-  @EnableScheduling
-  static class AsRegisteredRate {
-    @Bean
-    SchedulingConfigurer tasks(@Value("${threads}") long rate) {
-      return tasks -> tasks.addFixedRateTask(() -> {}, Duration.ofSeconds(rate));
-    }
-  }
 
   static class ThroughCondition {
     @Bean
@@ -409,10 +384,10 @@ public class StoredCauseTest {
   @Tag("extended")
   @ValueSource(
       classes = {
-        AsRate.class,
-        AsInheritedRate.class,
-        AsOneOfTwoSchedules.class,
-        AsRegisteredRate.class
+        ScheduledBeans.AsRate.class,
+        ScheduledBeans.AsInheritedRate.class,
+        ScheduledBeans.AsOneOfTwoSchedules.class,
+        ScheduledBeans.AsRegisteredRate.class
       })
   void theMemberWaitsIfTheSchedulerRefusesTheValue(Class<?> configuration) throws Exception {
     assertTrue(waits(application(configuration)));
