@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -91,7 +92,7 @@ public final class CeilingCommand implements Callable<Integer> {
     try (ScratchDirectory data = disk.fresh();
         ServerGroup server = new ServerGroup(command, 1, data.path())) {
       server.start();
-      LoadFigures puts = PUT.run(server, seconds, warmup, 0);
+      LoadFigures puts = PUT.run(server, Optional.empty(), seconds, warmup, 0);
       return new ServerTurn(List.of(puts), List.of());
     }
   }

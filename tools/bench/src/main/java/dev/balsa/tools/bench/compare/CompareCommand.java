@@ -1,6 +1,7 @@
 package dev.balsa.tools.bench.compare;
 
 import dev.balsa.tools.bench.load.LoadFigures;
+import dev.balsa.tools.bench.wire.Login;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -95,6 +97,12 @@ public final class CompareCommand implements Callable<Integer> {
   private int members = 1;
 
   @Option(
+      names = "--with-tls-and-users",
+      description =
+          "Encrypt all traffic, and send the loads as a user with a simple token. Needs openssl.")
+  private boolean secure;
+
+  @Option(
       names = "--rows",
       split = ",",
       paramLabel = "ROW",
@@ -161,6 +169,10 @@ public final class CompareCommand implements Callable<Integer> {
     int known = chosen.size() + (int) READINGS.stream().filter(only::contains).count();
     if (known < only.size() || (only.isEmpty() && chosen.isEmpty())) {
       throw new ParameterException(spec.commandLine(), "unknown row in " + only);
+    } else if (secure && known > chosen.size()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--with-tls-and-users does not work with the rows " + String.join(", ", READINGS));
     }
     return chosen;
   }
@@ -172,11 +184,11 @@ public final class CompareCommand implements Callable<Integer> {
     try (ScratchDirectory data = disk.fresh();
         ServerGroup servers = new ServerGroup(command, members, data.path())) {
       if (!rows.isEmpty()) {
-        servers.start();
-        Row.FILL.run(servers, 0, 0, Row.KEYS);
-        runIn(servers, rows);
+        Optional<Login> login = start(servers);
+        Row.FILL.run(servers, login, 0, 0, Row.KEYS);
+        runIn(servers, login, rows);
         for (Row row : rows) {
-          LoadFigures done = row.run(servers, seconds(), warmup(), 0);
+          LoadFigures done = row.run(servers, login, seconds(), warmup(), 0);
           figures.add(done);
           out.println(line(side, pair, done));
           out.flush();
@@ -187,10 +199,22 @@ public final class CompareCommand implements Callable<Integer> {
     return new ServerTurn(figures, readings(command));
   }
 
-  private void runIn(ServerGroup servers, List<Row> rows) throws IOException, InterruptedException {
+  private Optional<Login> start(ServerGroup servers) throws IOException, InterruptedException {
+    if (!secure) {
+      servers.start();
+      return Optional.empty();
+    }
+    ClusterSecurity security = servers.secure(false);
+    servers.start();
+    List<String> prefixes = List.of(Row.PREFIX, Row.WATCHED_PREFIX);
+    return Optional.of(security.enableFor(prefixes, servers.voters().get(0)));
+  }
+
+  private void runIn(ServerGroup servers, Optional<Login> login, List<Row> rows)
+      throws IOException, InterruptedException {
     double each = runInSeconds() / rows.size();
     for (Row row : each > 0 ? rows : List.<Row>of()) {
-      var unused = row.run(servers, each, 0, 0);
+      var unused = row.run(servers, login, each, 0, 0);
     }
     if (each > 0) {
       IdleWait.await(servers.pids());
@@ -216,7 +240,8 @@ public final class CompareCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     List<ServerTurn.Reading> readings = new ArrayList<>();
     for (String kind : READINGS) {
-      boolean usual = (kind.equals("million") || kind.equals("tail")) && !brief && members == 1;
+      boolean usual =
+          (kind.equals("million") || kind.equals("tail")) && !brief && !secure && members == 1;
       boolean wanted = only.isEmpty() ? usual : only.contains(kind);
       if (wanted && kind.equals("first-seconds")) {
         readings.addAll(FirstSeconds.measure(command, disk));

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A low load, which is what most servers have most of the time: a few requests per second at a
@@ -44,7 +45,7 @@ record LowLoad(String endpoint, List<Long> pids, double seconds) {
       LowLoad load = new LowLoad(servers.endpoints().get(0), servers.pids(), seconds);
       List<ServerTurn.Reading> readings = new ArrayList<>(load.run("fresh"));
       for (Row row : List.of(Row.PUT_100, Row.WATCH)) {
-        var unused = row.run(servers, fullLoadSeconds / 2, 0, 0);
+        var unused = row.run(servers, Optional.empty(), fullLoadSeconds / 2, 0, 0);
       }
       IdleWait.await(servers.pids());
       readings.addAll(load.run("after full load"));

@@ -1,8 +1,6 @@
 package dev.balsa.tools.bench.compare;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -83,10 +81,10 @@ public final class ReconnectCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     try (ScratchDirectory data = disk.fresh();
         ServerGroup group = new ServerGroup(server, MEMBERS, data.path())) {
-      Path certificate = secure(group, data.path(), kind);
+      ClusterSecurity security = group.secure(kind.equals("jwt"));
       group.start();
       try (ReconnectLoad load =
-          new ReconnectLoad(group.voters(), certificate, Duration.ofSeconds(seconds))) {
+          new ReconnectLoad(group.voters(), security, Duration.ofSeconds(seconds))) {
         load.start(connections, users);
         for (boolean rolling : List.of(true, false)) {
           long logIns = load.logIns();
@@ -110,35 +108,6 @@ public final class ReconnectCommand implements Callable<Integer> {
               events);
         }
       }
-    }
-  }
-
-  /** Gives the members TLS, and tokens that outlast the run; returns their certificate. */
-  private static Path secure(ServerGroup group, Path directory, String kind)
-      throws IOException, InterruptedException {
-    run(directory, "openssl ecparam -genkey -name prime256v1 -noout -out key.pem");
-    run(
-        directory,
-        "openssl req -x509 -key key.pem -out cert.pem -subj /CN=bench -addext subjectAltName=IP:127.0.0.1");
-    Path certificate = directory.resolve("cert.pem");
-    Path key = directory.resolve("key.pem");
-    group.addFlags("--cert-file", certificate.toString(), "--key-file=" + key, "--peer-auto-tls");
-    group.addFlags(
-        kind.equals("jwt")
-            ? "--auth-token=jwt,sign-method=ES256,ttl=1h,priv-key=" + key
-            : "--auth-token-ttl=3600");
-    return certificate;
-  }
-
-  private static void run(Path directory, String command) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(ServerGroup.words(command))
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.waitFor() != 0) {
-      throw new IOException(command + " failed: " + output.strip());
     }
   }
 

@@ -3,12 +3,9 @@ package dev.balsa.tools.bench.compare;
 import dev.balsa.client.Auth;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.KeyRange;
-import dev.balsa.client.Tls;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslSessionContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +20,6 @@ import java.util.function.ToLongFunction;
 
 /** The users and clients of {@code bench reconnect}, and the writer of their events. */
 final class ReconnectLoad implements AutoCloseable {
-  private static final String ROOT = "root";
   private static final String PASSWORD = "reconnect";
   private static final int POLL_MILLIS = 20;
 
@@ -44,20 +40,15 @@ final class ReconnectLoad implements AutoCloseable {
   /**
    * @param maxWait the longest wait for the clients
    */
-  ReconnectLoad(List<String> endpoints, Path certificate, Duration maxWait) throws IOException {
-    SslContext tls = GrpcSslContexts.forClient().trustManager(certificate.toFile()).build();
+  ReconnectLoad(List<String> endpoints, ClusterSecurity security, Duration maxWait)
+      throws IOException {
+    SslContext tls = security.tls();
     if (tls.sessionContext() instanceof OpenSslSessionContext sessions) {
       sessions.setSessionCacheEnabled(false); // separate programs share no TLS sessions
     }
     this.plan = new ReconnectingClient.Plan(endpoints, tls, thread);
     this.maxWait = maxWait;
-    this.root =
-        BalsaClient.builder()
-            .endpoints(endpoints.stream().map("https://"::concat).toArray(String[]::new))
-            .tls(Tls.trusting(certificate))
-            .user(ROOT, PASSWORD)
-            .requestTimeout(maxWait)
-            .build();
+    this.root = security.root(endpoints).requestTimeout(maxWait).build();
   }
 
   /** Enables authentication, connects the clients, and starts to write an event each second. */
@@ -84,10 +75,7 @@ final class ReconnectLoad implements AutoCloseable {
       auth.addUser("user" + i, PASSWORD).await();
       auth.grantRole("user" + i, "reader").await();
     }
-    auth.addUser(ROOT, PASSWORD).await();
-    auth.addRole(ROOT).await();
-    auth.grantRole(ROOT, ROOT).await();
-    auth.enable().await();
+    ClusterSecurity.enable(auth);
   }
 
   /** Puts may fail in an outage; the key's version counts those that took effect. */

@@ -7,8 +7,10 @@ import dev.balsa.tools.bench.load.LoadProgress;
 import dev.balsa.tools.bench.load.LoadRun;
 import dev.balsa.tools.bench.load.WatchPlan;
 import dev.balsa.tools.bench.load.WatchRun;
+import dev.balsa.tools.bench.wire.Login;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -30,6 +32,8 @@ record Row(
     boolean toLeader,
     Function<LoadPlan, CallMaker> maker) {
   static final long KEYS = 100_000;
+  static final String PREFIX = "bench/";
+  static final String WATCHED_PREFIX = "watched/";
   private static final int VALUE_BYTES = 100;
   private static final int TTL_SECONDS = 600;
   private static final int WATCHERS = 1_000;
@@ -134,16 +138,18 @@ record Row(
    *
    * @param count number of requests, with keys in order; 0: limited by time, with random keys
    */
-  LoadFigures run(ServerGroup servers, double seconds, double warmup, long count)
+  LoadFigures run(
+      ServerGroup servers, Optional<Login> login, double seconds, double warmup, long count)
       throws IOException, InterruptedException {
     List<String> all = servers.endpoints();
     List<String> endpoints = List.of(all.get(toLeader ? 0 : all.size() - 1));
-    String prefix = maker == null ? "watched/" : "bench/";
+    String prefix = maker == null ? WATCHED_PREFIX : PREFIX;
     ServerLoad load = new ServerLoad(connections, inFlight, rate, prefix, KEYS, VALUE_BYTES);
     LoadPlan plan =
-        count > 0
-            ? load.once(endpoints, servers.pids())
-            : load.during(seconds, warmup, endpoints, servers.pids());
+        (count > 0
+                ? load.once(endpoints, servers.pids())
+                : load.during(seconds, warmup, endpoints, servers.pids()))
+            .with(login);
     if (maker == null) {
       WatchPlan watch = new WatchPlan(WATCHERS, WATCH_STREAMS, false, WATCH_WINDOW);
       return WatchRun.run(name, plan, watch, LoadProgress.SILENT).events();

@@ -51,6 +51,9 @@ public final class ServerGroup implements AutoCloseable {
   private final List<Process> processes = new CopyOnWriteArrayList<>();
   private final Thread killer = new Thread(this::kill, "server-killer");
 
+  /** Null unless {@link #secure} was called. */
+  private ClusterSecurity security;
+
   /**
    * Describes a cluster without starting it.
    *
@@ -94,9 +97,11 @@ public final class ServerGroup implements AutoCloseable {
     return List.of(command.strip().split("\\s+", -1));
   }
 
-  /** Adds to the voters' command, before they start. */
-  void addFlags(String... flags) {
-    program.addAll(List.of(flags));
+  /** Gives the voters TLS, before they start. */
+  ClusterSecurity secure(boolean jwt) throws IOException, InterruptedException {
+    security = ClusterSecurity.createIn(directory);
+    program.addAll(security.flags(jwt));
+    return security;
   }
 
   /** Starts all members and waits until they are ready; returns the seconds that took. */
@@ -295,13 +300,16 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /** Asks all members at once, so that one that is down does not delay the answer. */
-  private static int leader(List<String> endpoints) {
-    try (BalsaClient client = BalsaClient.connect(endpoints.toArray(String[]::new))) {
+  private int leader(List<String> endpoints) {
+    try (BalsaClient client =
+        security == null
+            ? BalsaClient.connect(endpoints.toArray(String[]::new))
+            : security.root(endpoints).build()) {
       CompletableFuture<Integer> leader = new CompletableFuture<>();
       CompletableFuture<?>[] answers = new CompletableFuture<?>[endpoints.size()];
       for (int i = 0; i < answers.length; i++) {
         int member = i;
-        Reply<MemberStatus> status = client.maintenance().status(endpoints.get(i));
+        Reply<MemberStatus> status = client.maintenance().status(clientUrl(i));
         answers[i] =
             status.thenApply(
                 its -> its.leaderId() == its.header().memberId() && leader.complete(member));

@@ -1,6 +1,8 @@
 package dev.balsa.tools.bench.load;
 
+import dev.balsa.tools.bench.wire.Login;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Describes a load.
@@ -15,6 +17,7 @@ import java.util.List;
  * @param count ends after this number of requests instead of a duration; 0: limited by time
  * @param random whether keys are chosen at random instead of in order
  * @param serverPids the server processes whose processor time is measured; empty: none
+ * @param login empty for servers without TLS and users
  */
 public record LoadPlan(
     List<String> endpoints,
@@ -30,7 +33,8 @@ public record LoadPlan(
     int keyBytes,
     int valueBytes,
     boolean random,
-    List<Long> serverPids) {
+    List<Long> serverPids,
+    Optional<Login> login) {
 
   /** Rejects invalid combinations. */
   public LoadPlan {
@@ -41,5 +45,59 @@ public record LoadPlan(
               + connections
               + ")");
     }
+  }
+
+  /** A plan for servers without TLS and users. */
+  public LoadPlan(
+      List<String> endpoints,
+      int connections,
+      int inFlight,
+      int threads,
+      double rate,
+      double seconds,
+      double warmupSeconds,
+      long count,
+      String prefix,
+      long keys,
+      int keyBytes,
+      int valueBytes,
+      boolean random,
+      List<Long> serverPids) {
+    this(
+        endpoints,
+        connections,
+        inFlight,
+        threads,
+        rate,
+        seconds,
+        warmupSeconds,
+        count,
+        prefix,
+        keys,
+        keyBytes,
+        valueBytes,
+        random,
+        serverPids,
+        Optional.empty());
+  }
+
+  /** The same load with another login. */
+  public LoadPlan with(Optional<Login> other) {
+    return new LoadPlan(
+        endpoints,
+        connections,
+        inFlight,
+        threads,
+        rate,
+        seconds,
+        warmupSeconds,
+        count,
+        prefix,
+        keys,
+        keyBytes,
+        valueBytes,
+        random,
+        serverPids,
+        other);
   }
 }

@@ -52,7 +52,7 @@ public final class LoadRun {
   public static LoadFigures run(
       String name, LoadPlan plan, CallMaker maker, long burstNanos, LoadProgress progress)
       throws IOException, InterruptedException {
-    try (Network network = new Network(plan.threads())) {
+    try (Network network = new Network(plan.threads(), plan.login())) {
       return new LoadRun(plan, maker, burstNanos).run(name, network, progress);
     }
   }

@@ -58,7 +58,7 @@ public final class WatchRun {
    */
   public static Result run(String name, LoadPlan plan, WatchPlan watch, LoadProgress progress)
       throws IOException, InterruptedException {
-    try (Network network = new Network(1)) {
+    try (Network network = new Network(1, plan.login())) {
       return new WatchRun(plan, watch).run(name, network, progress);
     }
   }

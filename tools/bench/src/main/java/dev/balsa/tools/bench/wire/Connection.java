@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.collections.Int2ObjectHashMap;
 
@@ -37,9 +38,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
   private long maxStreams = Long.MAX_VALUE;
   private boolean closing;
 
-  Connection(String authority) {
+  Connection(String authority, Optional<String> token) {
     this.authority = authority;
-    headers = new RequestHeaders(authority);
+    headers = new RequestHeaders(authority, token);
   }
 
   /** Completes when the server's SETTINGS have arrived. */

@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -27,13 +28,16 @@ public final class Network implements AutoCloseable {
 
   private final boolean epoll = Epoll.isAvailable();
   private final EventLoopGroup loops;
+  private final Optional<Login> login;
 
   /**
    * Starts the threads.
    *
    * @param threads number of threads; connections are assigned to them in rotation
+   * @param login empty for servers without TLS and users
    */
-  public Network(int threads) {
+  public Network(int threads, Optional<Login> login) {
+    this.login = login;
     loops =
         new MultiThreadIoEventLoopGroup(
             threads,
@@ -58,7 +62,9 @@ public final class Network implements AutoCloseable {
 
   private CompletableFuture<Connection> open(String endpoint, EventLoopGroup group) {
     int colon = endpoint.lastIndexOf(':');
-    Connection connection = new Connection(endpoint);
+    String host = endpoint.substring(0, colon);
+    int port = Integer.parseInt(endpoint.substring(colon + 1));
+    Connection connection = new Connection(endpoint, login.map(Login::token));
     var unused =
         new Bootstrap()
             .group(group)
@@ -68,10 +74,13 @@ public final class Network implements AutoCloseable {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    login
+                        .map(it -> it.tls().newHandler(channel.alloc(), host, port))
+                        .ifPresent(channel.pipeline()::addLast);
                     channel.pipeline().addLast(connection);
                   }
                 })
-            .connect(endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)))
+            .connect(host, port)
             .addListener(
                 connected -> {
                   if (!connected.isSuccess()) {

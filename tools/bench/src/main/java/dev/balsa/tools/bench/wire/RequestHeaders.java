@@ -4,15 +4,17 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Encodes the headers of requests with HPACK (RFC 7541) as a regular client does: the first request
- * to a path adds its headers to the peer's table, later ones are six indexes.
+ * to a path adds its headers to the peer's table, later ones are only indexes.
  */
 final class RequestHeaders {
   private static final int STATIC_ENTRIES = 61;
   private static final int POST = 0x83;
   private static final int HTTP = 0x86;
+  private static final int HTTPS = 0x87;
   private static final int INDEXED = 0x80;
   private static final int WITH_INDEXING = 0x40;
   private static final int AUTHORITY_NAME = 1;
@@ -21,18 +23,24 @@ final class RequestHeaders {
   private static final String AUTHORITY = ":authority";
   private static final String CONTENT_TYPE = "content-type";
   private static final String TE = "te";
+  private static final String TOKEN = "token";
   private static final int MAX_SHORT = 127;
   private static final int MIN_TABLE_BYTES = 2_048;
 
   private final byte[] authority;
+  private final Optional<String> token;
+  private final int scheme;
   private final Map<String, Integer> insertedAs = new LinkedHashMap<>();
   private final Map<String, byte[]> blocks = new LinkedHashMap<>();
   private int inserted;
   private String lastPath = "";
   private byte[] lastBlock = {};
 
-  RequestHeaders(String authority) {
+  /** Requests with a token are sent over TLS. */
+  RequestHeaders(String authority, Optional<String> token) {
     this.authority = bytes(authority);
+    this.token = token;
+    this.scheme = token.isPresent() ? HTTPS : HTTP;
   }
 
   /** Refuses a peer whose header table is too small for these requests. */
@@ -49,6 +57,9 @@ final class RequestHeaders {
     HttpFrames.header(out, 0, HttpFrames.HEADERS, HttpFrames.END_HEADERS, stream);
     if (insertedAs.containsKey(path)) {
       out.writeBytes(block(path));
+      if (token.isPresent()) {
+        out.writeByte(entry(TOKEN));
+      }
     } else {
       insert(out, path);
     }
@@ -67,7 +78,7 @@ final class RequestHeaders {
   /** The header block for a known path: all entries are in the peer's table. */
   private byte[] indexed(String path) {
     return new byte[] {
-      (byte) POST, (byte) HTTP, entry(AUTHORITY), entry(path), entry(CONTENT_TYPE), entry(TE)
+      (byte) POST, (byte) scheme, entry(AUTHORITY), entry(path), entry(CONTENT_TYPE), entry(TE)
     };
   }
 
@@ -80,11 +91,12 @@ final class RequestHeaders {
    * the earlier entries by one.
    */
   private void insert(ByteBuf out, String path) {
-    out.writeByte(POST).writeByte(HTTP);
+    out.writeByte(POST).writeByte(scheme);
     header(out, AUTHORITY, AUTHORITY_NAME, authority);
     header(out, path, PATH_NAME, bytes(path));
     header(out, CONTENT_TYPE, CONTENT_TYPE_NAME, bytes("application/grpc"));
     header(out, TE, 0, bytes(TE), bytes("trailers"));
+    token.ifPresent(it -> header(out, TOKEN, 0, bytes(TOKEN), bytes(it)));
     blocks.clear();
     lastPath = "";
   }
