@@ -350,9 +350,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * <p>Replies complete on this executor, so its other tasks that wait for a reply count as
      * blocked callbacks. So does {@link BalsaClient#close} while a write of several requests is
      * pending, such as a put with a TTL. If you pass the common pool itself, the client's own
-     * threads stand in when it has no spare thread left. With a wrapper around it, a task that then
-     * begins to wait gets the pool's {@link java.util.concurrent.RejectedExecutionException}, as
-     * with any future.
+     * threads stand in when it has no spare thread left. With an executor that might wrap it, which
+     * is any but a {@link java.util.concurrent.ThreadPoolExecutor}, a task that then begins to wait
+     * gets the pool's {@link java.util.concurrent.RejectedExecutionException}, as with any future.
+     * Its write may still take effect.
      */
     public Builder executor(Executor callbacks) {
       executor = Optional.of(callbacks);

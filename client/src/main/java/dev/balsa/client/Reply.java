@@ -11,11 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,6 +158,12 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   public boolean completeExceptionally(Throwable failure) {
     leavePending();
     return super.completeExceptionally(failure);
+  }
+
+  @Override
+  public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
+    var unused = whenComplete((result, failure) -> leavePending()); // it bypasses complete()
+    return super.completeAsync(supplier, executor);
   }
 
   /** Lets a closing client go on, although this reply may still wait for the executor. */

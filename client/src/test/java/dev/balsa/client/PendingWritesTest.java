@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.FakeCluster.Fault;
+import dev.balsa.programs.Eventually;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,25 @@ class PendingWritesTest {
     writeForever();
     client.close();
     assertEquals(List.of("v"), cluster.stored);
+  }
+
+  @Test
+  void aReplyThatTheApplicationCompletesAsynchronouslyIsNotKept() {
+    PendingWrites writes = new PendingWrites(cluster.time);
+    Reference<?> reply = addAndComplete(writes);
+    Eventually.until(
+        "the reply is collected",
+        () -> {
+          System.gc();
+          return reply.get() == null;
+        });
+    Reference.reachabilityFence(writes);
+  }
+
+  private static Reference<?> addAndComplete(PendingWrites writes) {
+    Reply<String> reply = new Reply<>();
+    writes.add(reply);
+    return new WeakReference<>(reply.completeAsync(() -> "fallback", Runnable::run));
   }
 
   private void writeForever() {

@@ -38,6 +38,9 @@ import java.util.function.Consumer;
  */
 public final class Dispatcher implements WaitingWork {
 
+  /** The longest wait for room of a worker that its fork-join pool cannot replace. */
+  private static final long LAST_WORKER_NANOS = Duration.ofMillis(100).toNanos();
+
   private final ClientSettings settings;
   private final ClientEnvironment environment;
   private final ClientTimer timer;
@@ -181,7 +184,8 @@ public final class Dispatcher implements WaitingWork {
             space, settings.executor().isPresent(), Callbacks.mayShareCallersPool(settings));
         space.get();
       } catch (RejectedExecutionException lastWorker) {
-        // The queue may need this thread to drain, so it takes the request at once.
+        // The queue may need this thread to drain, so it is only slowed down.
+        environment.await(space, LAST_WORKER_NANOS);
       } catch (InterruptedException e) {
         // The request is queued all the same; waiting for its reply reports the interrupt.
         Thread.currentThread().interrupt();
