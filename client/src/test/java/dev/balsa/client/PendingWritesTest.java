@@ -50,13 +50,16 @@ class PendingWritesTest {
   void aReplyThatTheApplicationCompletesAsynchronouslyIsNotKept() {
     PendingWrites writes = new PendingWrites(cluster.time);
     Reference<?> reply = addAndComplete(writes);
-    Eventually.until(
-        "the reply is collected",
-        () -> {
-          System.gc();
-          return reply.get() == null;
-        });
-    Reference.reachabilityFence(writes);
+    try {
+      Eventually.until(
+          "the reply is collected",
+          () -> {
+            System.gc();
+            return reply.get() == null;
+          });
+    } finally {
+      Reference.reachabilityFence(writes);
+    }
   }
 
   private static Reference<?> addAndComplete(PendingWrites writes) {
