@@ -33,5 +33,6 @@ final class EventLoops implements AutoCloseable {
   @Override
   public void close() {
     group.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS).awaitUninterruptibly(800);
+    sockets.closeLeftovers();
   }
 }

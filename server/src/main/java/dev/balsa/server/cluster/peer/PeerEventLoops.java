@@ -27,6 +27,8 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +65,7 @@ public final class PeerEventLoops implements AutoCloseable {
   private final EventLoopGroup inProcess = NettyEventLoops.inProcess("balsa-peer-reverse");
 
   private final PortSockets sockets = new PortSockets();
+  private final List<PortSockets> ports = new CopyOnWriteArrayList<>();
   private final PeerTls tls;
 
   /** Created for the first call to an https address. */
@@ -124,6 +127,13 @@ public final class PeerEventLoops implements AutoCloseable {
   /** Creates the sockets for calls to this kind of address, which end with the loops. */
   public ChannelFactory<Channel> calling(SocketAddress address) {
     return sockets.calling(address);
+  }
+
+  /** Keeps track of the sockets of a new port, which end with the loops at the latest. */
+  public PortSockets newPort() {
+    PortSockets port = new PortSockets();
+    ports.add(port);
+    return port;
   }
 
   /** Creates a channel to another member's peer URL; it connects on first use. */
@@ -211,6 +221,7 @@ public final class PeerEventLoops implements AutoCloseable {
     second.awaitUninterruptibly(800);
     third.awaitUninterruptibly(800);
     sockets.closeLeftovers();
+    ports.forEach(PortSockets::closeLeftovers);
   }
 
   /**

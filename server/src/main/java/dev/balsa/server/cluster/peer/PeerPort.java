@@ -43,11 +43,12 @@ public final class PeerPort implements AutoCloseable {
   private final List<Server> servers;
 
   private final List<SocketAddress> requested;
-  private final PortSockets sockets = new PortSockets();
+  private final PortSockets sockets;
 
-  private PeerPort(List<Server> servers, List<SocketAddress> requested) {
+  private PeerPort(List<Server> servers, List<SocketAddress> requested, PortSockets sockets) {
     this.servers = servers;
     this.requested = requested;
+    this.sockets = sockets;
   }
 
   /**
@@ -64,7 +65,7 @@ public final class PeerPort implements AutoCloseable {
     List<SocketAddress> requested = new ArrayList<>(plain);
     requested.addAll(secure);
     SocketFiles.clear(requested);
-    PeerPort port = new PeerPort(new ArrayList<>(), requested);
+    PeerPort port = new PeerPort(new ArrayList<>(), requested, transport.loops().newPort());
     try {
       port.serve(plain, transport, null);
       port.serve(secure, transport, transport.tls().server());

@@ -28,13 +28,14 @@ public final class EtcdPort implements AutoCloseable {
   private static final int MAX_WAITING_BYTES = 64 << 20;
 
   private final List<Channel> sockets = new ArrayList<>();
-  private final PortSockets all = new PortSockets();
+  private final PortSockets all;
   private final List<SocketAddress> requested = new ArrayList<>();
   private final ConnectionLimit connections = ConnectionLimit.forPeers();
   private final EtcdLink link;
 
   private EtcdPort(EtcdLink link) {
     this.link = link;
+    this.all = link.loops().newPort();
   }
 
   /**

@@ -74,7 +74,10 @@ public final class PortSockets {
     };
   }
 
-  /** Closes the sockets of event loops that have ended; one may connect during its last turn. */
+  /**
+   * Closes the sockets of event loops that have ended. Netty leaves them open if the shutdown finds
+   * a loop at work on a task, and a task may also connect during the last turn.
+   */
   public void closeLeftovers() {
     for (Channel channel : open) {
       if (channel.isRegistered() && channel.eventLoop().isTerminated()) {

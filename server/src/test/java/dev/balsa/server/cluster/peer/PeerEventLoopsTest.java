@@ -5,15 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Eventually;
+import dev.balsa.server.platform.env.BusyShutdown;
 import dev.balsa.server.platform.env.NettyEventLoops;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.metrics.Metrics;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -47,6 +52,20 @@ class PeerEventLoopsTest {
       try (Socket connection = peer.accept()) {
         connection.setSoTimeout(10_000);
         assertEquals(-1, connection.getInputStream().read());
+      }
+    }
+  }
+
+  @Test
+  void anAcceptedConnectionIsClosedIfItsLoopIsBusyAtTheEnd() throws Exception {
+    try (SystemEnvironment environment = new SystemEnvironment("test")) {
+      PeerTiming timing = PeerTiming.of(20_000_000L, 50, 5_000_000_000L);
+      PeerTransport transport =
+          new PeerTransport(new Metrics().network, environment, timing, done -> done.accept(true));
+      InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+      try (PeerPort port = PeerPort.open(List.of(anyPort), List.of(), transport)) {
+        BusyShutdown.assertHangsUp(
+            port.addresses().get(0).getPort(), transport.loops().messages().next(), transport);
       }
     }
   }
