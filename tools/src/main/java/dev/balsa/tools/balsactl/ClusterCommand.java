@@ -91,7 +91,7 @@ final class ClusterCommand extends CtlCommand {
   int finishUpgrade() {
     return set(
         AutopilotMethods.FINISH_UPGRADE,
-        "The upgrade is finished; the cluster refuses members of older releases");
+        "The upgrade is finished; the cluster refuses members of older releases that lack its format");
   }
 
   private int set(MethodDescriptor<Empty, ClusterStatus> method, String done) {
