@@ -22,7 +22,8 @@ public final class HistorySettings {
           ValueTypes.text("TIME|N"),
           "0",
           "History to retain: a duration or hours in periodic mode, revisions in revision"
-              + " mode; 0 keeps all. If not given, all that fits the heap share.");
+              + " mode. An explicit 0 keeps all history. Without the flag, old history is compacted"
+              + " when the heap share fills up.");
 
   /** Not in etcd, which raises its alarm when history fills the store. */
   public static final Setting<Boolean> EARLY_COMPACTION =

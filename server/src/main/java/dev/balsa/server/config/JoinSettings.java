@@ -37,7 +37,7 @@ public final class JoinSettings {
           "balsa-founders",
           ValueTypes.number("N", 0, 100),
           "0",
-          "Empty members that the join list must lead to before founding; 0"
+          "How many empty members must answer before a cluster is founded; 0"
               + " means --balsa-voters.");
 
   public static final Setting<Duration> VOTER_TIMEOUT =

@@ -152,6 +152,7 @@ final class References {
 
   /** Escapes what Markdown would interpret, and sets the names of flags as code. */
   private static String prose(String text) {
-    return text.replaceAll("[*<]|\\b_|_\\b", "\\\\$0").replaceAll("--[a-z][\\w-]*(=\\w+)?", "`$0`");
+    return text.replaceAll("[*<]|\\b_|_\\b", "\\\\$0")
+        .replaceAll("--?name value|--[a-z][\\w-]*(=\\w+)*", "`$0`");
   }
 }
