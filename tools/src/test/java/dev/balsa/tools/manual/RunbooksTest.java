@@ -355,6 +355,38 @@ class RunbooksTest {
 
   @Test
   @Tag("extended")
+  @Needs(Program.OPENSSL)
+  void aSecuredClusterServesOnlyItsUsers() throws Exception {
+    site.follow("secured-cluster.md", "Create the certificates");
+    for (int number = 1; number <= 3; number++) {
+      site.start("balsa", number);
+      Machine machine = site.machine(number);
+      for (String file : List.of("ca.pem", "member.pem", "member.key")) {
+        Files.copy(
+            site.machine(Runbook.WORKSTATION).root().resolve(file),
+            machine.root().resolve("etc/balsa").resolve(file));
+      }
+      machine.unset("initial-cluster");
+      // The members share one address here, so they cannot find their own ports.
+      String url = "https://10.0.0." + number;
+      machine.set("listen-client-urls", url + ":2379");
+      machine.set("advertise-client-urls", url + ":2379");
+      machine.set("listen-peer-urls", url + ":2380");
+      machine.set("initial-advertise-peer-urls", url + ":2380");
+    }
+
+    site.follow("secured-cluster.md", "Start the members");
+
+    assertEquals("OK", site.ctl(M3, "--cacert ca.pem --user root:rootpw put a b"));
+    Runbook.Command anonymous =
+        new Runbook.Command(
+            Runbook.WORKSTATION, "balsactl --endpoints 10.0.0.3:2379 --cacert ca.pem get a", "");
+    AssertionError refused = assertThrows(AssertionError.class, () -> site.run(anonymous));
+    assertTrue(refused.getMessage().contains("user name is empty"), refused::getMessage);
+  }
+
+  @Test
+  @Tag("extended")
   @Timeout(900) // fifteen server starts, one after another
   @Needs(Program.OPENSSL)
   void encryptionIsEnabledReKeyedAndDisabledWhileAClientWrites() throws Exception {
