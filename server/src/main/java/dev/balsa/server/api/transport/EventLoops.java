@@ -32,7 +32,7 @@ final class EventLoops implements AutoCloseable {
   /** Ends the threads, which takes milliseconds once the connections are closed. */
   @Override
   public void close() {
-    group.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS).awaitUninterruptibly(800);
-    sockets.closeLeftovers();
+    NettyEventLoops.awaitEnd(
+        group.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS), sockets::closeLeftovers);
   }
 }

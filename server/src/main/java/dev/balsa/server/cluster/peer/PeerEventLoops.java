@@ -217,9 +217,12 @@ public final class PeerEventLoops implements AutoCloseable {
     Future<?> first = copies.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
     Future<?> second = messages.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
     Future<?> third = inProcess.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
-    first.awaitUninterruptibly(800);
-    second.awaitUninterruptibly(800);
-    third.awaitUninterruptibly(800);
+    for (Future<?> ended : List.of(first, second, third)) {
+      NettyEventLoops.awaitEnd(ended, this::closeLeftovers);
+    }
+  }
+
+  private void closeLeftovers() {
     sockets.closeLeftovers();
     ports.forEach(PortSockets::closeLeftovers);
   }

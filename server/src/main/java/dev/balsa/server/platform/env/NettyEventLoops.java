@@ -9,11 +9,14 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 
 /** Creates Netty event loops, which use epoll if available. */
 public final class NettyEventLoops {
+
+  private static final long END_MILLIS = 800;
 
   private NettyEventLoops() {}
 
@@ -50,6 +53,17 @@ public final class NettyEventLoops {
       }
     }
     return false;
+  }
+
+  /**
+   * Waits briefly for loops that are shutting down, and then runs the clean-up. If a long task
+   * keeps them busy, the clean-up also runs when they have ended.
+   */
+  public static void awaitEnd(Future<?> ended, Runnable cleanUp) {
+    if (!ended.awaitUninterruptibly(END_MILLIS)) {
+      Future<?> unused = ended.addListener(late -> cleanUp.run());
+    }
+    cleanUp.run();
   }
 
   /** Returns daemon threads that log where the current thread does. */

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Shuts an event loop down during a task, in which case Netty leaves its sockets open. */
@@ -20,18 +21,23 @@ public final class BusyShutdown {
 
   private BusyShutdown() {}
 
-  /** Asserts that closing the loop's owner then ends a connection to the port. */
+  /** Asserts that a connection to the port ends, although the task outlasts the owner's close. */
   public static void assertHangsUp(int port, EventLoop loop, AutoCloseable owner) throws Exception {
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      CompletableFuture<Void> busy = new CompletableFuture<>();
+      CompletableFuture<Void> closed = new CompletableFuture<>();
       try (owner) {
         client.setSoTimeout(30_000);
         client.getOutputStream().write(HTTP2_PREFACE.getBytes(US_ASCII));
         assertNotEquals(-1, client.getInputStream().read());
         loop.execute(
             () -> {
-              var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+              busy.complete(null);
+              closed.join();
             });
-        assertTrue(loop.awaitTermination(1, TimeUnit.MINUTES));
+        busy.get(1, TimeUnit.MINUTES);
+      } finally {
+        closed.complete(null);
       }
       assertTrue(hasEnded(client), "the connection is still open");
     }
