@@ -59,6 +59,23 @@ class WriteOrderTest {
     assertInOrder();
   }
 
+  /** Writes that follow a slow one get more time, so later ones can be late before them. */
+  @ParameterizedTest(name = "{0} ms after a slow write")
+  @ValueSource(longs = {0, 100, 200, 300, 400, 500, 600, 700, 800})
+  void writesKeepTheirOrderWhenTheyAreCopiedToAnotherConnection(long quiet) {
+    cluster.epoch = 7;
+    cluster.routeToHealthy();
+    client = cluster.client(FakeCluster.URLS[0]).build();
+    write(200);
+    cluster.diskMillis = 700;
+    put();
+    time.pass(720 + quiet);
+    cluster.diskMillis = 0;
+    cluster.members.get(0).suffer(Fault.FROZEN);
+    write(2_000);
+    assertInOrder();
+  }
+
   @Test
   void writesKeepTheirOrderWhileOtherMembersStandInForTheEmbeddedOne() {
     cluster.epoch = 7;

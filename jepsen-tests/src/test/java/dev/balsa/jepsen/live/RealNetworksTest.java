@@ -179,7 +179,9 @@ class RealNetworksTest {
       keepWriting(client, 400, puts);
     }
     List<Long> revisions = puts.stream().map(each -> each.await().revision()).toList();
-    assertTrue(revisions.equals(revisions.stream().sorted().toList()), "a write was overtaken");
+    var terms = puts.stream().map(each -> each.await().header().raftTerm()).distinct().toList();
+    assertEquals(
+        revisions.stream().sorted().toList(), revisions, "revisions in the terms " + terms);
   }
 
   private void keepWriting(BalsaClient client, long millis, List<Reply<PutResult>> puts) {

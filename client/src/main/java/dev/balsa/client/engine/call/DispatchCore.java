@@ -227,14 +227,16 @@ final class DispatchCore {
 
   /** Sends copies of the attempts that the {@link FailoverPolicy} repeats, in their order. */
   void failOver(Step step) {
+    Attempt<?, ?> ahead = null;
     for (Entry each = underWay.first(); each != null; each = each.next) {
       Call<?, ?> call = (Call<?, ?>) each;
       Attempt<?, ?> late = call.attempts.latest();
       Attempt<?, ?> copy = late != null && late.isStranded() ? condition.copyOf(late, step) : null;
-      if (copy != null) {
+      if (copy != null && !WriteOrder.overtakes(copy, ahead)) {
         call.attempts.addCopy(copy, step);
         call.copiedAt = endpoints.clock().now();
       }
+      ahead = WriteOrder.isCopiedInOrder(call) ? call.attempts.latest() : ahead;
     }
   }
 
