@@ -77,6 +77,19 @@ class WriteOrderTest {
   }
 
   @Test
+  void aLargeWriteDoesNotDelayTheFailoverOfSmallOnesBehindIt() {
+    cluster.epoch = 7;
+    client = cluster.client(FakeCluster.URLS[0]).channels(new FakeLocalMember()).build();
+    write(1_500);
+    cluster.members.get(0).suffer(Fault.FROZEN);
+    Reply<PutResult> large = client.kv().put("k", "x".repeat(1_400_000));
+    Reply<PutResult> small = client.kv().put("k", "small");
+    time.pass(1_000);
+    assertTrue(large.isDone() && small.isDone());
+    assertEquals(cluster.stored.size() - 1, cluster.stored.indexOf("small"));
+  }
+
+  @Test
   void writesKeepTheirOrderWhileOtherMembersStandInForTheEmbeddedOne() {
     cluster.epoch = 7;
     cluster.quorumMillis = 5;

@@ -227,17 +227,34 @@ final class DispatchCore {
 
   /** Sends copies of the attempts that the {@link FailoverPolicy} repeats, in their order. */
   void failOver(Step step) {
-    Attempt<?, ?> ahead = null;
+    Entry unmoved = underWay.first();
     for (Entry each = underWay.first(); each != null; each = each.next) {
       Call<?, ?> call = (Call<?, ?>) each;
       Attempt<?, ?> late = call.attempts.latest();
       Attempt<?, ?> copy = late != null && late.isStranded() ? condition.copyOf(late, step) : null;
-      if (copy != null && !WriteOrder.overtakes(copy, ahead)) {
-        call.attempts.addCopy(copy, step);
-        call.copiedAt = endpoints.clock().now();
+      if (copy != null) {
+        if (WriteOrder.movesTo(copy.connection, call)) {
+          copyEarlierWrites(unmoved, copy, step);
+          unmoved = call;
+        }
+        sendCopy(copy, step);
       }
-      ahead = WriteOrder.isCopiedInOrder(call) ? call.attempts.latest() : ahead;
     }
+  }
+
+  /** These may not be late yet, because the limit depends on sizes and on earlier latencies. */
+  private void copyEarlierWrites(Entry first, Attempt<?, ?> copy, Step step) {
+    for (Entry each = first; each != copy.call; each = each.next) {
+      Call<?, ?> earlier = (Call<?, ?>) each;
+      if (earlier.run == copy.call.run && WriteOrder.movesTo(copy.connection, earlier)) {
+        sendCopy(condition.attempt(earlier, copy.connection, copy.token), step);
+      }
+    }
+  }
+
+  private void sendCopy(Attempt<?, ?> copy, Step step) {
+    copy.call.attempts.addCopy(copy, step);
+    copy.call.copiedAt = endpoints.clock().now();
   }
 
   void tick(Step step) {

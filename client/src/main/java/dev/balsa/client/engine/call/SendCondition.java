@@ -142,7 +142,7 @@ final class SendCondition {
     return request.isRead() ? endpoints.pickForReading(avoid) : endpoints.pickForWriting(avoid);
   }
 
-  private <Q, A> Attempt<Q, A> attempt(Call<Q, A> call, Connection connection, String token) {
+  <Q, A> Attempt<Q, A> attempt(Call<Q, A> call, Connection connection, String token) {
     WriteId id = call.identity == null ? null : call.identity.id();
     return new Attempt<>(
         call,

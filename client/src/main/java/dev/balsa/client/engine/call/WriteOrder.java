@@ -63,22 +63,17 @@ final class WriteOrder {
     return run.unfinishedWithIds > 0 || clock.since(switchingSince) < clock.policy().switchDelay();
   }
 
-  /** Whether this call is a write that has an order to keep, and that can still be copied. */
-  static boolean isCopiedInOrder(Call<?, ?> call) {
-    return call.run != null && call.runsWithId && !call.expired;
-  }
-
   /**
-   * Whether a copy would move a write to another connection before the write ahead of it. Writes do
-   * not become late in their order: the limit depends on their size and on earlier latencies.
-   *
-   * @param ahead the latest attempt of the previous write that is copied in order; null for none
+   * Whether this is a write that has an order to keep, and that a copy would move to this
+   * connection.
    */
-  static boolean overtakes(Attempt<?, ?> copy, Attempt<?, ?> ahead) {
-    return ahead != null
-        && isCopiedInOrder(copy.call)
-        && copy.connection != copy.call.attempts.latest().connection
-        && copy.connection != ahead.connection;
+  static boolean movesTo(Connection next, Call<?, ?> call) {
+    Attempt<?, ?> latest = call.attempts.latest();
+    return call.run != null
+        && call.runsWithId
+        && !call.expired
+        && latest != null
+        && latest.connection != next;
   }
 
   /** Counts the attempt of an unsent write. */
