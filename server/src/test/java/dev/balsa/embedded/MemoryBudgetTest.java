@@ -141,7 +141,7 @@ class MemoryBudgetTest {
 
   @Test
   @Tag("extended")
-  void aSteadyMemberOfAClusterAddsAtMost24MebibytesToItsHost(@TempDir Path directory)
+  void aSteadyMemberOfAClusterLeavesItsHostAllBut28Mebibytes(@TempDir Path directory)
       throws Exception {
     List<Integer> ports = FreePorts.choose(3);
     String join = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
@@ -175,8 +175,8 @@ class MemoryBudgetTest {
     try {
       String line = host.inputReader(StandardCharsets.UTF_8).readLine();
       assertNotNull(line, Files.readString(directory.resolve("log")));
-      System.out.println("growth of the live heap: " + line);
-      assertTrue(Long.parseLong(line) <= 24 * MIB, line);
+      System.out.println("live heap: " + line);
+      assertTrue(Long.parseLong(line) <= 28 * MIB, line);
     } finally {
       others.forEach(EmbeddedBalsa::close);
       host.destroyForcibly().waitFor();

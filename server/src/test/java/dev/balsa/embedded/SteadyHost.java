@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 
 /**
- * An application that writes, watches and lists 2,000 values of 2 KB, and prints by how much its
- * live heap grows at most.
+ * An application that writes, watches and lists 2,000 values of 2 KB, and prints its largest live
+ * heap.
  */
 final class SteadyHost {
   private SteadyHost() {}
@@ -17,9 +17,6 @@ final class SteadyHost {
   /** Takes the directory, the join list and the peer port. */
   public static void main(String[] args) {
     String value = "x".repeat(2_000);
-    // Opens every jar. Their indexes are on the heap, and grow with the libraries of the tests.
-    var unusedResource = ClassLoader.getSystemResource("in-no-jar");
-    long before = liveBytes();
     try (EmbeddedBalsa balsa =
         EmbeddedBalsa.builder()
             .directory(Path.of(args[0]))
@@ -38,14 +35,12 @@ final class SteadyHost {
         }
         IntStream.range(0, 2_000).forEach(i -> kv.get(Get.key("k/" + i).serializable()).await());
         IntStream.range(0, 3).forEach(i -> kv.get(Get.prefix("k/")).await());
-        mostBytes = Math.max(mostBytes, liveBytes());
+        System.gc();
+        mostBytes =
+            Math.max(
+                mostBytes, Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
       }
-      System.out.println(mostBytes - before);
+      System.out.println(mostBytes);
     }
-  }
-
-  private static long liveBytes() {
-    System.gc();
-    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 }
