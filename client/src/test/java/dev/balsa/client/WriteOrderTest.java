@@ -76,6 +76,25 @@ class WriteOrderTest {
     assertInOrder();
   }
 
+  @ParameterizedTest(name = "{0} ms after a slow write")
+  @ValueSource(longs = {0, 300, 3_000})
+  void aSlowWriteDoesNotDelayTheFailoverFromAConnectionThatThenGoesSilent(long quiet) {
+    cluster.epoch = 7;
+    cluster.routeToHealthy();
+    client = cluster.client(FakeCluster.URLS[0]).build();
+    write(200);
+    cluster.diskMillis = 3_300;
+    put();
+    time.pass(3_320 + quiet);
+    cluster.diskMillis = 0;
+    cluster.members.get(0).suffer(Fault.FROZEN);
+    int first = puts.size();
+    write(200);
+    time.pass(1_800);
+    assertTrue(puts.get(first).isDone());
+    assertInOrder();
+  }
+
   @Test
   void aLargeWriteDoesNotDelayTheFailoverOfSmallOnesBehindIt() {
     cluster.epoch = 7;

@@ -218,9 +218,12 @@ public final class ConnectionHealth {
     boolean disturbed = health == Health.SUSPECT || electionAt >= askedAt || severalMembers;
     boolean overtaken = false;
     if (work == Work.REPEATABLE_WRITE) {
-      // A member that has recovered has the write, and a copy would only add to its backlog.
-      waited -= clock.writeAllowance(askedAt);
+      // Slow writes do not explain why this connection fails its probe while others pass theirs.
+      if (health != Health.SUSPECT || !clock.hasPromptAnswerSince(doubtedAt)) {
+        waited -= clock.writeAllowance(askedAt);
+      }
       overtaken = clock.hasAnsweredWriteAfter(askedAt);
+      // A member that has recovered has the write, and a copy would only add to its backlog.
       // If a later write passes it, it was lost on its way to the leader, or is still uploading.
       disturbed |= overtaken && recoveredAt >= askedAt && FailoverPolicy.isUploaded(bytes, waited);
     } else {

@@ -17,6 +17,9 @@ public final class FailoverClock {
   /** A race may lose a sample, which only makes the estimate a little coarser. */
   private volatile long quickest = FailoverPolicy.NEVER;
 
+  /** The last tick in which a quorum's answer was not late. Used only by the timer. */
+  private long promptAnswerAt = FailoverPolicy.NEVER;
+
   /** Written only if it changes, which it does about once a tick. */
   private volatile AnsweredWrite lastWrite =
       new AnsweredWrite(FailoverPolicy.NEVER, FailoverPolicy.NEVER);
@@ -62,6 +65,11 @@ public final class FailoverClock {
     return lastWrite.sentAt() > sentAt;
   }
 
+  /** Whether a quorum has answered in time since then, on any connection. */
+  boolean hasPromptAnswerSince(long time) {
+    return promptAnswerAt >= time;
+  }
+
   /** See {@link FailoverPolicy#writeAllowance}. */
   long writeAllowance(long sentAt) {
     AnsweredWrite last = lastWrite;
@@ -70,6 +78,9 @@ public final class FailoverClock {
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // written only by the timer
   void tick() {
+    if (quickest != FailoverPolicy.NEVER && quickest < policy.lateAfter()) {
+      promptAnswerAt = now;
+    }
     now = now + TICK_MILLIS;
     policy = policy.after(quickest);
     quickest = FailoverPolicy.NEVER;
