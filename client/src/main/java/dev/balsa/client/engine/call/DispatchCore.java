@@ -70,6 +70,11 @@ final class DispatchCore {
     return space;
   }
 
+  /** Whether the queue drains only while callbacks run, as the work of reservations needs them. */
+  boolean needsCallbacks() {
+    return queue.awaitsReservations();
+  }
+
   // --- Events of callers. They send no request of another thread. ---
 
   void submitted(Entry entry, Step step) {

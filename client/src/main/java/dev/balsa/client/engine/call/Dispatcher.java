@@ -38,15 +38,13 @@ import java.util.function.Consumer;
  */
 public final class Dispatcher implements WaitingWork {
 
-  /** The longest wait for room of a worker that its fork-join pool cannot replace. */
-  private static final long LAST_WORKER_NANOS = Duration.ofMillis(100).toNanos();
-
   private final ClientSettings settings;
   private final ClientEnvironment environment;
   private final ClientTimer timer;
   private final EndpointPool endpoints;
   private final TokenCache tokens;
   private final RestoreDetector restores;
+  private final LastWorker lastWorker;
 
   @GuardedBy("this")
   private final DispatchCore core;
@@ -81,6 +79,7 @@ public final class Dispatcher implements WaitingWork {
     this.tokens = tokens;
     this.restores = restores;
     environment = settings.environment();
+    lastWorker = new LastWorker(environment, settings.executor().orElse(Runnable::run));
     tickets = new WriteTickets(environment.nanoTime());
     core = new DispatchCore(endpoints, tokens, restores, tickets, environment);
     condition = core.condition();
@@ -183,9 +182,11 @@ public final class Dispatcher implements WaitingWork {
         Waits.beforeBackpressure(
             space, settings.executor().isPresent(), Callbacks.mayShareCallersPool(settings));
         space.get();
-      } catch (RejectedExecutionException lastWorker) {
-        // The queue may need this thread to drain, so it is only slowed down.
-        environment.await(space, LAST_WORKER_NANOS);
+      } catch (RejectedExecutionException poolAtLimit) {
+        if (!lastWorker.pause(space, needsCallbacks())) {
+          abort(entry, poolAtLimit);
+          return;
+        }
       } catch (InterruptedException e) {
         // The request is queued all the same; waiting for its reply reports the interrupt.
         Thread.currentThread().interrupt();
@@ -194,6 +195,10 @@ public final class Dispatcher implements WaitingWork {
       }
     }
     handle(DispatchCore::submitted, entry);
+  }
+
+  private synchronized boolean needsCallbacks() {
+    return core.needsCallbacks();
   }
 
   /**

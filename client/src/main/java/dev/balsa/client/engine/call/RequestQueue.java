@@ -30,6 +30,7 @@ final class RequestQueue {
   private int held;
   private long heldBytes;
   private int inFlight;
+  private int reservationsInFlight;
   private long inFlightBytes;
   private long lastResponseNanos;
 
@@ -53,6 +54,11 @@ final class RequestQueue {
   /** Whether so many wait for room that callers have to wait, too. */
   boolean isFull() {
     return held >= MAX_HELD || heldBytes >= MAX_HELD_BYTES;
+  }
+
+  /** Whether only the end of a reservation can make room for the entries that wait for it. */
+  boolean awaitsReservations() {
+    return firstHeld != null && reservationsInFlight == inFlight && nextToAdmit() == null;
   }
 
   boolean isFrontFull() {
@@ -109,7 +115,7 @@ final class RequestQueue {
   void admit(Entry entry) {
     stopHolding(entry);
     entry.room = Entry.Room.TAKEN;
-    count(1, entry.weight);
+    count(entry, 1);
   }
 
   /** Whether an unsent write waits ahead of this entry. */
@@ -129,7 +135,7 @@ final class RequestQueue {
    */
   void release(Entry entry, boolean responded, long nowNanos) {
     if (entry.room == Entry.Room.TAKEN) {
-      count(-1, -entry.weight);
+      count(entry, -1);
       lastResponseNanos = responded ? nowNanos : lastResponseNanos;
     }
     stopHolding(entry);
@@ -145,9 +151,10 @@ final class RequestQueue {
     }
   }
 
-  private void count(int requests, long bytes) {
-    inFlight += requests;
-    inFlightBytes += bytes;
+  private void count(Entry entry, int sign) {
+    inFlight += sign;
+    reservationsInFlight += entry instanceof Reservation ? sign : 0;
+    inFlightBytes += sign * entry.weight;
     boolean left = inFlight < MAX_IN_FLIGHT && inFlightBytes < MAX_IN_FLIGHT_BYTES;
     if (roomLeft != left) {
       roomLeft = left;
