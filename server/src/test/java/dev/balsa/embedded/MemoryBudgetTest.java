@@ -17,10 +17,12 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class MemoryBudgetTest {
   private static final long MIB = 1 << 20;
+
+  /** Test libraries and optional dependencies. The JVM keeps an index of each jar on the heap. */
+  private static final Pattern NOT_IN_APPLICATIONS =
+      Pattern.compile(
+          "/(io/(etcd|vertx|netty|projectreactor|reactivex)|grpc-netty|net/jqwik"
+              + "|org/(junit|bouncycastle)|software/amazon)/");
 
   @Test
   void membersThatStartTogetherDivideOneBudget() {
@@ -141,7 +149,7 @@ class MemoryBudgetTest {
 
   @Test
   @Tag("extended")
-  void aSteadyMemberOfAClusterLeavesItsHostAllBut28Mebibytes(@TempDir Path directory)
+  void aSteadyMemberOfAClusterLeavesItsHostAllBut26Mebibytes(@TempDir Path directory)
       throws Exception {
     List<Integer> ports = FreePorts.choose(3);
     String join = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
@@ -154,7 +162,7 @@ class MemoryBudgetTest {
                 "-XX:-UseTLAB",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                System.getProperty("host.class.path", System.getProperty("java.class.path")),
+                System.getProperty("host.class.path", classPathOfApplication()),
                 SteadyHost.class.getName(),
                 directory.resolve("host").toString(),
                 join,
@@ -176,11 +184,17 @@ class MemoryBudgetTest {
       String line = host.inputReader(StandardCharsets.UTF_8).readLine();
       assertNotNull(line, Files.readString(directory.resolve("log")));
       System.out.println("live heap: " + line);
-      assertTrue(Long.parseLong(line) <= 28 * MIB, line);
+      assertTrue(Long.parseLong(line) <= 26 * MIB, line);
     } finally {
       others.forEach(EmbeddedBalsa::close);
       host.destroyForcibly().waitFor();
     }
+  }
+
+  private static String classPathOfApplication() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(each -> !NOT_IN_APPLICATIONS.matcher(each.replace(File.separatorChar, '/')).find())
+        .collect(Collectors.joining(File.pathSeparator));
   }
 
   private static long bytes(EmbeddedMember member, String... labels) {
