@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One thread's writes take effect in the order of its calls, in virtual time. */
@@ -76,9 +77,9 @@ class WriteOrderTest {
     assertInOrder();
   }
 
-  @ParameterizedTest(name = "{0} ms after a slow write")
-  @ValueSource(longs = {0, 300, 3_000})
-  void aSlowWriteDoesNotDelayTheFailoverFromAConnectionThatThenGoesSilent(long quiet) {
+  @ParameterizedTest(name = "{0} ms after a slow write, and a quorum takes {1} ms")
+  @CsvSource({"0,1", "300,1", "3000,1", "300,500", "3000,500"})
+  void aSlowWriteDoesNotDelayTheFailoverFromAConnectionThatThenGoesSilent(long quiet, int quorum) {
     cluster.epoch = 7;
     cluster.routeToHealthy();
     client = cluster.client(FakeCluster.URLS[0]).build();
@@ -88,9 +89,10 @@ class WriteOrderTest {
     time.pass(3_320 + quiet);
     cluster.diskMillis = 0;
     cluster.members.get(0).suffer(Fault.FROZEN);
+    cluster.quorumMillis = quorum;
     int first = puts.size();
     write(200);
-    time.pass(1_800);
+    time.pass(1_800 + 3L * quorum);
     assertTrue(puts.get(first).isDone());
     assertInOrder();
   }

@@ -218,8 +218,8 @@ public final class ConnectionHealth {
     boolean disturbed = health == Health.SUSPECT || electionAt >= askedAt || severalMembers;
     boolean overtaken = false;
     if (work == Work.REPEATABLE_WRITE) {
-      // Slow writes do not explain why this connection fails its probe while others pass theirs.
-      if (health != Health.SUSPECT || !clock.hasPromptAnswerSince(doubtedAt)) {
+      // Slow writes do not explain why a later request has overtaken this connection's probe.
+      if (health != Health.SUSPECT || !clock.hasAnsweredAfter(doubtedAt)) {
         waited -= clock.writeAllowance(askedAt);
       }
       overtaken = clock.hasAnsweredWriteAfter(askedAt);

@@ -17,8 +17,8 @@ public final class FailoverClock {
   /** A race may lose a sample, which only makes the estimate a little coarser. */
   private volatile long quickest = FailoverPolicy.NEVER;
 
-  /** The last tick in which a quorum's answer was not late. Used only by the timer. */
-  private long promptAnswerAt = FailoverPolicy.NEVER;
+  /** When the latest request that a quorum has answered was sent. A race may lose an update. */
+  private volatile long lastProofSentAt = FailoverPolicy.NEVER;
 
   /** Written only if it changes, which it does about once a tick. */
   private volatile AnsweredWrite lastWrite =
@@ -49,6 +49,14 @@ public final class FailoverClock {
     if (quickest == FailoverPolicy.NEVER || latency < quickest) {
       quickest = latency;
     }
+    if (sentAt > lastProofSentAt) {
+      lastProofSentAt = sentAt;
+    }
+  }
+
+  /** Whether a quorum has answered a request that was sent later than this, on any connection. */
+  boolean hasAnsweredAfter(long sentAt) {
+    return lastProofSentAt > sentAt;
   }
 
   /** Notes the answer to an attempt of a write. */
@@ -65,11 +73,6 @@ public final class FailoverClock {
     return lastWrite.sentAt() > sentAt;
   }
 
-  /** Whether a quorum has answered in time since then, on any connection. */
-  boolean hasPromptAnswerSince(long time) {
-    return promptAnswerAt >= time;
-  }
-
   /** See {@link FailoverPolicy#writeAllowance}. */
   long writeAllowance(long sentAt) {
     AnsweredWrite last = lastWrite;
@@ -78,9 +81,6 @@ public final class FailoverClock {
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // written only by the timer
   void tick() {
-    if (quickest != FailoverPolicy.NEVER && quickest < policy.lateAfter()) {
-      promptAnswerAt = now;
-    }
     now = now + TICK_MILLIS;
     policy = policy.after(quickest);
     quickest = FailoverPolicy.NEVER;
