@@ -1,6 +1,7 @@
 package dev.balsa.server.platform.logging;
 
 import java.text.MessageFormat;
+import java.util.Optional;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -27,12 +28,35 @@ final class LineHandler extends Handler {
   }
 
   static String lineOf(LineFormat format, LogRecord record) {
-    LogEvent event = eventOf(record);
     return format.line(
         levelOf(record.getLevel()),
         record.getInstant(),
-        event.caller().isEmpty() ? callerOf(record.getLoggerName()) : event.caller(),
-        event);
+        callerOfLog().orElseGet(() -> callerOf(record.getLoggerName())),
+        eventOf(record));
+  }
+
+  /**
+   * Returns the file and line that called {@link Log}, in the form of zap: {@code
+   * member/Member.java:123}. Empty for the message of a library.
+   */
+  private static Optional<String> callerOfLog() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames.dropWhile(frame -> !isLog(frame)).filter(frame -> !isLog(frame)).findFirst())
+        .map(LineHandler::placeOf);
+  }
+
+  private static boolean isLog(StackWalker.StackFrame frame) {
+    return frame.getClassName().equals(Log.class.getName());
+  }
+
+  private static String placeOf(StackWalker.StackFrame frame) {
+    String name = frame.getClassName();
+    int dot = name.lastIndexOf('.');
+    int before = name.lastIndexOf('.', dot - 1);
+    String room = dot < 0 ? "" : name.substring(before + 1, dot) + "/";
+    return room + frame.getFileName() + ":" + frame.getLineNumber();
   }
 
   private static LogEvent eventOf(LogRecord record) {

@@ -2,6 +2,7 @@ package dev.balsa.server.platform.logging;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.charset.Charset;
 
 /**
  * Logger for structured messages: a fixed sentence, and fields with the details.
@@ -17,8 +18,6 @@ import java.lang.System.Logger.Level;
  * LoggedThread} go to the logger of that thread. Thread-safe.
  */
 public final class Log {
-
-  private static final StackWalker STACK = StackWalker.getInstance();
 
   private final Logger logger;
 
@@ -73,7 +72,7 @@ public final class Log {
     if (target.isLoggable(level)) {
       // The event is a parameter, not the format, so none of its characters is interpreted as a
       // pattern.
-      write(target, level, new LogEvent(caller(), message, cause, fields));
+      write(target, level, new LogEvent(message, cause, fields));
     }
   }
 
@@ -84,7 +83,7 @@ public final class Log {
   public static void write(Logger target, Level level, Object line) {
     try {
       target.log(level, "{0}", line);
-    } catch (RuntimeException | LinkageError broken) {
+    } catch (RuntimeException | LinkageError | InternalError broken) {
       print(level, line, broken);
     }
   }
@@ -93,32 +92,15 @@ public final class Log {
   public static void writeError(Logger target, String message, Throwable cause) {
     try {
       target.log(Level.ERROR, message, cause);
-    } catch (RuntimeException | LinkageError broken) {
+    } catch (RuntimeException | LinkageError | InternalError broken) {
       print(Level.ERROR, message + ": " + cause, broken);
     }
   }
 
   private static void print(Level level, Object line, Throwable broken) {
-    System.err.println(level + ": " + line + " (the logger has failed: " + broken + ")");
-  }
-
-  /** Returns the file and line of the caller in the form of zap: {@code member/Member.java:123}. */
-  private static String caller() {
-    return STACK.walk(
-        frames ->
-            frames
-                .filter(frame -> !frame.getClassName().equals(Log.class.getName()))
-                .findFirst()
-                .map(Log::placeOf)
-                .orElse(""));
-  }
-
-  private static String placeOf(StackWalker.StackFrame frame) {
-    String name = frame.getClassName();
-    int dot = name.lastIndexOf('.');
-    int before = name.lastIndexOf('.', dot - 1);
-    String room = dot < 0 ? "" : name.substring(before + 1, dot) + "/";
-    return room + frame.getFileName() + ":" + frame.getLineNumber();
+    String text = level + ": " + line + " (the logger has failed: " + broken + ")";
+    // As bytes, because the broken class may belong to the stream's encoder.
+    System.err.writeBytes((text + System.lineSeparator()).getBytes(Charset.defaultCharset()));
   }
 
   private Logger target() {

@@ -6,21 +6,11 @@ final class LogEvent {
   private final String message;
   private final Throwable cause;
   private final Object[] fields;
-  private final String caller;
 
-  /** Creates an event without a caller. */
   LogEvent(String message, Throwable cause, Object... fields) {
-    this("", message, cause, fields);
-  }
-
-  /**
-   * @param caller the source line that logs, as {@code member/Member.java:123}
-   */
-  LogEvent(String caller, String message, Throwable cause, Object[] fields) {
     if (fields.length % 2 != 0) {
       throw new IllegalArgumentException("log field without a value: " + message);
     }
-    this.caller = caller;
     this.message = message;
     this.cause = cause;
     this.fields = fields.clone();
@@ -28,11 +18,6 @@ final class LogEvent {
 
   String message() {
     return message;
-  }
-
-  /** Returns the file and line that logged the event; empty if unknown. */
-  String caller() {
-    return caller;
   }
 
   /** Returns the cause, or null. */
