@@ -9,6 +9,7 @@ import dev.balsa.server.member.MemberAttributesPublisher;
 import dev.balsa.server.member.MemberParts;
 import dev.balsa.server.member.NodeConfig;
 import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.member.hashes.CompactHashCheck;
 import dev.balsa.server.member.hashes.CorruptionGuard;
 import dev.balsa.server.member.hashes.SelfHashCheck;
@@ -28,8 +29,12 @@ import dev.balsa.server.member.upgrade.VersionMonitor;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.tls.Validity;
 import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.server.storage.store.DirectoryIdentity;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.disk.MarkerFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -56,7 +61,7 @@ public final class MemberTasks {
     node = member.config().node();
     settings = node.maintenance();
     clock = member.environment().clock();
-    tasks = new TaskRunner(clock.nanoTime());
+    tasks = new TaskRunner(clock.nanoTime(), this::fileError);
   }
 
   /** The tasks of a member without TLS that leaves the end of an upgrade to the operator. */
@@ -109,6 +114,21 @@ public final class MemberTasks {
 
   private MarkerFile besideLog(DirectoryEntry entry) {
     return entry.marker(member.environment().disk(), member.config().walDirectory());
+  }
+
+  /** Stops the member, unless its log is gone: then this process may have the last copy. */
+  private void fileError(UncheckedIOException failure) {
+    Path log = member.config().walDirectory();
+    try {
+      if (!member.environment().disk().exists(log)) {
+        var loss = DirectoryIdentity.lossOf("the directory of its log", log);
+        api.maintenance().damage().report(loss, Effect.LOST_FILES);
+        return;
+      }
+    } catch (IOException unknown) {
+      failure.addSuppressed(unknown);
+    }
+    throw failure;
   }
 
   private void space() {

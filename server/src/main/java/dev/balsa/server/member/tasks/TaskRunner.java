@@ -1,8 +1,10 @@
 package dev.balsa.server.member.tasks;
 
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Runs periodic tasks in the order in which they were added. A task runs as soon as its interval
@@ -12,11 +14,22 @@ public final class TaskRunner {
   private final List<Schedule> all = new ArrayList<>();
   private final List<Schedule> eager = new ArrayList<>();
   private final List<Schedule> onDemand = new ArrayList<>();
+  private final Consumer<UncheckedIOException> onFileError;
   private long nowNanos;
 
   /** Creates a runner without tasks, at the given time. */
   public TaskRunner(long nowNanos) {
+    this(
+        nowNanos,
+        failure -> {
+          throw failure;
+        });
+  }
+
+  /** The same with a handler for the file errors of tasks. Unless it throws, all tasks go on. */
+  public TaskRunner(long nowNanos, Consumer<UncheckedIOException> onFileError) {
     this.nowNanos = nowNanos;
+    this.onFileError = onFileError;
   }
 
   /** Adds a task without an interval. */
@@ -117,7 +130,11 @@ public final class TaskRunner {
         dueNanos = nowNanos + intervalNanos;
       }
       if (begins) {
-        task.run(run);
+        try {
+          task.run(run);
+        } catch (UncheckedIOException failure) {
+          onFileError.accept(failure);
+        }
       }
     }
   }
