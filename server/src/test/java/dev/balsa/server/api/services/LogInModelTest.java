@@ -70,12 +70,19 @@ class LogInModelTest {
     for (int i = 0; i < 5_000 * Integer.getInteger("fuzz.scale", 1); i++) {
       act(pick(USERS), pick(PASSWORDS));
       check();
+      if (i % 250 == 0) { // behind a long backlog, nearly every log-in would meet a revocation
+        finishCalls();
+      }
     }
+    finishCalls();
+    assertTrue(granted > 20, "only " + granted + " tokens");
+  }
+
+  private void finishCalls() throws InterruptedException {
     while (member.step()) {
       check();
     }
     assertEquals(List.of(), calls);
-    assertTrue(granted > 20, "only " + granted + " tokens");
   }
 
   private <T> T pick(List<T> choices) {
