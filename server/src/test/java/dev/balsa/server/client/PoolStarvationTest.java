@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fork-join worker that waits for the client leaves room for the tasks that end its wait. */
 class PoolStarvationTest {
@@ -50,10 +49,9 @@ class PoolStarvationTest {
     balsa.close();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void aFullQueueDrainsIfTheExecutorWrapsTheCallersPool(int spares) {
-    ForkJoinPool pool = oneWorker(spares);
+  @Test
+  void aFullQueueDrainsIfTheExecutorWrapsTheCallersPool() {
+    ForkJoinPool pool = oneWorker(1);
     String value = "x".repeat(1 << 20);
     try (BalsaClient client =
         balsa.clientBuilder().executor(wrapped(pool)).requestTimeout(TTL).build()) {
@@ -69,6 +67,25 @@ class PoolStarvationTest {
                   pool);
       Eventually.until("the last put has ended", last::isDone);
       assertEquals("v", client.kv().get("last").await().orElseThrow().valueText());
+    } finally {
+      pool.shutdown();
+    }
+  }
+
+  @Test
+  void withoutASpareThreadItDrainsTooAndTheExcessIsRejectedWithoutEffect() {
+    ForkJoinPool pool = oneWorker(0);
+    String value = "x".repeat(1 << 20);
+    try (BalsaClient client =
+        balsa.clientBuilder().executor(wrapped(pool)).requestTimeout(TTL).build()) {
+      var burst = Stream.generate(() -> client.kv().put("excess", value, TTL)).limit(32);
+      var puts = CompletableFuture.supplyAsync(burst::toList, pool).join();
+      Eventually.until("all puts have ended", () -> puts.stream().allMatch(Reply::isDone));
+      var rejected = puts.stream().filter(Reply::isCompletedExceptionally).toList();
+      rejected.forEach(put -> assertThrows(RejectedExecutionException.class, put::await));
+      long written = client.kv().get("excess").await().orElseThrow().version();
+      assertEquals(puts.size() - rejected.size(), written);
+      assertTrue(written >= 24, written + " puts, with room for 8 in flight and 16 queued");
     } finally {
       pool.shutdown();
     }
