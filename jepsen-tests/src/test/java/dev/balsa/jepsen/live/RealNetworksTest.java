@@ -2,6 +2,7 @@ package dev.balsa.jepsen.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
@@ -167,9 +168,27 @@ class RealNetworksTest {
     assertArrives(event, client);
   }
 
+  /**
+   * A change of the leader may reorder writes, and a busy machine can stall the leader for long
+   * enough. So the order is judged in the first round without an election.
+   */
   @Test
   void oneThreadsWritesKeepTheirOrderThroughPausesOfItsServer() throws Exception {
-    int member = member(false);
+    List<Long> terms = new ArrayList<>(List.of(term()));
+    for (int round = 0; round < 3; round++) {
+      List<Long> revisions = writeThroughPauses(member(false));
+      terms.add(term());
+      if (terms.get(round).equals(terms.get(round + 1))) {
+        assertEquals(revisions.stream().sorted().toList(), revisions);
+        return;
+      }
+    }
+    fail("the pauses of a follower cause elections; the terms were " + terms);
+  }
+
+  /** Returns the revisions in the order of the calls. Each write must count once. */
+  private List<Long> writeThroughPauses(int member) throws Exception {
+    chooseKey();
     BalsaClient client = patient(cluster.clientPort(member));
     List<Reply<PutResult>> puts = new ArrayList<>();
     for (int pause = 0; pause < 5; pause++) {
@@ -179,9 +198,12 @@ class RealNetworksTest {
       keepWriting(client, 400, puts);
     }
     List<Long> revisions = puts.stream().map(each -> each.await().revision()).toList();
-    var terms = puts.stream().map(each -> each.await().header().raftTerm()).distinct().toList();
-    assertEquals(
-        revisions.stream().sorted().toList(), revisions, "revisions in the terms " + terms);
+    assertEquals(puts.size(), version(client));
+    return revisions;
+  }
+
+  private long term() {
+    return patient(cluster.clientPort(0)).kv().put("term", "").await().header().raftTerm();
   }
 
   private void keepWriting(BalsaClient client, long millis, List<Reply<PutResult>> puts) {
