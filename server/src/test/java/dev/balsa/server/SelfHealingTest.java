@@ -101,11 +101,10 @@ class SelfHealingTest extends HealingCluster {
   void aLeaderThatCannotMakeASnapshotFindsItsDamage() throws Exception {
     startWithData("--balsa-verify-interval=0");
     String leader = leaderName();
-    for (Path table : files(leader, ".*\\.sst")) {
-      byte[] bytes = Files.readAllBytes(table);
-      bytes[bytes.length - 1] ^= 1; // in the footer, which only a copy reads again
-      Files.write(table, bytes, StandardOpenOption.WRITE);
-    }
+    Path table = largestFinishedTable(leader);
+    byte[] bytes = Files.readAllBytes(table);
+    bytes[bytes.length - 1] ^= 1; // in the footer, which only a copy reads again
+    Files.write(table, bytes, StandardOpenOption.WRITE);
     long formerId = cluster(leader).memberId();
     start("d", 3);
     server("d");
