@@ -104,6 +104,7 @@ final class MockAws implements AutoCloseable {
     }
     String head = (char) first + head(socket.getInputStream());
     if (head.startsWith("PUT") && stalls.getAndDecrement() > 0) {
+      sockets.add(socket); // the garbage collector would close a TLS socket, and end the stall
       stalled.countDown();
       return null;
     }
