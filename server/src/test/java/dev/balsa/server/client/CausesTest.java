@@ -16,6 +16,7 @@ import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
+import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.tls.TestAuthority;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.LogRecord;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,9 +40,13 @@ class CausesTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
+  /** The server's words, if they have reached the request; otherwise the client's. */
+  private static final String NEEDS_TLS = "to an HTTPS server|need https://";
+
   /**
    * A mistake, and what its exception says.
    *
+   * @param output a regular expression
    * @param client who makes it
    * @param asked its request
    */
@@ -56,7 +62,8 @@ class CausesTest {
       UnavailableException received = assertThrows(UnavailableException.class, asked::await);
       assertTrue(received.getMessage().contains(address), received.getMessage());
       assertTrue(
-          received.getMessage().contains(output), received.getMessage() + ", not: " + output);
+          Pattern.compile(output).matcher(received.getMessage()).find(),
+          received.getMessage() + ", not: " + output);
       assertNotNull(received.getCause(), output);
       client.close();
     }
@@ -64,16 +71,19 @@ class CausesTest {
 
   private static BalsaServer server(
       Path directory, String scheme, TlsConfig.KeyFiles shown, Path ca) throws IOException {
-    return BalsaServer.start(
-        BalsaConfig.builder()
-            .set(MemberSettings.DATA_DIR, directory.toString())
-            .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create(scheme + "://127.0.0.1:0")))
-            .set(MemberSettings.LISTEN_PEER_URLS, List.of(URI.create("http://127.0.0.1:0")))
-            .set(ClientTlsSettings.CERT_FILE, shown.certificate().toString())
-            .set(ClientTlsSettings.KEY_FILE, shown.key().toString())
-            .set(ClientTlsSettings.TRUSTED_CA_FILE, ca.toString())
-            .set(ClientTlsSettings.CLIENT_CERT_AUTH, true)
-            .build());
+    return BalsaServer.start(config(directory, scheme, shown, ca).build());
+  }
+
+  private static BalsaConfig.Builder config(
+      Path directory, String scheme, TlsConfig.KeyFiles shown, Path ca) {
+    return BalsaConfig.builder()
+        .set(MemberSettings.DATA_DIR, directory.toString())
+        .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create(scheme + "://127.0.0.1:0")))
+        .set(MemberSettings.LISTEN_PEER_URLS, List.of(URI.create("http://127.0.0.1:0")))
+        .set(ClientTlsSettings.CERT_FILE, shown.certificate().toString())
+        .set(ClientTlsSettings.KEY_FILE, shown.key().toString())
+        .set(ClientTlsSettings.TRUSTED_CA_FILE, ca.toString())
+        .set(ClientTlsSettings.CLIENT_CERT_AUTH, true);
   }
 
   @Test
@@ -103,10 +113,39 @@ class CausesTest {
           Mistake.of(
               secured, Tls.trusting(known.certificate()), "requires a trusted client certificate"));
       mistakes.add(Mistake.of(open.replace("http:", "https:"), mine, "try http://"));
-      mistakes.add(Mistake.of(secured.replace("https:", "http:"), mine, "to an HTTPS server"));
+      mistakes.add(Mistake.of(secured.replace("https:", "http:"), mine, NEEDS_TLS));
       mistakes.add(Mistake.of("http://127.0.0.1:" + Ports.free(), mine, "refused"));
       mistakes.add(Mistake.of("http://nowhere.invalid:2379", mine, "unknown host"));
       mistakes.forEach(Mistake::isExplained);
+    } finally {
+      Scratch.delete(directory);
+    }
+  }
+
+  /** The server's GOAWAY races with a client's first request, so it takes many to see both ends. */
+  @Test
+  @Tag("extended")
+  void everyClientIsToldWhyAPortClosesItsConnectionsAtOnce() throws Exception {
+    Path directory = Scratch.directory("causes");
+    TestAuthority known = TestAuthority.in(directory.resolve("known"), "known");
+    TlsConfig.KeyFiles good = known.issue("good", Wish.of("server", "127.0.0.1"));
+    String withoutGrpc = "http://127.0.0.1:" + Ports.free();
+    try (BalsaServer server =
+        BalsaServer.start(
+            config(directory.resolve("a"), "https", good, known.certificate())
+                .set(HttpSettings.LISTEN_CLIENT_HTTP_URLS, List.of(URI.create(withoutGrpc)))
+                .build())) {
+      String withoutTls = "http://127.0.0.1:" + server.clientPort();
+      List<Mistake> mistakes = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        mistakes.add(Mistake.of(withoutTls, Tls.system(), NEEDS_TLS));
+        mistakes.add(Mistake.of(withoutGrpc, Tls.system(), "HTTP/1.1 only|not serve gRPC"));
+      }
+      try {
+        mistakes.forEach(Mistake::isExplained);
+      } finally {
+        mistakes.forEach(each -> each.client().close());
+      }
     } finally {
       Scratch.delete(directory);
     }

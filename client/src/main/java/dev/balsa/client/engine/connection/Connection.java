@@ -28,6 +28,9 @@ import java.util.function.Consumer;
  */
 public final class Connection {
 
+  /** A connection that ends sooner than this, and without an answer, counts as a failure. */
+  private static final long STABLE_MILLIS = 1_000;
+
   private final Endpoint endpoint;
   private final ManagedChannel channel;
   private final Channel intercepted;
@@ -49,6 +52,7 @@ public final class Connection {
   private volatile long openedAt = FailoverPolicy.NEVER;
 
   private volatile boolean refused;
+  private volatile boolean closedByServer;
   private volatile boolean closed;
 
   /** Used only by the timer. */
@@ -109,9 +113,9 @@ public final class Connection {
     return phase == Phase.OPEN && health.state() == Health.HEALTHY;
   }
 
-  /** The time since the handshake, or {@link FailoverPolicy#NEVER}. */
-  long age() {
-    return clock.since(openedAt);
+  /** Whether the connection has brought an answer or has lasted; a handshake alone says little. */
+  boolean hasWorked() {
+    return health.wasProven() || clock.since(openedAt) >= STABLE_MILLIS;
   }
 
   public CallOptions requestOptions() {
@@ -162,6 +166,7 @@ public final class Connection {
         || before == ConnectivityState.READY
         || now == ConnectivityState.SHUTDOWN
         || (now == ConnectivityState.IDLE && before == ConnectivityState.CONNECTING)) {
+      closedByServer = now == ConnectivityState.IDLE;
       advance(Phase.DRAINING);
     } else {
       if (now == ConnectivityState.READY) {
@@ -212,6 +217,8 @@ public final class Connection {
     if (now == Phase.DRAINING && !shutDown) {
       if (refused) {
         probes.fetchError(this, endpoint::connectFailed);
+      } else if (closedByServer && !hasWorked() && !endpoint.isInProcess()) {
+        endpoint.closedAfterHandshake();
       }
       channel.shutdown();
       shutDown = true;

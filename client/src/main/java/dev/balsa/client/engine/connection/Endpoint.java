@@ -27,9 +27,6 @@ public final class Endpoint {
   private static final Consumer<Throwable> LEFT_TO_TICK =
       Recovery.logging(Endpoint.class, "failed to schedule the review of a connection");
 
-  /** A connection that ends sooner than this, and without an answer, counts as a failure. */
-  private static final long STABLE_MILLIS = 1_000;
-
   /** Limits by how much the connect timeout grows after failures. */
   private static final int MAX_HANDSHAKE_GROWTH = 9;
 
@@ -107,6 +104,10 @@ public final class Endpoint {
     connectionError = ConnectionError.of(status, connectionError);
   }
 
+  void closedAfterHandshake() {
+    connectionError = ConnectionError.closedAfterHandshake();
+  }
+
   void connect() {
     current.follow();
     reviewSoon();
@@ -148,7 +149,7 @@ public final class Endpoint {
     }
     if (current.phase() == Phase.CONNECTING) {
       reviewHandshake();
-    } else if (current.phase() == Phase.OPEN) {
+    } else if (current.phase() == Phase.OPEN && current.hasWorked()) {
       connectionError = ConnectionError.NONE;
     }
   }
@@ -173,7 +174,7 @@ public final class Endpoint {
 
   private void reconnect() {
     Connection ended = current;
-    boolean worked = ended.health().wasProven() || ended.age() >= STABLE_MILLIS;
+    boolean worked = ended.hasWorked();
     boolean routine = worked && ended.health().state() == Health.HEALTHY;
     firstAddress += ended.isClosed() ? 1 : 0;
     try {

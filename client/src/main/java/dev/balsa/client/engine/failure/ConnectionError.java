@@ -35,6 +35,16 @@ public record ConnectionError(String text, Throwable cause) {
     return new ConnectionError(explained(status), thrown);
   }
 
+  /**
+   * For a server that sends GOAWAY at once, as a member does on a port that needs TLS or serves no
+   * gRPC. gRPC tells the server's reason only to calls that happen to be under way.
+   */
+  public static ConnectionError closedAfterHandshake() {
+    String text =
+        "it closed the connection right after accepting it; it may need https://, or not serve gRPC on this port";
+    return new ConnectionError(text, Status.UNAVAILABLE.withDescription(text).asRuntimeException());
+  }
+
   private static String explained(Status status) {
     String text = status.getDescription() == null ? "" : status.getDescription();
     Throwable deepest = null;
