@@ -17,6 +17,8 @@ public enum GrpcError {
   CHANNEL_CLOSING("Channel shutdown invoked$|GOAWAY closed buffered stream"),
   /** The response of a TLS port to a plaintext connection. */
   WITHOUT_TLS("(?s).*Client sent an HTTP request to an HTTPS server"),
+  /** The response of a member's port that serves no gRPC. */
+  WITHOUT_GRPC("(?s).*This port serves HTTP/1\\.1 only"),
   /** An HTTP response that was not gRPC. */
   PROXY_PAGE("HTTP status code"),
   /** The server has executed the request, and only its response was too large. */

@@ -45,7 +45,10 @@ public record RetryDecision(Advice advice, Failure failure) {
    */
   public static RetryDecision of(Status received, boolean sent, String where) {
     Status status = ServerError.withMembersCode(received);
-    if (!sent || GrpcError.UNSENT.is(status) || GrpcError.WITHOUT_TLS.is(status)) {
+    if (!sent
+        || GrpcError.UNSENT.is(status)
+        || GrpcError.WITHOUT_TLS.is(status)
+        || GrpcError.WITHOUT_GRPC.is(status)) {
       return decide(Advice.ELSEWHERE, Kind.UNAVAILABLE, message(status, where), status);
     }
     return ServerError.of(status)
