@@ -113,7 +113,7 @@ public final class Connection {
     return phase == Phase.OPEN && health.state() == Health.HEALTHY;
   }
 
-  /** Whether the connection has brought an answer or has lasted; a handshake alone says little. */
+  /** Whether a quorum has answered, or the connection has lasted; a handshake says little. */
   boolean hasWorked() {
     return health.wasProven() || clock.since(openedAt) >= STABLE_MILLIS;
   }

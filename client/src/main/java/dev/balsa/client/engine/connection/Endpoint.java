@@ -105,7 +105,7 @@ public final class Endpoint {
   }
 
   void closedAfterHandshake() {
-    connectionError = ConnectionError.closedAfterHandshake();
+    connectionError = ConnectionError.closedAfterHandshake(name);
   }
 
   void connect() {

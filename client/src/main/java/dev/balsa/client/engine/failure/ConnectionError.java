@@ -28,8 +28,10 @@ public record ConnectionError(String text, Throwable cause) {
    * @param before the previous error, because gRPC reports an unknown host only once
    */
   public static ConnectionError of(Status status, ConnectionError before) {
-    if (status.getCause() instanceof UnresolvedAddressException && before.cause() != null) {
-      return before;
+    if (status.getCause() instanceof UnresolvedAddressException) {
+      return before.cause() instanceof UnknownHostException
+          ? before
+          : new ConnectionError("unknown host", status.getCause());
     }
     Throwable thrown = status.getCause() == null ? status.asRuntimeException() : status.getCause();
     return new ConnectionError(explained(status), thrown);
@@ -39,10 +41,12 @@ public record ConnectionError(String text, Throwable cause) {
    * For a server that sends GOAWAY at once, as a member does on a port that needs TLS or serves no
    * gRPC. gRPC tells the server's reason only to calls that happen to be under way.
    */
-  public static ConnectionError closedAfterHandshake() {
-    String text =
-        "it closed the connection right after accepting it; it may need https://, or not serve gRPC on this port";
-    return new ConnectionError(text, Status.UNAVAILABLE.withDescription(text).asRuntimeException());
+  public static ConnectionError closedAfterHandshake(String endpoint) {
+    return new ConnectionError(
+        "it closed the connection right after accepting it; it may have stopped, "
+            + (endpoint.startsWith("http://") ? "need https://, " : "")
+            + "or not serve gRPC on this port",
+        null);
   }
 
   private static String explained(Status status) {
