@@ -29,10 +29,12 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,6 +46,7 @@ import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CertificatePolicies;
 import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralSubtree;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
@@ -62,6 +65,9 @@ class CertificateFuzzTest {
 
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
   private static final byte[] NO_PADDING = {0};
+
+  /** RFC 5280, section 4.2.1.3. Go ignores further bits. */
+  private static final int DEFINED_USAGES = 9;
 
   /** A leaf, two intermediates and a root, with every extension that affects verification. */
   private final DraftChain chain = new DraftChain("fuzz", new HashMap<>());
@@ -139,10 +145,12 @@ class CertificateFuzzTest {
             } catch (GeneralSecurityException e) {
               byte[] changed = sent.get(which);
               assertTrue(
-                  isDocumentedException(changed), e + " " + HexFormat.of().formatHex(changed));
-            } catch (StringIndexOutOfBoundsException e) {
-              // The JDK crashes on an empty DNS name in name constraints, so it has no verdict.
-              assertTrue(Arrays.toString(e.getStackTrace()).contains("DNSName.constrains"), "" + e);
+                  isDocumentedException(changed) || namesSubdomainOfPermittedHost(sent),
+                  e + " " + HexFormat.of().formatHex(changed));
+            } catch (StringIndexOutOfBoundsException | NullPointerException e) {
+              // The JDK crashes on some names, such as an empty DNS name or a URI whose host it
+              // cannot parse, so it has no verdict.
+              assertTrue(Arrays.toString(e.getStackTrace()).contains("Name.constrains"), "" + e);
             }
           }
         });
@@ -159,8 +167,27 @@ class CertificateFuzzTest {
       return true;
     }
     boolean[] usage = certificate.getKeyUsage();
-    return (usage != null && Arrays.equals(usage, new boolean[usage.length]))
+    return (usage != null && IntStream.range(0, DEFINED_USAGES).noneMatch(bit -> usage[bit]))
         || constraints(certificate).stream().anyMatch(CertificateFuzzTest::hasHostBitsOrDistance);
+  }
+
+  /** For email addresses and URIs, the JDK reads a constraint without a leading dot as one host. */
+  private static boolean namesSubdomainOfPermittedHost(List<byte[]> sent) throws Exception {
+    Collection<List<?>> names = ParsedCertificate.decode(sent.get(0)).getSubjectAlternativeNames();
+    if (names == null) {
+      return false;
+    }
+    for (GeneralSubtree subtree : constraints(ParsedCertificate.decode(sent.get(1)))) {
+      int type = subtree.getBase().getTagNo();
+      String below = ("." + subtree.getBase().getName()).toLowerCase(Locale.ROOT);
+      if ((type == GeneralName.rfc822Name || type == GeneralName.uniformResourceIdentifier)
+          && names.stream()
+              .filter(name -> name.get(0).equals(type))
+              .anyMatch(name -> name.get(1).toString().toLowerCase(Locale.ROOT).contains(below))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static List<GeneralSubtree> constraints(X509Certificate certificate) throws IOException {
