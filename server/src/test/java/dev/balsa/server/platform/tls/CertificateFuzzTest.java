@@ -21,9 +21,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Signature;
 import java.security.cert.CertPathValidator;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.PKIXParameters;
+import java.security.cert.PKIXReason;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -145,7 +147,8 @@ class CertificateFuzzTest {
             } catch (GeneralSecurityException e) {
               byte[] changed = sent.get(which);
               assertTrue(
-                  isDocumentedException(changed) || namesSubdomainOfPermittedHost(sent),
+                  isDocumentedException(changed)
+                      || (isAboutNames(e) && namesSubdomainOfPermittedHost(sent)),
                   e + " " + HexFormat.of().formatHex(changed));
             } catch (StringIndexOutOfBoundsException | NullPointerException e) {
               // The JDK crashes on some names, such as an empty DNS name or a URI whose host it
@@ -169,6 +172,11 @@ class CertificateFuzzTest {
     boolean[] usage = certificate.getKeyUsage();
     return (usage != null && IntStream.range(0, DEFINED_USAGES).noneMatch(bit -> usage[bit]))
         || constraints(certificate).stream().anyMatch(CertificateFuzzTest::hasHostBitsOrDistance);
+  }
+
+  private static boolean isAboutNames(GeneralSecurityException e) {
+    return e instanceof CertPathValidatorException refused
+        && refused.getReason() == PKIXReason.INVALID_NAME;
   }
 
   /** For email addresses and URIs, the JDK reads a constraint without a leading dot as one host. */
