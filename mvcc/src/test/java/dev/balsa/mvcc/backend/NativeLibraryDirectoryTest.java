@@ -75,6 +75,8 @@ class NativeLibraryDirectoryTest {
             "sh",
             java,
             "-XX:TieredStopAtLevel=1",
+            // Without it, Java 24 and newer add a warning to the output.
+            "--enable-native-access=ALL-UNNAMED",
             "-Duser.home=" + home,
             "-cp",
             System.getProperty("java.class.path"),
