@@ -28,6 +28,10 @@ final class ListedDifferences {
       Pattern.compile(
           "Usage:|--help' for usage|strconv.ParseInt|Error: (KeyFile and|open |empty string)");
 
+  /** Of a repeated flag, only the last value counts. */
+  private static final Pattern NAMES_A_CLUSTER =
+      Pattern.compile("(?s)'--initial-cluster(=|' ')[^'](?!.*'--initial-cluster['=])");
+
   /** Lines that earlier releases accept, although etcdctl refuses them. */
   private static final Pattern STILL_ACCEPTED =
       Pattern.compile(
@@ -135,7 +139,7 @@ final class ListedDifferences {
     boolean ownDefault =
         ours.exit() == 0
             && etcd.err().matches("(?s).*Error: .*initial.cluster.*")
-            && !line.toString().matches("(?s).*'--initial-cluster(=|' ')[^'].*");
+            && !NAMES_A_CLUSTER.matcher(line.toString()).find();
     if (ownDefault || (etcd.err().startsWith("panic: ") && ours.exit() == 1)) {
       return true;
     }
