@@ -248,7 +248,7 @@ class CallerThreadsTest {
   void anInterruptedThreadReleasesItsLockAndCloses(Caller caller) {
     BalsaClient client = remote();
     HeldLock lock = client.locks().acquire("lock", TTL).await();
-    clocks.advance(Duration.ofMinutes(1)); // the release needs a new ticket
+    clocks.pause(Duration.ofMinutes(1)); // the release needs a new ticket
     on(
             caller,
             client,

@@ -16,13 +16,22 @@ class ManualClocks extends SystemEnvironment {
   private final AtomicLong unfinished = new AtomicLong();
   private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
 
-  /** Advances both clocks, and runs the timers that become due on this thread. */
+  /**
+   * Advances both clocks, and runs the timers that become due on this thread. The client's ticks
+   * then follow each other faster than a server answers, so a request under way looks late.
+   */
   void advance(Duration time) {
     long end = nanos.get() + time.toNanos();
     for (Due next = takeDue(end); next != null; next = takeDue(end)) {
       next.task().run();
     }
     nanos.set(end);
+  }
+
+  /** Moves both clocks at once, as a pause of the process does. Each overdue timer runs once. */
+  void pause(Duration time) {
+    nanos.addAndGet(time.toNanos());
+    advance(Duration.ZERO);
   }
 
   /** Whether the tasks without a delay have ended, which run on a thread of their own. */
@@ -35,9 +44,9 @@ class ManualClocks extends SystemEnvironment {
       return null;
     }
     Due next = due.remove();
-    nanos.accumulateAndGet(next.nanos(), Math::max);
+    long now = nanos.accumulateAndGet(next.nanos(), Math::max);
     if (next.period() > 0) {
-      due.add(new Due(next.nanos() + next.period(), next.period(), next.task(), next.id()));
+      due.add(new Due(now + next.period(), next.period(), next.task(), next.id()));
     }
     return next;
   }
@@ -71,20 +80,29 @@ class ManualClocks extends SystemEnvironment {
   public Scheduler newScheduler() {
     Scheduler immediate = super.newScheduler();
     return new Scheduler() {
+      /** A scheduler runs one task at a time, although this one uses two threads. */
+      private Runnable inTurn(Runnable task) {
+        return () -> {
+          synchronized (this) {
+            task.run();
+          }
+        };
+      }
+
       @Override
       public Runnable after(long delay, Runnable task) {
         if (delay > 0) {
-          return add(delay, 0, task);
+          return add(delay, 0, inTurn(task));
         }
         unfinished.incrementAndGet();
-        Runnable cancel = immediate.after(0, task);
+        Runnable cancel = immediate.after(0, inTurn(task));
         Runnable unused = immediate.after(0, unfinished::decrementAndGet);
         return cancel;
       }
 
       @Override
       public Runnable every(long period, Runnable task) {
-        return add(period, period, task);
+        return add(period, period, inTurn(task));
       }
 
       @Override
