@@ -17,6 +17,7 @@ final class ThreadScheduler implements ClientEnvironment.Scheduler {
 
   ThreadScheduler(ThreadFactory threads) {
     pool = new ScheduledThreadPoolExecutor(1, worker -> threads.newThread(() -> work(worker)));
+    pool.setMaximumPoolSize(1); // or the pool and a new task may both replace a dead thread
     pool.setRemoveOnCancelPolicy(true);
     pool.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
