@@ -190,9 +190,10 @@ class DeletedDirectoryTest extends ServerCluster {
     assertEquals("value", get(victim));
   }
 
+  /** The log and the store go with the data directory, so a look may miss any of them first. */
   @ParameterizedTest
   @CsvSource({
-    "m0, its data directory was deleted",
+    "m0, was deleted",
     "m0/member/wal, the directory of its log was deleted",
     "m0/member/store, its store was deleted"
   })
