@@ -298,6 +298,7 @@ class JobOperationsTest extends OnEachServer {
     assertEquals(Optional.empty(), await(own, job -> job.leader().isEmpty()).leader());
     assertTrue(other.isLeader());
     other.close();
+    awaitEveryMember();
     assertEquals(List.of(), client.leases().list().await());
   }
 
@@ -338,6 +339,7 @@ class JobOperationsTest extends OnEachServer {
             .filter(name -> name.startsWith("balsa-job"))
             .toList();
     System.out.println("=== " + leaders(all) + " with " + Thread.activeCount() + " threads in all");
+    awaitEveryMember();
     assertEquals(3, client.leases().list().await().size());
     assertEquals(List.of("balsa-jobs", "balsa-jobs", "balsa-jobs"), threads);
     assertEquals(count, all.size());

@@ -54,6 +54,7 @@ class LargeGroupTest extends OnEachServer {
       IntStream.range(0, INSTANCES).mapToObj(join).forEach(groups::add);
       owners.awaitBalance(PARTITIONS, INSTANCES);
       print("all start", begin);
+      awaitEveryMember();
       assertEquals(INSTANCES, client.leases().list().await().size());
 
       // Idle for longer than the time between two renewals.

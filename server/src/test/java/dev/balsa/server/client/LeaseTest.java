@@ -82,6 +82,7 @@ class LeaseTest extends OnEachServer {
     assertEquals(60, info.grantedSeconds());
     assertTrue(info.remainingSeconds() > 30, info::toString);
     assertEquals(List.of(Bytes.of("k")), info.keys());
+    awaitEveryMember();
     assertTrue(client.leases().list().await().contains(id));
     client.leases().revoke(id).await();
     assertFalse(client.leases().info(id).await().exists());
