@@ -2,6 +2,7 @@ package dev.balsa.raft.node;
 
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
+import dev.balsa.raft.MessageType;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RestoredState;
 import dev.balsa.raft.SnapshotMetadata;
@@ -71,7 +72,12 @@ final class CounterCluster implements Transport, AutoCloseable {
       if (isConnected(message.to())) {
         node(message.to()).inbound().receive(message);
       } else {
-        node(message.from()).inbound().unreachable(message.to());
+        Inbound sender = node(message.from()).inbound();
+        sender.unreachable(message.to());
+        if (message.type() == MessageType.PROPOSE) {
+          // Otherwise the node must assume that it arrived, and fails it if an election takes long.
+          sender.undelivered(message);
+        }
       }
     }
   }

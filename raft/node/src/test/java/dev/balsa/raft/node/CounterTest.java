@@ -8,12 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.RaftConfig;
+import dev.balsa.raft.RaftStatus;
 import dev.balsa.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,6 +68,27 @@ class CounterTest {
     cluster.stop(1);
     countTo(25, 30, 4);
     assertEquals(30, cluster.restart(4).read().get());
+  }
+
+  @Test
+  void aCommandForAStoppedLeaderWaitsForTheNextOneHoweverLongTheElectionTakes() throws Exception {
+    foundThree();
+    long leader = awaitStatus(1, status -> status.leaderId() != 0).leaderId();
+    long follower = leader % 3 + 1;
+    long third = follower % 3 + 1;
+    countTo(0, 1, follower);
+    cluster.stop(third);
+    cluster.stop(leader);
+    var waiting = cluster.node(follower).propose(ONE);
+    awaitStatus(follower, status -> status.leaderId() == 0);
+    cluster.restart(third);
+    assertEquals(2, waiting.get());
+  }
+
+  private RaftStatus awaitStatus(long member, Predicate<RaftStatus> condition) throws Exception {
+    CompletableFuture<RaftStatus> reached = new CompletableFuture<>();
+    cluster.node(member).awaitRaftStatus(condition, reached::complete);
+    return reached.get();
   }
 
   @Test
