@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.embedded.HealthPolls;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
@@ -115,6 +116,7 @@ class ConsoleClusterTest {
         EmbeddedBalsa.builder().members(3).listen().leaderPriority(0).start()) {
       EmbeddedMember leader = Eventually.present("a leader", balsa::leader);
       EmbeddedMember other = balsa.member(balsa.member(0).equals(leader) ? 1 : 0);
+      HealthPolls.awaitFirst(leader, other); // outages before that do not count
       for (int crash = 0; crash < 3; crash++) {
         other.stop();
         seeAnew(leader, "3 voters (1 unreachable).");
