@@ -9,7 +9,7 @@ public final class HealthPolls {
 
   /** Waits until the leader's health checks have found another member connected. */
   public static void awaitFirst(EmbeddedMember leader, EmbeddedMember other) {
-    // The local status asks nobody, so it has a member's priority only from a poll.
+    // The local status sends no requests, so it has a member's priority only from a poll.
     Eventually.until(
         "the leader has polled " + other.name(),
         () ->

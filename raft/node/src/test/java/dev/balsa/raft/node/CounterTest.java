@@ -88,7 +88,9 @@ class CounterTest {
   private RaftStatus awaitStatus(long member, Predicate<RaftStatus> condition) throws Exception {
     CompletableFuture<RaftStatus> reached = new CompletableFuture<>();
     cluster.node(member).awaitRaftStatus(condition, reached::complete);
-    return reached.get();
+    RaftStatus status = reached.get();
+    assertTrue(condition.test(status), () -> "the wait timed out at " + status);
+    return status;
   }
 
   @Test
