@@ -68,10 +68,10 @@ record RollingReplacement(ScenarioRun run) {
             .limit(kills ? run.pick(Integer.MAX_VALUE, 1) : Integer.MAX_VALUE)
             .toList();
     for (int old : others) {
-      long term = term();
+      Leadership before = leadership();
       long failed = run.journal().failures();
       replace(old, program);
-      if (term() == term && run.journal().failures() != failed) {
+      if (leadership().equals(before) && run.journal().failures() != failed) {
         run.journal()
             .violation(
                 (run.journal().failures() - failed)
@@ -86,8 +86,15 @@ record RollingReplacement(ScenarioRun run) {
     }
   }
 
-  private long term() throws InterruptedException {
-    return run.admin.status(run.awaitLeader()).getRaftTerm();
+  /**
+   * The term alone does not show a change: etcd 3.4 reports the term of the last entry that it has
+   * applied, so a new leader briefly reports its predecessor's term.
+   */
+  private record Leadership(int leader, long term) {}
+
+  private Leadership leadership() throws InterruptedException {
+    int leader = run.awaitLeader();
+    return new Leadership(leader, run.admin.status(leader).getRaftTerm());
   }
 
   /** Adds the new member first; then the old one is removed and ends by itself. */
