@@ -16,7 +16,8 @@ public interface Transport {
    * Sends messages, each to the member it names. Messages to one member arrive in order or not at
    * all, except that small ones may overtake large ones. None may arrive twice: retrying proposals
    * is safe only because of that. Proposals that were certainly not sent may be returned through
-   * {@link Inbound#undelivered}. Never called with a SNAPSHOT message.
+   * {@link Inbound#undelivered}; otherwise they count as lost, and their callers cannot tell
+   * whether they took effect. Never called with a SNAPSHOT message.
    */
   void send(List<Message> messages);
 
