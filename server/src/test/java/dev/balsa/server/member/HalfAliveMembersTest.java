@@ -158,6 +158,35 @@ class HalfAliveMembersTest {
   }
 
   @Test
+  void aLeaderWhoseDiskHangsStaysStalledAfterTheHandoverUntilItRecovers() throws Exception {
+    startPlain();
+    int hung = sim.leader();
+    sim.machine(hung).environment.stalledAgent = LOG;
+    run(10);
+    assertNotEquals(hung, sim.leader());
+    assertTrue(allSay(hung, "stalled", 0), () -> status(hung).toString());
+
+    heal(hung);
+    within(6, "it recovers", () -> allSay(hung, "healthy", 1));
+  }
+
+  @Test
+  void aFollowerWhoseDiskHangsStaysStalledAcrossAnElectionUntilItIsCutOff() throws Exception {
+    startPlain();
+    int hung = follower();
+    int next = (hung + 1) % 3;
+    sim.machine(hung).environment.stalledAgent = LOG;
+    run(3);
+    sim.replica(sim.leader()).membership().moveLeader(sim.ids.get(next), error -> {});
+    run(10);
+    assertEquals(next, sim.leader());
+    assertTrue(allSay(hung, "stalled", 0), () -> status(hung).toString());
+
+    sim.network.leave(sim.ids.get(hung));
+    within(1, "the leader knows", () -> health(hung, next).equals("unreachable"));
+  }
+
+  @Test
   void aFollowerThatWorksOnlyForMomentsLosesItsVote() throws Exception {
     startManaged(1);
     int sick = follower();

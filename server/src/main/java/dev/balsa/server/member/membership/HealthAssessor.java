@@ -83,13 +83,12 @@ public final class HealthAssessor {
       long id = member.id();
       Assessment assessment = assessments.containsKey(id) ? assessments.get(id) : new Assessment();
       HealthReport report = all.get(id);
+      MemberHealth said = report == null ? MemberHealth.HEALTHY : ClusterHealth.foundIn(report, id);
       assessment.verdict =
-          progress
-              .finding(id)
+          replication(id, said)
               .orWorse(assessment.applying(report, own.getAppliedIndex(), stepNanos))
               .orWorse(outages.health(id))
               .orWorse(assessment.lasting(slowness(id, current, all), stepNanos));
-      MemberHealth said = report == null ? MemberHealth.HEALTHY : ClusterHealth.foundIn(report, id);
       assessment.conclude(member, said.orWorse(ClusterHealth.foundIn(own, id)), stepNanos);
       boolean ahead =
           switch (standstill) {
@@ -103,6 +102,17 @@ public final class HealthAssessor {
       next.put(id, assessment);
     }
     assessments = next;
+  }
+
+  /**
+   * A member must store a new term before it answers in it. So after an election, one whose log
+   * hangs is silent in Raft, and only its report shows that it still runs.
+   */
+  private MemberHealth replication(long id, MemberHealth said) {
+    MemberHealth finding = progress.finding(id);
+    boolean explained =
+        finding.condition() == Condition.UNREACHABLE && said.condition() == Condition.STALLED;
+    return explained ? said : finding;
   }
 
   private MemberHealth slowness(long id, List<Observed> voters, Map<Long, HealthReport> all) {
