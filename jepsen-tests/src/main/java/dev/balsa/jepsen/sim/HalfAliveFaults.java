@@ -114,7 +114,7 @@ final class HalfAliveFaults {
     long id = victim.id();
     episode = new Episode(ailment, victim);
     run.await(
-        () -> hasCoped(id, losesVote, voters, isSilenced(ailment, victim)),
+        () -> hasCoped(id, losesVote, voters),
         3 * timeoutNanos,
         "the cluster copes with " + ailment + " of member " + Long.toHexString(id));
     world.count(losesVote ? "half-alive voters replaced" : "half-alive voters noticed");
@@ -130,14 +130,7 @@ final class HalfAliveFaults {
     return world.managed == null || voters(status).size() == status.getConfiguredVoters();
   }
 
-  /** A member cannot answer the leader of a term that it cannot write to its disk. */
-  private boolean isSilenced(Ailment ailment, Machine victim) {
-    return ailment == Ailment.HUNG_DISK
-        && leader() != null
-        && leader().api().cluster().status().term() > world.logFiles.acknowledgedTerm(victim);
-  }
-
-  private boolean hasCoped(long id, boolean losesVote, int number, boolean silenced) {
+  private boolean hasCoped(long id, boolean losesVote, int number) {
     Machine leader = leader();
     if (leader == null || leader.id() == id) {
       return false;
@@ -154,7 +147,7 @@ final class HalfAliveFaults {
         ? health.isEmpty()
             && voters.size() == number
             && status.getFailuresTolerated() == (number - 1) / 2
-        : !health.equals("healthy") && (silenced || !health.equals("unreachable"));
+        : !health.equals("healthy") && !health.equals("unreachable");
   }
 
   /** Checks that no member is taken for unhealthy for ever. */

@@ -89,7 +89,7 @@ class ClusterSituationsTest {
   }
 
   @Test
-  void aFormerLeaderWhoseDiskHangsBeforeItHasWrittenTheNewTermCountsAsUnreachable() {
+  void aFormerLeaderWhoseDiskHangsBeforeItHasWrittenTheNewTermCountsAsStalled() {
     ClusterStage.play(
         voters(3),
         cluster -> {
@@ -106,7 +106,7 @@ class ClusterSituationsTest {
           Machine leader = cluster.leader();
           cluster.require(
               "an unwritten term", world.logFiles.acknowledgedTerm(former) < status(leader).term());
-          assertEquals("unreachable", health(leader, former));
+          assertEquals("stalled", health(leader, former));
           new HalfAliveFaults(cluster.run, world)
               .injectUntilCoped(Ailment.HUNG_DISK, former, 3, cluster.run.timeoutNanos());
         });
