@@ -149,7 +149,7 @@ class MemoryBudgetTest {
 
   @Test
   @Tag("extended")
-  void aSteadyMemberOfAClusterLeavesItsHostAllBut26Mebibytes(@TempDir Path directory)
+  void aSteadyMemberOfAClusterLeavesItsHostAllBut22Mebibytes(@TempDir Path directory)
       throws Exception {
     List<Integer> ports = FreePorts.choose(3);
     String join = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
@@ -184,7 +184,7 @@ class MemoryBudgetTest {
       String line = host.inputReader(StandardCharsets.UTF_8).readLine();
       assertNotNull(line, Files.readString(directory.resolve("log")));
       System.out.println("live heap: " + line);
-      assertTrue(Long.parseLong(line) <= 26 * MIB, line);
+      assertTrue(Long.parseLong(line) <= 22 * MIB, line);
     } finally {
       others.forEach(EmbeddedBalsa::close);
       host.destroyForcibly().waitFor();

@@ -33,8 +33,9 @@ final class SteadyHost {
               .toList()
               .forEach(Reply::await);
         }
-        IntStream.range(0, 2_000).forEach(i -> kv.get(Get.key("k/" + i).serializable()).await());
+        // Not last: the thread that delivers a list still holds it for a moment after await().
         IntStream.range(0, 3).forEach(i -> kv.get(Get.prefix("k/")).await());
+        IntStream.range(0, 2_000).forEach(i -> kv.get(Get.key("k/" + i).serializable()).await());
         System.gc();
         mostBytes =
             Math.max(
