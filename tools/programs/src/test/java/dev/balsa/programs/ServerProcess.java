@@ -162,6 +162,11 @@ public final class ServerProcess implements AutoCloseable {
     return command.get(0).equals(program.toString());
   }
 
+  /** Whether the server is a real etcd. */
+  public boolean isEtcd() {
+    return Path.of(command.get(0)).endsWith("etcd");
+  }
+
   /** Uses another program with the same flags and data from the next start on. */
   public void becomes(Path program) {
     command.set(0, program.toString());
@@ -235,8 +240,7 @@ public final class ServerProcess implements AutoCloseable {
    * Balsa.
    */
   public void awaitClusterVersion() throws IOException, InterruptedException {
-    if (Path.of(command.get(0)).endsWith("etcd")
-        && !hasClusterVersion.await(MAX_START_SECONDS, TimeUnit.SECONDS)) {
+    if (isEtcd() && !hasClusterVersion.await(MAX_START_SECONDS, TimeUnit.SECONDS)) {
       throw new IOException("etcd has no cluster version: " + command + "\n" + log());
     }
   }

@@ -17,6 +17,8 @@ public final class AllowedErrors {
   /** etcd's message when the server notices the client's expired deadline. */
   private static final String SERVER_SAW_IT = "context deadline exceeded";
 
+  private static final String PROPOSAL_DROPPED = "UNKNOWN: raft proposal dropped";
+
   private AllowedErrors() {}
 
   /**
@@ -61,8 +63,16 @@ public final class AllowedErrors {
         || error.endsWith(Refusals.COMPACTED);
   }
 
+  /**
+   * Whether clients must expect the error from a real etcd, which also refuses writes while it
+   * hands over its leadership. Balsa must not do that.
+   */
+  static boolean isAllowedFromEtcd(String error) {
+    return isAllowed(error) || error.equals(PROPOSAL_DROPPED);
+  }
+
   /** Whether a member caused the error, rather than the client's deadline or request. */
   static boolean isFailure(String error) {
-    return error.startsWith(UNAVAILABLE);
+    return error.startsWith(UNAVAILABLE) || error.equals(PROPOSAL_DROPPED);
   }
 }

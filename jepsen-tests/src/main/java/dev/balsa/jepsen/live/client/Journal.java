@@ -39,9 +39,6 @@ public final class Journal {
 
   void failed(String error) {
     errors.computeIfAbsent(error, name -> new LongAdder()).increment();
-    if (!AllowedErrors.isAllowed(error)) {
-      violation("an error that no fault explains: " + error);
-    }
   }
 
   /** Reports a violation; repetitions are ignored. */

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntPredicate;
 
 /** The clients' shared connections, one per member; members are numbered from 0. Thread-safe. */
 public final class LiveConnections implements AutoCloseable {
   private static final int MAX_INBOUND_BYTES = 256 << 20;
 
   private final ChannelCredentials credentials;
+  private final IntPredicate etcds;
   private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
   private final List<String> addresses = new CopyOnWriteArrayList<>();
   private final List<ClientCredentials> allCredentials = new CopyOnWriteArrayList<>();
@@ -32,7 +34,14 @@ public final class LiveConnections implements AutoCloseable {
   }
 
   public LiveConnections(List<String> addresses, ChannelCredentials credentials) {
+    this(addresses, credentials, member -> false);
+  }
+
+  /** Connects to a cluster in which {@code etcds} tells which members currently run etcd. */
+  public LiveConnections(
+      List<String> addresses, ChannelCredentials credentials, IntPredicate etcds) {
     this.credentials = credentials;
+    this.etcds = etcds;
     addresses.forEach(this::add);
   }
 
@@ -84,6 +93,10 @@ public final class LiveConnections implements AutoCloseable {
   /** A member's name in the history. */
   public String name(int member) {
     return "m" + member;
+  }
+
+  boolean isEtcd(int member) {
+    return etcds.test(member);
   }
 
   public String address(int member) {

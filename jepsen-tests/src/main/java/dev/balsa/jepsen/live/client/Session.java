@@ -18,11 +18,13 @@ public record Session(
   RecordedReply ask(int member, Request request) {
     HistoryRecorder.Call call =
         journal.recorder().invoke(client, connections.name(member), request);
+    // Asked first, because the member may be restarted as another program right after it answers.
+    boolean etcd = connections.isEtcd(member);
     RecordedReply reply;
     try {
       reply = sendAsKnown(member, request);
     } catch (StatusRuntimeException e) {
-      failed(member, call, AllowedErrors.ofConnection(e.getStatus()));
+      failed(member, etcd, call, AllowedErrors.ofConnection(e.getStatus()));
       return null;
     }
     call.answered(reply);
@@ -34,7 +36,7 @@ public record Session(
     return reply;
   }
 
-  private void failed(int member, HistoryRecorder.Call call, Status status) {
+  private void failed(int member, boolean etcd, HistoryRecorder.Call call, Status status) {
     String error = AllowedErrors.describe(status);
     if (status.getCode() == Status.Code.UNAVAILABLE) {
       connections.retryNow(member);
@@ -45,6 +47,10 @@ public record Session(
       call.failed(String.valueOf(status.getDescription()));
     }
     journal.failed(error);
+    if (!(etcd ? AllowedErrors.isAllowedFromEtcd(error) : AllowedErrors.isAllowed(error))) {
+      journal.violation(
+          "an error that no fault explains: " + error + ", from " + connections.name(member));
+    }
   }
 
   /** A linearizable read of one key; null if it failed. */

@@ -110,7 +110,7 @@ public final class ScenarioRun implements AutoCloseable {
     List<String> endpoints =
         cluster.clientPorts().stream().map(port -> "127.0.0.1:" + port).toList();
     ChannelCredentials credentials = credentials();
-    connections = new LiveConnections(endpoints, credentials);
+    connections = new LiveConnections(endpoints, credentials, i -> cluster.process(i).isEtcd());
     administrators = new LiveConnections(endpoints, credentials);
     admin = new Admin(administrators);
   }
