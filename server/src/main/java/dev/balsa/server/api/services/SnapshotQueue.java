@@ -6,6 +6,7 @@ import dev.balsa.server.api.calls.PiecewiseResponses;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.StreamCall;
 import dev.balsa.server.platform.errors.EtcdError;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** Lets a limited number of clients save a snapshot at once; the others wait. Thread-safe. */
@@ -35,27 +36,43 @@ final class SnapshotQueue {
           }
         };
     context.piecewise().add(timeout);
+    AtomicBoolean waiting = new AtomicBoolean(true);
     call.onEnd(
         () -> {
           context.piecewise().remove(timeout);
-          permit.release();
+          if (waiting.getAndSet(false)) {
+            permit.release();
+          }
         });
     permit.acquire(
         () -> {
           context.piecewise().remove(timeout);
-          start(call, onReady);
+          if (waiting.getAndSet(false)) {
+            start(call, onReady, permit);
+          }
         });
   }
 
-  private void start(StreamCall call, Consumer<Runnable> onReady) {
+  /** A stream takes heap until it has closed, which can be long after its call has ended. */
+  private void start(StreamCall call, Consumer<Runnable> onReady, FairSemaphore.Permit permit) {
     context.memory().addOverhead(SNAPSHOT_BYTES);
-    call.onEnd(() -> context.memory().addOverhead(-SNAPSHOT_BYTES));
+    Runnable release =
+        () -> {
+          context.memory().addOverhead(-SNAPSHOT_BYTES);
+          permit.release();
+        };
+    SnapshotStream stream = null;
     try {
-      SnapshotStream stream = SnapshotStream.start(context, call);
+      stream = new SnapshotStream(context, call, release);
+      stream.start();
       onReady.accept(stream::proceed);
       stream.proceed(); // the transport may have become ready in between
     } catch (RuntimeException e) {
       call.end(StatusMapper.of(e));
+    } finally {
+      if (stream == null) {
+        release.run();
+      }
     }
   }
 }

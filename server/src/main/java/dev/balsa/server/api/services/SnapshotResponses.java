@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.balsa.api.SnapshotResponse;
 import dev.balsa.mvcc.bolt.BoltWriter;
+import dev.balsa.server.api.calls.ReplyLoop;
 import dev.balsa.server.api.calls.StreamCall;
 import dev.balsa.server.api.wire.MessageBatch;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.env.Clock;
+import java.util.function.Supplier;
 
 /**
  * Sends the messages of a snapshot, and keeps the call alive. A bbolt file has its size in the
@@ -54,9 +56,15 @@ final class SnapshotResponses {
 
   /** Keeps the call alive from its event loop, if it has one: background threads may be busy. */
   void startTimer() {
-    if (!call.isEnded()) {
-      call.loop().runLater(this::startTimer, TIMER_NANOS);
-      keepAlive();
+    repeat(call.loop(), call.whileOpen(this::keepAlive));
+  }
+
+  /** Static, because the timer must not keep the buffers of a call that has ended. */
+  private static void repeat(ReplyLoop loop, Supplier<Runnable> whileOpen) {
+    Runnable step = whileOpen.get();
+    if (step != null) {
+      loop.runLater(() -> repeat(loop, whileOpen), TIMER_NANOS);
+      step.run();
     }
   }
 

@@ -10,7 +10,9 @@ import dev.balsa.server.storage.backup.StateFile;
 import io.grpc.Status;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Streams one snapshot to a client, produced in the background at the pace of the client. Each step
@@ -35,6 +37,7 @@ final class SnapshotStream {
 
   private final ApiContext context;
   private final StreamCall call;
+  private final Runnable whenClosed;
   private final StateFile file;
   private final MessageDigest sha256;
   private final SnapshotResponses responses;
@@ -44,6 +47,9 @@ final class SnapshotStream {
   private final AtomicInteger wanted = new AtomicInteger();
 
   private final long streamStartNanos;
+
+  /** For timers, which must not keep the buffers of a call that has ended. */
+  private final Supplier<Runnable> resumption;
 
   /** Whether the connection's event loop is going to call {@link #resume}. */
   private volatile boolean paused;
@@ -63,9 +69,14 @@ final class SnapshotStream {
   /** The bytes in the buffer, which is filled while the transport sends the previous ones. */
   private int buffered;
 
-  private SnapshotStream(ApiContext context, StreamCall call) {
+  /**
+   * @param whenClosed runs once, when the call has ended and the pinned state is released
+   */
+  SnapshotStream(ApiContext context, StreamCall call, Runnable whenClosed) {
     this.context = context;
     this.call = call;
+    this.whenClosed = whenClosed;
+    this.resumption = call.whileOpen(this::resume);
     this.streamStartNanos = context.clock().nanoTime();
     this.file = new StateFile(context.maintenance().pin(), context.settings().serverVersion());
     this.responses =
@@ -78,12 +89,10 @@ final class SnapshotStream {
     }
   }
 
-  static SnapshotStream start(ApiContext context, StreamCall call) {
-    SnapshotStream flow = new SnapshotStream(context, call);
-    call.onEnd(flow::proceed);
-    flow.responses.startTimer();
-    flow.proceed();
-    return flow;
+  void start() {
+    call.onEnd(this::proceed);
+    responses.startTimer();
+    proceed();
   }
 
   /**
@@ -135,11 +144,19 @@ final class SnapshotStream {
         call.end(failure);
       }
       if (call.isEnded()) {
-        closed = true;
-        file.close();
+        close();
       }
     }
     return !closed && !pauseIfBusy(startNanos) && more;
+  }
+
+  private void close() {
+    closed = true;
+    try {
+      file.close();
+    } finally {
+      whenClosed.run();
+    }
   }
 
   /** Pauses to leave the processor to other calls, if there were any during the last step. */
@@ -152,11 +169,15 @@ final class SnapshotStream {
       return false;
     }
     paused = true; // set before the event loop can call resume()
-    if (call.loop().runLater(this::resume, pauseNanos)) {
+    if (call.loop().runLater(ifPresent(resumption), pauseNanos)) {
       return true;
     }
     paused = false;
     return false;
+  }
+
+  private static Runnable ifPresent(Supplier<Runnable> step) {
+    return () -> Optional.ofNullable(step.get()).ifPresent(Runnable::run);
   }
 
   private void resume() {

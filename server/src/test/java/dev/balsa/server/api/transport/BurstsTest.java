@@ -18,6 +18,7 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.calls.Accounts;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.FairSemaphore;
@@ -38,6 +39,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -333,6 +335,28 @@ class BurstsTest {
 
       snapshot.forEachRemaining(part -> assertFalse(part.getBlob().isEmpty()));
     }
+  }
+
+  @Test
+  void aCancelledSnapshotKeepsItsTurnUntilItHasFreedItsMemory() {
+    int most = (int) api.memory().plan().maxSnapshots();
+    MaintenanceGrpc.MaintenanceBlockingStub stub = MaintenanceGrpc.newBlockingStub(channel);
+    SnapshotRequest request = SnapshotRequest.getDefaultInstance();
+    threadsBusy = true;
+    try (Context.CancellableContext cancelled = Context.current().withCancellation()) {
+      cancelled.run(() -> burst(most, () -> stub.snapshot(request)));
+      Eventually.equal(most, replica.openPins::get);
+    }
+    var next = stub.snapshot(request);
+    for (int i = 0; i < 3; i++) { // a call may overtake the cancellations and the request
+      put(channel, "later");
+    }
+    int pinned = replica.openPins.get();
+    threadsFree.complete(null);
+
+    assertEquals(most, pinned);
+    next.forEachRemaining(part -> assertFalse(part.getBlob().isEmpty()));
+    Eventually.equal(0, replica.openPins::get);
   }
 
   @Test
