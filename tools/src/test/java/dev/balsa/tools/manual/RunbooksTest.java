@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.nio.file.Files;
@@ -62,11 +63,15 @@ class RunbooksTest {
     }
   }
 
-  private void assertVoters(String address, String... names) throws Exception {
-    List<String> rows = site.ctl(address, "member list").lines().toList();
-    assertEquals(
-        List.of(names), rows.stream().map(row -> row.split(", ", -1)[2]).sorted().toList());
-    assertTrue(rows.stream().allMatch(row -> row.endsWith("false")), rows::toString);
+  /** A replaced ID stays in the list for a moment after its successor has got the vote. */
+  private void assertVoters(String address, String... names) {
+    Eventually.passes(
+        () -> {
+          List<String> rows = site.ctl(address, "member list").lines().toList();
+          assertEquals(
+              List.of(names), rows.stream().map(row -> row.split(", ", -1)[2]).sorted().toList());
+          assertTrue(rows.stream().allMatch(row -> row.endsWith("false")), rows::toString);
+        });
   }
 
   @Test
