@@ -207,8 +207,7 @@ class RollbackTest {
     grantLease();
     work();
 
-    members.get(0).terminate();
-    catchUpBySnapshot(0, CURRENT);
+    catchUpBySnapshot(0, ServerProcess::terminate, CURRENT);
     if (newFormat) {
       Output refused = ctl(0, "cluster", "finish-upgrade");
       assertNotEquals(0, refused.exit());
@@ -223,8 +222,7 @@ class RollbackTest {
     assertEquals(newFormat, log(0).contains(UNFINISHED));
     assertThePreviousReleaseRestoresABackup();
 
-    members.get(2).kill();
-    catchUpBySnapshot(2, previous);
+    catchUpBySnapshot(2, ServerProcess::kill, previous);
     members.get(1).terminate();
     start(1, previous);
     work();
@@ -369,16 +367,23 @@ class RollbackTest {
     }
   }
 
-  /** Both other members run the other release, so the snapshot comes from that. */
-  private void catchUpBySnapshot(int member, Path release) throws Exception {
-    for (int i = 0; i < 60; i++) {
-      put((member + 1) % members.size());
-    }
+  /**
+   * Both other members run the other release, so the snapshot comes from that. A leader keeps its
+   * log for a member that has only just left, so the member may have to miss more writes.
+   */
+  private void catchUpBySnapshot(int member, Consumer<ServerProcess> stop, Path release)
+      throws Exception {
     int before = log(member).length();
-    start(member, release);
-    await(() -> log(member).indexOf("installed snapshot", before) >= 0, () -> log(member));
-    work();
-    assertNothingIsLost();
+    for (int writes = 60; log(member).indexOf("installed snapshot", before) < 0; writes *= 2) {
+      assertTrue(writes < 1000, () -> "no snapshot; logs in " + directory);
+      stop.accept(members.get(member));
+      for (int i = 0; i < writes; i++) {
+        put((member + 1) % members.size());
+      }
+      start(member, release);
+      work();
+      assertNothingIsLost();
+    }
   }
 
   private void grantLease() {
