@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeMap;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -28,6 +28,13 @@ final class RocksSizes {
   /** Below this fraction of deleted records, a full compaction is not worthwhile. */
   private static final double MIN_DEAD_FRACTION = 0.05;
 
+  /** Limits the time that a measurement takes while flushes and compactions keep ending. */
+  private static final int MAX_ATTEMPTS = 5;
+
+  private interface SizeReads<T> {
+    T run() throws RocksDBException;
+  }
+
   private final RocksDB db;
   private final ColumnFamilyHandle small;
   private final ColumnFamilyHandle history;
@@ -37,7 +44,7 @@ final class RocksSizes {
   private final UnflushedBytes unflushed;
 
   /** Records minus deletions by path, for files whose counts RocksDB does not have in memory. */
-  private final Map<String, Long> oldFiles = new ConcurrentHashMap<>();
+  private volatile Map<String, Long> oldFiles = Map.of();
 
   RocksSizes(
       RocksDB db,
@@ -60,7 +67,21 @@ final class RocksSizes {
 
   /** Size of the files and of the unflushed records. */
   long bytes() throws RocksDBException {
-    return inFiles(small) + historyBytes();
+    return inFiles(small) + consistently(this::historyBytes);
+  }
+
+  /**
+   * Repeats the reads if RocksDB has replaced memtables or files of the history between them.
+   * Otherwise records that a flush or a compaction has moved would be missed or counted twice.
+   */
+  private <T> T consistently(SizeReads<T> reads) throws RocksDBException {
+    for (int attempt = 1; ; attempt++) {
+      long version = number("current-super-version-number");
+      T result = reads.run();
+      if (attempt == MAX_ATTEMPTS || version == number("current-super-version-number")) {
+        return result;
+      }
+    }
   }
 
   private long historyBytes() throws RocksDBException {
@@ -85,8 +106,8 @@ final class RocksSizes {
 
   /** An estimate. */
   long bytesInUse(long historyRecords) throws RocksDBException {
-    double live = 1 - deadFraction(historyRecords);
-    return inFiles(small) + Math.round(live * historyBytes());
+    return inFiles(small)
+        + consistently(() -> Math.round((1 - deadFraction(historyRecords)) * historyBytes()));
   }
 
   /**
@@ -94,35 +115,43 @@ final class RocksSizes {
    * more.
    */
   private double deadFraction(long historyRecords) throws RocksDBException {
-    long stored = storedRecords();
+    long stored = countRecords();
     double ofBytes = Math.min(1, reclaimer.deadBytes() / (double) Math.max(1, historyBytes()));
     return stored <= 0 ? 0 : Math.max(ofBytes, 1 - historyRecords / (double) stored);
   }
 
   /** Records of the history in files and in memory, including those deleted since. */
   long storedRecords() throws RocksDBException {
-    long stored = recordsInMemory() - deletionsInMemory();
+    return consistently(this::countRecords);
+  }
+
+  private long countRecords() throws RocksDBException {
+    return recordsInMemory() - deletionsInMemory() + recordsInFiles();
+  }
+
+  /** Takes the files and their counts from one listing. */
+  private long recordsInFiles() throws RocksDBException {
+    long records = 0;
     for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
       if (Arrays.equals(file.columnFamilyName(), historyName())) {
         // RocksDB has no counts for files that existed when the database was opened.
-        stored +=
-            file.numEntries() > 0
-                ? file.numEntries() - file.numDeletions()
-                : recordsOfOldFile(file.path() + file.fileName());
+        Long known = oldFiles.get(file.path() + file.fileName());
+        if (known == null && file.numEntries() == 0) {
+          return readRecordsInFiles();
+        }
+        records += known != null ? known : file.numEntries() - file.numDeletions();
       }
     }
-    return stored;
+    return records;
   }
 
-  private long recordsOfOldFile(String path) throws RocksDBException {
-    Long known = oldFiles.get(path);
-    if (known == null) {
-      db.getPropertiesOfAllTables(history)
-          .forEach(
-              (each, file) -> oldFiles.put(each, file.getNumEntries() - file.getNumDeletions()));
-      known = oldFiles.getOrDefault(path, 0L); // a compaction may just have removed it
-    }
-    return known;
+  /** Reads from every file that is not open, so the counts are kept for later calls. */
+  private long readRecordsInFiles() throws RocksDBException {
+    Map<String, Long> counts = new TreeMap<>();
+    db.getPropertiesOfAllTables(history)
+        .forEach((path, file) -> counts.put(path, file.getNumEntries() - file.getNumDeletions()));
+    oldFiles = counts;
+    return counts.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private static byte[] historyName() {
@@ -152,7 +181,8 @@ final class RocksSizes {
   }
 
   private boolean isWorthMerging(long historyRecords) throws RocksDBException {
-    return inFiles(history) <= SMALL_BYTES || deadFraction(historyRecords) > MIN_DEAD_FRACTION;
+    return inFiles(history) <= SMALL_BYTES
+        || consistently(() -> deadFraction(historyRecords)) > MIN_DEAD_FRACTION;
   }
 
   void purge(boolean withHistory) throws RocksDBException {
