@@ -31,7 +31,7 @@ jobs:
           sudo systemctl mask etcd haproxy
           sudo apt-get update
           sudo apt-get install -y --no-install-recommends etcd-server etcd-client haproxy logrotate strace python3-etcd3 python3-etcd3gw
-      - run: tools/dist/all-tests b980511f
+      - run: tools/dist/all-tests a3e4d02e1
       - name: Upgrade from the last release of each earlier cluster format, and go back to it
         run: |
           for release in 182f6760 9eacf4c7; do

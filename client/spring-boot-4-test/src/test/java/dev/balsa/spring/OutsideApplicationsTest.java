@@ -32,7 +32,7 @@ class OutsideApplicationsTest {
 
   /** {@code all-tests} runs the programs of the latest release as a part of their own. */
   static List<String> releases() {
-    return Depth.isShort() ? List.of("238e671") : List.of("238e671", "b980511f");
+    return Depth.isShort() ? List.of("238e671") : List.of("238e671", "a3e4d02e1");
   }
 
   @ParameterizedTest

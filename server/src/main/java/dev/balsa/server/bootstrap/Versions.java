@@ -6,7 +6,7 @@ import dev.balsa.server.platform.env.Build;
 public final class Versions {
 
   /** The number that tells apart releases with the same Maven version. */
-  static final int BUILD = 10;
+  static final int BUILD = 11;
 
   private Versions() {}
 
