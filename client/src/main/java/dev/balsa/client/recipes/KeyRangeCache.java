@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p><b>Wait for {@link #ready} before you read.</b> Until then, the cache is empty whatever is
+ * stored, and logs a warning at the first read.
+ *
  * <p>When the connection is lost, the cache keeps its content and catches up afterwards. If the
  * history that it needs for that has been compacted, or the cluster was restored, it loads the
  * range again and reports the differences to listeners. If the first load finds no server, the
@@ -77,6 +80,7 @@ public final class KeyRangeCache implements AutoCloseable {
   private CompletableFuture<KeyRangeCache> ready = new CompletableFuture<>();
 
   private boolean loadedOnce;
+  private boolean readTooEarly;
 
   /** Whether the failure of the current load has been logged. */
   private boolean failing;
@@ -162,6 +166,10 @@ public final class KeyRangeCache implements AutoCloseable {
   private void requireAvailable() {
     if (outage != null) {
       throw outage;
+    } else if (!loadedOnce && !readTooEarly) {
+      readTooEarly = true;
+      String text = " is read before it has loaded, so it lacks the stored keys; wait for ready()";
+      LOG.log(System.Logger.Level.WARNING, "the cache of " + range + text);
     }
   }
 
