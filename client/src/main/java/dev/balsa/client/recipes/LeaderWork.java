@@ -121,6 +121,11 @@ public final class LeaderWork implements AutoCloseable {
     return ended;
   }
 
+  /** Whether the task runs here, and its {@link Leadership#isHeld} is true. */
+  public synchronized boolean isLeader() {
+    return working != null && working.isHeld();
+  }
+
   private void loop() {
     try {
       while (!lead() && !isClosed()) {
