@@ -75,8 +75,25 @@ final class Calls {
    * client's own callbacks may depend on the reply, and none of them may block.
    */
   <Q, A, R> Reply<R> unaryInline(
-      MethodDescriptor<Q, A> method, Q message, RetrySafety safety, Function<A, R> result) {
-    return send(request(method, message, safety), delivery(result).inline());
+      MethodDescriptor<Q, A> method,
+      Q message,
+      RetrySafety safety,
+      Function<A, R> result,
+      Duration timeout) {
+    return send(Request.of(method, message, safety, timeout), delivery(result).inline());
+  }
+
+  /**
+   * Like {@link #unaryInline}, for a write that is sent only with a write ID. If it gets none, it
+   * has no effect, and fails with an {@link InvalidRequestException}.
+   */
+  <Q, A, R> Reply<R> unaryWithId(MethodDescriptor<Q, A> method, Q message, Function<A, R> result) {
+    return send(request(method, message, RetrySafety.ONCE).onlyWithId(), delivery(result).inline());
+  }
+
+  /** Whether the client has an embedded member, or only one endpoint. */
+  boolean usesOneMember() {
+    return engine.settings().channels().isPresent() || engine.endpoints().size() == 1;
   }
 
   /** Sends a request to one server, without waiting for room. */

@@ -3,6 +3,7 @@ package dev.balsa.client;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import dev.balsa.client.engine.restore.RestoreDetector.Position;
+import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.List;
@@ -16,8 +17,9 @@ import java.util.function.Function;
  * Creates keys that are absent, and finds out whether a call has won even if its response is lost.
  * Thread-safe.
  *
- * <p>Rivals may put the same value, so the lease identifies the winner: no lease is used for more
- * than one call with a key.
+ * <p>A write ID tells that. Without one, the lease identifies the winner, because rivals may put
+ * the same value: no lease is used for more than one call with a key. A key that expires needs a
+ * lease anyway, so it always takes that way.
  */
 final class KeyClaims {
 
@@ -42,7 +44,7 @@ final class KeyClaims {
       return claimShared(key, value, ttlSeconds);
     }
     // A repetition would need a new lease, and usually finds the key.
-    ReplyChain<Boolean> chain = new ReplyChain<>();
+    ReplyChain<Boolean> chain = newWrite();
     ifAbsent(
         chain, key, () -> chain.step(() -> claimShared(key, value, ttlSeconds), chain::complete));
     return chain.reply();
@@ -57,14 +59,45 @@ final class KeyClaims {
 
   /** Creates a key that lasts. */
   Reply<Boolean> create(Bytes key, Bytes value) {
+    ReplyChain<Boolean> chain = newWrite();
+    Reply<Boolean> reply = chain.reply();
+    reply.direct(calls.immediateReplies());
+    int depth = CallbackExecutor.depthHere();
+    chain.step(
+        () -> kv.commitWithId(creation(Put.of(key, value), key)),
+        result -> {
+          Runnable completion = () -> chain.complete(result.succeeded());
+          if (!reply.handOver(completion)) {
+            calls.context().execute(depth, reply, completion);
+            reply.leavePending();
+          }
+        },
+        failure -> {
+          if (failure instanceof InvalidRequestException) { // such as for lack of a write ID
+            ifAbsent(chain, key, () -> grant(chain, key, value));
+          } else if (failure instanceof NotAllowedException
+              || failure instanceof RetryLaterException) {
+            // An existing key needs neither the permission to write nor space.
+            ifAbsent(chain, key, () -> chain.fail(failure));
+          } else {
+            chain.fail(failure);
+          }
+        });
+    return reply;
+  }
+
+  private static Txn creation(Put put, Bytes key) {
+    return Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0)).then(put);
+  }
+
+  private ReplyChain<Boolean> newWrite() {
     ReplyChain<Boolean> chain = new ReplyChain<>();
-    ifAbsent(chain, key, () -> grant(chain, key, value));
-    return chain.reply();
+    chain.reply().completesIn(calls.context());
+    calls.pendingWrites().add(chain.reply());
+    return chain;
   }
 
   private void ifAbsent(ReplyChain<Boolean> chain, Bytes key, Runnable next) {
-    chain.reply().completesIn(calls.context());
-    calls.pendingWrites().add(chain.reply());
     chain.step(
         () -> kv.get(Get.key(key).keysOnly()),
         found -> {
@@ -145,9 +178,7 @@ final class KeyClaims {
       long lease,
       Function<Txn, Reply<TxnResult>> commit,
       Runnable onDoubt) {
-    Txn create =
-        Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0))
-            .then(Put.of(key, value).withLease(lease));
+    Txn create = creation(Put.of(key, value).withLease(lease), key);
     Position before = calls.context().position();
     ReplyChain<Boolean> chain = new ReplyChain<>();
     chain.step(

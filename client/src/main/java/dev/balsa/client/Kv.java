@@ -41,6 +41,8 @@ public final class Kv {
   private final ExpiryLeasePool expiring;
   private final KeyClaims claims;
   private final CounterBatches counters;
+  private final Watches watches;
+  private final MapWrites mapWrites;
 
   Kv(Calls calls, KeyPrefix keys, Watches watches) {
     this.calls = calls;
@@ -49,6 +51,16 @@ public final class Kv {
     expiring = new ExpiryLeasePool(calls, false);
     claims = new KeyClaims(calls, this, watches);
     counters = new CounterBatches(calls, this);
+    this.watches = watches;
+    mapWrites = new MapWrites(calls, this);
+  }
+
+  /**
+   * Returns the records under a prefix as a typed map. End the prefix with a separator, as in
+   * {@code "items/"}, so that it does not cover other keys.
+   */
+  public <V> SharedMap<V> map(String prefix, ValueCodec<V> codec) {
+    return new SharedMap<>(calls, this, watches, mapWrites, Bytes.of(prefix), codec);
   }
 
   /** Returns the current value of a key; empty if the key does not exist. */
@@ -72,6 +84,21 @@ public final class Kv {
         keys.stored(get.request()),
         RetrySafety.READ,
         response -> result.apply(wire.result(response)));
+  }
+
+  /** Like {@link #get(Get)}; see {@link Calls#unaryInline}. */
+  Reply<GetResult> readInline(Get get, Duration timeout) {
+    return calls.unaryInline(
+        KVGrpc.getRangeMethod(),
+        keys.stored(get.request()),
+        RetrySafety.READ,
+        wire::result,
+        timeout);
+  }
+
+  /** Whether reads usually go to the member that has answered the client's writes. */
+  boolean usesOneMember() {
+    return calls.usesOneMember();
   }
 
   /**
@@ -141,18 +168,19 @@ public final class Kv {
   }
 
   /**
-   * Creates a key unless it exists, and returns whether this call created it. The client retries if
-   * a response is lost, and the result is right even then. If the history that would tell is
-   * compacted, or the client notices a restore, the call fails with {@link
-   * OutcomeUnknownException}. Across a restore that it misses, false can be wrong.
+   * Creates a key unless it exists, and returns whether this call created it. That takes one
+   * commit. The client retries if a response is lost, and the result is right even then.
    *
-   * <p>For that, the key is created under a temporary lease and then detached from it, which takes
-   * four commits and leaves it at version 2. An existing key costs one read. With a time to live,
-   * one commit is enough.
+   * <p>Where writes do not take effect exactly once, as with etcd, the key is created under a
+   * temporary lease that identifies the call, and then detached from it. That takes four commits
+   * and leaves the key at version 2; an existing key costs one read. If a response is lost, and the
+   * history that would tell is compacted or the client notices a restore, the call fails with
+   * {@link OutcomeUnknownException}. Across a restore that it misses, false can be wrong.
    *
-   * <p>An attempt whose response was lost may still be under way, so a call that has lost revokes
-   * that lease before it returns false; if it cannot, the outcome is unknown. If the rival's key is
-   * deleted meanwhile, the attempt can create the key until the revocation deletes it.
+   * <p>There, an attempt whose response was lost may still be under way, so a call that has lost
+   * revokes that lease before it returns false; if it cannot, the outcome is unknown. If the
+   * rival's key is deleted meanwhile, the attempt can create the key until the revocation deletes
+   * it.
    */
   public Reply<Boolean> putIfAbsent(Bytes key, Bytes value) {
     return claims.create(key, value);
@@ -236,7 +264,20 @@ public final class Kv {
 
   /** Like {@link #commit}; see {@link Calls#unaryInline}. */
   Reply<TxnResult> commitInline(Txn txn) {
-    return calls.unaryInline(KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result);
+    return commitInline(txn, calls.context().settings().requestTimeout());
+  }
+
+  /** The same with another timeout, which does not apply if a put has a time to live. */
+  Reply<TxnResult> commitInline(Txn txn, Duration timeout) {
+    return txn.expiringKeys().isEmpty()
+        ? calls.unaryInline(
+            KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, timeout)
+        : commit(txn);
+  }
+
+  /** Like {@link #commit} without times to live; see {@link Calls#unaryWithId}. */
+  Reply<TxnResult> commitWithId(Txn txn) {
+    return calls.unaryWithId(KVGrpc.getTxnMethod(), wire.request(txn), wire::result);
   }
 
   PendingWrites pendingWrites() {

@@ -15,6 +15,7 @@ import java.time.Duration;
  * @param target the server to send to; null for any
  * @param limited whether it counts towards the limits of the {@link RequestQueue}
  * @param token null for the client's current one; empty for none
+ * @param needsId whether this is a write that fails instead of being sent without a write ID
  * @param <Q> the type of the request message
  * @param <A> the type of the response message
  */
@@ -25,27 +26,33 @@ public record Request<Q, A>(
     Duration timeout,
     Endpoint target,
     boolean limited,
-    String token) {
+    String token,
+    boolean needsId) {
 
   /** Returns an ordinary request, which any server may get. */
   public static <Q, A> Request<Q, A> of(
       MethodDescriptor<Q, A> method, Q message, RetrySafety safety, Duration timeout) {
-    return new Request<>(method, message, safety, timeout, null, true, null);
+    return new Request<>(method, message, safety, timeout, null, true, null, false);
   }
 
   /** Returns this request for one that has to pass those which wait for room. */
   public Request<Q, A> unlimited() {
-    return new Request<>(method, message, safety, timeout, target, false, token);
+    return new Request<>(method, message, safety, timeout, target, false, token, needsId);
   }
 
   /** Returns this request for one server. It does not wait for room. */
   public Request<Q, A> at(Endpoint server) {
-    return new Request<>(method, message, safety, timeout, server, false, token);
+    return new Request<>(method, message, safety, timeout, server, false, token, needsId);
+  }
+
+  /** Returns this request for a write whose caller has another way if there are no write IDs. */
+  public Request<Q, A> onlyWithId() {
+    return new Request<>(method, message, safety, timeout, target, limited, token, true);
   }
 
   /** Returns this request with a fixed token. It waits neither for a login nor for room. */
   Request<Q, A> presenting(String fixed) {
-    return new Request<>(method, message, safety, timeout, target, false, fixed);
+    return new Request<>(method, message, safety, timeout, target, false, fixed, needsId);
   }
 
   /** Whether it needs a login first, and takes the caller's context along. */

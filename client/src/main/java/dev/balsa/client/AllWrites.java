@@ -1,0 +1,49 @@
+package dev.balsa.client;
+
+import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.env.Recovery;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Makes one reply of those of several writes. */
+final class AllWrites {
+
+  private AllWrites() {}
+
+  /** The reply completes when all writes have ended, and cancelling it cancels them. */
+  static Reply<@Nullable Void> of(List<? extends QueuedWrite<?>> writes, ClientContext context) {
+    Reply<Void> all = new Reply<>();
+    all.completesIn(context);
+    all.onCancel(() -> writes.forEach(each -> each.reply.cancel(true)));
+    writes.forEach(each -> each.reply.markAwaited());
+    Recovery.whenDone(
+        CompletableFuture.allOf(
+            writes.stream().map(each -> each.reply).toArray(CompletableFuture<?>[]::new)),
+        (none, failure) -> {
+          all.settle(null, failure == null ? null : failureOf(writes));
+          all.onCancel(null); // so that a reply that is kept does not keep the values
+        },
+        all::completeExceptionally);
+    return all;
+  }
+
+  /** An exception that promises "no effect" is passed on only if that holds for every write. */
+  private static Throwable failureOf(List<? extends QueuedWrite<?>> writes) {
+    List<? extends QueuedWrite<?>> failed =
+        writes.stream().filter(each -> each.reply.isCompletedExceptionally()).toList();
+    Throwable first = reason(failed.get(0));
+    if (failed.size() == writes.size()
+        && failed.stream().allMatch(each -> reason(each).getClass() == first.getClass())) {
+      return first;
+    }
+    return new OutcomeUnknownException(
+        "%d of %d records have failed, and the others are stored; the first is %s: %s"
+            .formatted(failed.size(), writes.size(), failed.get(0).key, first.getMessage()),
+        first);
+  }
+
+  private static Throwable reason(QueuedWrite<?> failed) {
+    return failed.reply.handle((result, failure) -> Reply.reason(failure)).getNow(null);
+  }
+}

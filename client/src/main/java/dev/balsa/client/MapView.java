@@ -1,0 +1,330 @@
+package dev.balsa.client;
+
+import dev.balsa.client.QueuedWrite.Change;
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The blocking view that {@link SharedMap#asMap} describes. */
+final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<String, V> {
+
+  private static final int PAGE_SIZE = 500;
+
+  /** Without a size, because a stream fails if the size changes while it runs. */
+  private static final int STREAMED = Spliterator.CONCURRENT | Spliterator.NONNULL;
+
+  private final SharedMap<V> map;
+  private final Kv kv;
+  private final MapWrites writes;
+
+  MapView(SharedMap<V> map, Kv kv, MapWrites writes) {
+    this.map = map;
+    this.kv = kv;
+    this.writes = writes;
+  }
+
+  @Override
+  public int size() {
+    long count = kv.get(Get.range(map.range()).countOnly()).await().count();
+    return (int) Math.min(Integer.MAX_VALUE, count);
+  }
+
+  @Override
+  public boolean containsKey(Object key) {
+    return key instanceof String id && kv.get(Get.key(map.key(id)).countOnly()).await().count() > 0;
+  }
+
+  @Override
+  public @Nullable V get(Object key) {
+    return key instanceof String id ? map.get(id).await().orElse(null) : null;
+  }
+
+  @Override
+  public @Nullable V put(String id, V value) {
+    Bytes encoded = map.encode(id, value);
+    Put put = Put.of(map.key(id), encoded).returningPrevious();
+    return replaced(
+        id, map.write(map.key(id), encoded.size(), put, result -> ((PutResult) result).previous()));
+  }
+
+  @Override
+  public void putAll(Map<? extends String, ? extends V> records) {
+    map.putAll(Collections.unmodifiableMap(records)).await();
+  }
+
+  @Override
+  public @Nullable V remove(Object key) {
+    if (!(key instanceof String id)) {
+      return null;
+    }
+    Function<OpResult, Optional<KeyValue>> previous =
+        result -> ((DeleteResult) result).previous().stream().findFirst();
+    return replaced(id, map.write(map.key(id), 0, map.removeOp(id).returningPrevious(), previous));
+  }
+
+  /** The write has taken effect, so it must not throw what reads as a refusal. */
+  private @Nullable V replaced(String id, Reply<Optional<KeyValue>> write) {
+    Optional<KeyValue> previous = write.await();
+    try {
+      return previous.map(stored -> map.decode(id, stored.value())).orElse(null);
+    } catch (InvalidRequestException unreadable) {
+      SharedMap.warn("replaced a value that was not readable: " + unreadable.getMessage());
+      return null;
+    }
+  }
+
+  @Override
+  public void clear() {
+    DeleteResult result = kv.delete(Delete.range(map.range())).await();
+    if (result.deleted() > 0) {
+      writes.changed(map.range().key(), result.revision());
+    }
+  }
+
+  @Override
+  public @Nullable V putIfAbsent(String id, V value) {
+    return setIf(id, Objects::isNull, map.encode(id, value));
+  }
+
+  @Override
+  public boolean remove(Object key, Object value) {
+    return key instanceof String id
+        && value != null
+        && value.equals(setIf(id, value::equals, null));
+  }
+
+  @Override
+  public boolean replace(String id, V expected, V value) {
+    return expected.equals(setIf(id, expected::equals, map.encode(id, value)));
+  }
+
+  @Override
+  public @Nullable V replace(String id, V value) {
+    return setIf(id, Objects::nonNull, map.encode(id, value));
+  }
+
+  /** Returns the old value. One that stays keeps its bytes, which the codec may write otherwise. */
+  private @Nullable V setIf(String id, Predicate<@Nullable V> condition, @Nullable Bytes next) {
+    Function<Bytes, Change<V>> function =
+        stored -> {
+          V old = stored == null ? null : map.decode(id, stored);
+          return new Change<>(condition.test(old) ? next : stored, old);
+        };
+    return map.update(map.key(id), function).await();
+  }
+
+  @Override
+  public @Nullable V compute(
+      String id, BiFunction<? super String, ? super V, ? extends V> function) {
+    return map.compute(id, function).await();
+  }
+
+  @Override
+  public @Nullable V computeIfPresent(
+      String id, BiFunction<? super String, ? super V, ? extends V> function) {
+    Objects.requireNonNull(function);
+    return compute(id, (same, old) -> old == null ? null : function.apply(same, old));
+  }
+
+  @Override
+  public @Nullable V merge(
+      String id, V value, BiFunction<? super V, ? super V, ? extends V> function) {
+    Objects.requireNonNull(value);
+    Objects.requireNonNull(function);
+    return compute(id, (same, old) -> old == null ? value : function.apply(old, value));
+  }
+
+  @Override
+  public Set<String> keySet() {
+    return new ViewSet<>(true, stored -> map.id(stored.key())) {
+      @Override
+      public boolean contains(Object key) {
+        return containsKey(key);
+      }
+
+      @Override
+      public boolean remove(Object key) {
+        return key instanceof String id && map.remove(id).await();
+      }
+    };
+  }
+
+  @Override
+  public Set<Entry<String, V>> entrySet() {
+    return new ViewSet<>(false, stored -> new WriteThroughEntry(map.entry(stored))) {
+      @Override
+      public boolean contains(Object other) {
+        return other instanceof Entry<?, ?> entry
+            && entry.getValue() != null
+            && entry.getValue().equals(get(entry.getKey()));
+      }
+
+      @Override
+      public boolean remove(Object other) {
+        return other instanceof Entry<?, ?> entry
+            && MapView.this.remove(entry.getKey(), entry.getValue());
+      }
+
+      @Override
+      public boolean removeIf(Predicate<? super Entry<String, V>> filter) {
+        return removeEntries(filter);
+      }
+    };
+  }
+
+  @Override
+  public Collection<V> values() {
+    return new AbstractCollection<>() {
+      @Override
+      public Iterator<V> iterator() {
+        return new Pages<>(false, stored -> map.entry(stored).value());
+      }
+
+      @Override
+      public Spliterator<V> spliterator() {
+        return Spliterators.spliteratorUnknownSize(iterator(), STREAMED);
+      }
+
+      @Override
+      public int size() {
+        return MapView.this.size();
+      }
+
+      @Override
+      public void clear() {
+        MapView.this.clear();
+      }
+
+      @Override
+      public boolean removeIf(Predicate<? super V> filter) {
+        Objects.requireNonNull(filter);
+        return removeEntries(entry -> filter.test(entry.getValue()));
+      }
+    };
+  }
+
+  /** Spares a record that has changed since the filter saw it, as the JDK's maps do. */
+  private boolean removeEntries(Predicate<? super Entry<String, V>> filter) {
+    Objects.requireNonNull(filter);
+    boolean removed = false;
+    for (var all = new Pages<>(false, map::entry); all.hasNext(); ) {
+      SharedMap.Entry<V> each = all.next();
+      if (filter.test(new WriteThroughEntry(each))) {
+        Txn remove =
+            Txn.when(map.unchanged(each.id(), each.revision())).then(map.removeOp(each.id()));
+        removed |=
+            map.write(map.key(each.id()), 0, remove, it -> ((TxnResult) it).succeeded()).await();
+      }
+    }
+    return removed;
+  }
+
+  private abstract class ViewSet<T> extends AbstractSet<T> {
+    private final boolean keysOnly;
+    private final Function<KeyValue, T> element;
+
+    ViewSet(boolean keysOnly, Function<KeyValue, T> element) {
+      this.keysOnly = keysOnly;
+      this.element = element;
+    }
+
+    @Override
+    public Iterator<T> iterator() {
+      return new Pages<>(keysOnly, element);
+    }
+
+    @Override
+    public Spliterator<T> spliterator() {
+      return Spliterators.spliteratorUnknownSize(iterator(), STREAMED | Spliterator.DISTINCT);
+    }
+
+    @Override
+    public int size() {
+      return MapView.this.size();
+    }
+
+    @Override
+    public void clear() {
+      MapView.this.clear();
+    }
+  }
+
+  @SuppressWarnings("serial") // it belongs to a client
+  private final class WriteThroughEntry extends SimpleEntry<String, V> {
+    WriteThroughEntry(SharedMap.Entry<V> read) {
+      super(read.id(), read.value());
+    }
+
+    @Override
+    public V setValue(V value) {
+      map.put(getKey(), value).await();
+      return super.setValue(value);
+    }
+  }
+
+  /** Reads each page at the current revision, so that no compaction can end a slow iteration. */
+  private final class Pages<T> implements Iterator<T> {
+    private final boolean keysOnly;
+    private final Function<KeyValue, T> element;
+    private Iterator<KeyValue> page = List.<KeyValue>of().iterator();
+    private boolean more = true;
+
+    /** The key that was returned last; null at the start. */
+    private Bytes last;
+
+    private boolean removable;
+
+    Pages(boolean keysOnly, Function<KeyValue, T> element) {
+      this.keysOnly = keysOnly;
+      this.element = element;
+    }
+
+    @Override
+    public boolean hasNext() {
+      if (!page.hasNext() && more) {
+        Get all = Get.range(map.range()).limit(PAGE_SIZE);
+        Get rest = last == null ? all : all.after(last, 0);
+        GetResult read = kv.get(keysOnly ? rest.keysOnly() : rest).await();
+        page = read.kvs().iterator();
+        more = read.more();
+      }
+      return page.hasNext();
+    }
+
+    @Override
+    public T next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      KeyValue stored = page.next();
+      last = stored.key();
+      removable = true;
+      return element.apply(stored);
+    }
+
+    @Override
+    public void remove() {
+      if (!removable) {
+        throw new IllegalStateException("there is no element to remove");
+      }
+      map.write(last, 0, Delete.key(last), result -> result).await();
+      removable = false;
+    }
+  }
+}

@@ -1,0 +1,308 @@
+package dev.balsa.client;
+
+import dev.balsa.client.QueuedWrite.Plain;
+import dev.balsa.client.QueuedWrite.Update;
+import dev.balsa.client.engine.threads.Deliveries;
+import dev.balsa.client.env.Recovery;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the writes of a client's {@link SharedMap maps}. Thread-safe.
+ *
+ * <p>Each key that has writes has a queue, which takes one turn at a time and so keeps their order.
+ * A turn is either one plain write, or an {@link UpdateRound} of the updates at the head of the
+ * queue. The turns of different keys meet in {@link SharedTransactions}.
+ */
+final class MapWrites {
+
+  // Callers wait beyond these limits, which are those of the engine's queue.
+  private static final int MAX_WRITES = 8_192;
+  private static final long MAX_BYTES = 16 << 20;
+
+  /** Bounds the time from a read to its write, in which another client can get ahead. */
+  private static final int MAX_UPDATES_IN_A_ROUND = 256;
+
+  private final Calls calls;
+  private final WriteTimeouts timeouts;
+  private final SharedTransactions transactions;
+  private final UpdateRound.Services services;
+  private final List<ObjLongConsumer<Bytes>> observers = new CopyOnWriteArrayList<>();
+
+  // Guarded by this.
+  private final Map<Bytes, KeyQueue> queues = new HashMap<>();
+  private int queued;
+  private long queuedBytes;
+
+  /** What callers wait for that have found no room; null if there are none. */
+  private CompletableFuture<Void> room;
+
+  /** How many writes have left their queues. Written under the monitor. */
+  private volatile long progress;
+
+  MapWrites(Calls calls, Kv kv) {
+    this.calls = calls;
+    timeouts = new WriteTimeouts(calls.context());
+    transactions = new SharedTransactions(kv, timeouts);
+    services =
+        new UpdateRound.Services(calls.context(), kv, transactions, timeouts, new WinStreaks());
+  }
+
+  /** Tells an observer the key and revision of each change, before the change's caller knows. */
+  void addObserver(ObjLongConsumer<Bytes> observer) {
+    observers.add(observer);
+  }
+
+  void removeObserver(ObjLongConsumer<Bytes> observer) {
+    observers.remove(observer);
+  }
+
+  void changed(Bytes key, long revision) {
+    for (ObjLongConsumer<Bytes> each : observers) {
+      each.accept(key, revision);
+    }
+  }
+
+  <T extends @Nullable Object> Reply<T> submit(QueuedWrite<T> write) {
+    submit(List.of(write));
+    return write.reply;
+  }
+
+  /** Queues writes, and only then sends any, so that they share transactions. */
+  void submit(List<? extends QueuedWrite<?>> writes) {
+    if (!awaitRoom()) {
+      RetryLaterException full = new RetryLaterException("too many queued requests", null);
+      writes.forEach(each -> each.reply.completeExceptionally(full));
+      return;
+    }
+    try {
+      for (QueuedWrite<?> each : writes) {
+        calls.pendingWrites().add(each.reply);
+        KeyQueue idle = enqueue(each);
+        if (idle != null) {
+          Recovery.guardWith(KeyQueue::takeTurn, idle, Boolean.TRUE, idle::abort);
+        }
+      }
+    } finally {
+      transactions.flush();
+    }
+  }
+
+  /**
+   * Returns false if the caller is refused. It waits only while writes end, because it may be the
+   * very thread that they need.
+   */
+  private boolean awaitRoom() {
+    for (CompletableFuture<Void> awaited = roomIfFull(); awaited != null; awaited = roomIfFull()) {
+      if (Deliveries.areRunningHere()) {
+        return true;
+      } else if (calls.context().settings().refuseWhenBusy()) {
+        return false;
+      }
+      long before = progress;
+      long timeoutNanos = calls.context().settings().requestTimeout().toNanos();
+      calls.context().environment().await(awaited, 2 * timeoutNanos);
+      if (Thread.currentThread().isInterrupted()) {
+        return true; // waiting for the reply reports the interrupt
+      } else if (!awaited.isDone() && progress == before) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private synchronized CompletableFuture<Void> roomIfFull() {
+    if (queued < MAX_WRITES && queuedBytes < MAX_BYTES) {
+      return null;
+    }
+    room = room == null ? new CompletableFuture<>() : room;
+    return room;
+  }
+
+  /** Returns the key's queue if this write has to take its first turn; otherwise null. */
+  private KeyQueue enqueue(QueuedWrite<?> write) {
+    synchronized (this) {
+      KeyQueue existing = queues.get(write.key);
+      if (existing == null || existing.computing != Thread.currentThread()) {
+        KeyQueue queue = existing == null ? new KeyQueue(write.key) : existing;
+        queue.writes.add(write);
+        queues.put(write.key, queue);
+        queued++;
+        queuedBytes += write.bytes;
+        return existing == null ? queue : null;
+      }
+    }
+    write.reply.completeExceptionally(
+        new IllegalStateException(
+            "the function that computes the key " + write.key + " must not write that key"));
+    return null;
+  }
+
+  /** The writes of one key. It is in {@link #queues} for as long as it has a turn under way. */
+  private final class KeyQueue implements UpdateRound.Host {
+    private final Bytes key;
+
+    /** Guarded by the outer monitor. A write stays until it has ended and is at the head. */
+    private final Queue<QueuedWrite<?>> writes = new ArrayDeque<>(2);
+
+    /** Turns that end at once follow each other in a loop, so that the stack does not grow. */
+    private final AtomicInteger turnsDue = new AtomicInteger();
+
+    /** What the last turn has learnt about the key; null if nothing. */
+    private volatile UpdateRound.State known;
+
+    private volatile Thread computing;
+
+    private KeyQueue(Bytes key) {
+      this.key = key;
+    }
+
+    private void takeTurn(boolean inCall) {
+      QueuedWrite<?> head = head();
+      if (head instanceof Plain<?> plain) {
+        transactions.add(new PlainTurn<>(this, plain));
+      } else if (head instanceof Update<?> update) {
+        new UpdateRound(services, this, update).start(known, inCall);
+      }
+    }
+
+    /** Ends the write whose turn could not begin. */
+    private void abort(boolean inCall, Throwable thrown) {
+      QueuedWrite<?> head = head();
+      if (head != null) {
+        head.fail(Failures.toException(thrown));
+        endTurn(null);
+        head.deliver();
+      }
+    }
+
+    /** Returns the first write that has not ended, or null after it has given up this queue. */
+    private QueuedWrite<?> head() {
+      QueuedWrite<?> head;
+      CompletableFuture<Void> freed = null;
+      synchronized (MapWrites.this) {
+        for (head = writes.peek(); head != null && head.hasEnded(); head = writes.peek()) {
+          queuedBytes -= writes.remove().bytes;
+          queued--;
+          progress = progress + 1;
+        }
+        if (head == null) {
+          queues.remove(key, this);
+        }
+        if (queued < MAX_WRITES / 2 && queuedBytes < MAX_BYTES / 2) {
+          freed = room;
+          room = null;
+        }
+      }
+      if (freed != null) {
+        freed.complete(null);
+      }
+      return head;
+    }
+
+    @Override
+    public List<Update<?>> updates() {
+      List<Update<?>> updates = new ArrayList<>();
+      synchronized (MapWrites.this) {
+        for (QueuedWrite<?> each : writes) {
+          if (!(each instanceof Update<?> update) || updates.size() == MAX_UPDATES_IN_A_ROUND) {
+            break;
+          } else if (!update.hasEnded()) {
+            updates.add(update);
+          }
+        }
+      }
+      return updates;
+    }
+
+    @Override
+    public void computingOn(Thread thread) {
+      computing = thread;
+    }
+
+    @Override
+    public void changed(long revision) {
+      MapWrites.this.changed(key, revision);
+    }
+
+    @Override
+    public void endTurn(UpdateRound.State learnt) {
+      known = learnt;
+      if (turnsDue.getAndIncrement() == 0) {
+        do {
+          Recovery.guardWith(KeyQueue::takeTurn, this, Boolean.FALSE, this::abort);
+          transactions.flush();
+        } while (turnsDue.decrementAndGet() > 0);
+      }
+    }
+  }
+
+  /** The turn of a plain write. */
+  private static final class PlainTurn<T extends @Nullable Object>
+      implements SharedTransactions.Part {
+    private final KeyQueue queue;
+    private final Plain<T> write;
+    private final AtomicBoolean ended = new AtomicBoolean();
+
+    private PlainTurn(KeyQueue queue, Plain<T> write) {
+      this.queue = queue;
+      this.write = write;
+    }
+
+    @Override
+    public Op op() {
+      return write.op;
+    }
+
+    @Override
+    public int bytes() {
+      return write.bytes;
+    }
+
+    @Override
+    public QueuedWrite<?> write() {
+      return write;
+    }
+
+    @Override
+    public boolean isWanted() {
+      return !write.hasEnded();
+    }
+
+    @Override
+    public void succeeded(OpResult result, long revision) {
+      boolean noChange =
+          (result instanceof TxnResult conditional && !conditional.succeeded())
+              || (result instanceof DeleteResult delete && delete.deleted() == 0);
+      if (!noChange) {
+        queue.changed(revision);
+      }
+      write.succeed(write.result.apply(result, revision));
+      end();
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+      write.fail(failure);
+      end();
+    }
+
+    /** The queue goes on first, so that the caller's next write finds it idle. */
+    private void end() {
+      if (!ended.getAndSet(true)) {
+        queue.endTurn(null);
+      }
+      write.deliver();
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package dev.balsa.client;
+
+import dev.balsa.client.engine.threads.CallbackExecutor;
+import io.grpc.Context;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write of one key of a {@link SharedMap}, from the call until its reply completes.
+ *
+ * @param <T> the type of the caller's result
+ */
+abstract sealed class QueuedWrite<T extends @Nullable Object> {
+
+  final Bytes key;
+  final int bytes;
+  final long sinceNanos;
+  final Reply<T> reply = new Reply<>();
+  final Context context = Context.current();
+
+  private final Calls calls;
+  private final int depth = CallbackExecutor.depthHere();
+
+  /** Null until the outcome is known. The reply completes later, on the caller's executor. */
+  private volatile Runnable completion;
+
+  private QueuedWrite(Calls calls, Bytes key, int bytes) {
+    this.calls = calls;
+    this.key = key;
+    this.bytes = bytes;
+    sinceNanos = calls.context().nanoTime();
+    reply.onCancel(() -> {}); // so that it is cancelled, and not sent, if its caller stops waiting
+    reply.completesIn(calls.context());
+    reply.direct(calls.immediateReplies());
+  }
+
+  /** A write whose operation does not depend on the stored value. */
+  static final class Plain<T extends @Nullable Object> extends QueuedWrite<T> {
+    final Op op;
+
+    /** Makes the caller's result from that of the operation and the revision. */
+    final BiFunction<OpResult, Long, T> result;
+
+    Plain(Calls calls, Bytes key, int valueBytes, Op op, BiFunction<OpResult, Long, T> result) {
+      super(calls, key, key.size() + valueBytes);
+      this.op = op;
+      this.result = result;
+    }
+  }
+
+  /** A write that computes the new value from the stored one, which is null if there is none. */
+  static final class Update<T extends @Nullable Object> extends QueuedWrite<T> {
+    final Function<@Nullable Bytes, Change<T>> function;
+
+    /** Whether it shares no write, because the server has refused one that it was part of. */
+    volatile boolean alone;
+
+    Update(Calls calls, Bytes key, Function<@Nullable Bytes, Change<T>> function) {
+      super(calls, key, key.size());
+      this.function = function;
+    }
+  }
+
+  /** The value that an update leaves, which is null for none, and the caller's result. */
+  record Change<T extends @Nullable Object>(@Nullable Bytes value, T result) {}
+
+  /** Whether the outcome is known, or the caller no longer waits for it. */
+  final boolean hasEnded() {
+    return completion != null || reply.isDone();
+  }
+
+  final void succeed(T result) {
+    end(() -> reply.complete(result));
+  }
+
+  final void fail(Throwable failure) {
+    end(() -> reply.completeExceptionally(failure));
+  }
+
+  private void end(Runnable outcome) {
+    if (completion == null) {
+      completion = outcome;
+    }
+  }
+
+  /** Tells the caller the outcome, if there is one. May be repeated. */
+  final void deliver() {
+    Runnable outcome = completion;
+    if (outcome != null && !reply.handOver(outcome)) {
+      calls.context().execute(depth, reply, outcome);
+      reply.leavePending();
+    }
+  }
+}

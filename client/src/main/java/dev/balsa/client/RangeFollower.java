@@ -1,0 +1,159 @@
+package dev.balsa.client;
+
+import dev.balsa.api.ServerError;
+import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.engine.threads.CallbackExecutor;
+import dev.balsa.client.env.Recovery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Reads a range of keys and then watches it, and starts over whenever a change may be missing. It
+ * gives up if the first read fails, because a caller waits for that. Thread-safe.
+ */
+final class RangeFollower implements AutoCloseable {
+
+  private static final int PAGE_KEYS = 1_000;
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Receives the keys and their changes in order, on the client's executor. */
+  interface Target {
+    /** Replaces all that was reported before. */
+    void loaded(List<KeyValue> all, long revision);
+
+    void changed(List<WatchEvent> events, long revision);
+
+    void ended(RuntimeException reason);
+  }
+
+  private final ClientContext context;
+  private final Kv kv;
+  private final Watches watches;
+  private final KeyRange range;
+  private final Target target;
+
+  private volatile Watcher watcher;
+  private volatile boolean loadedOnce;
+  private volatile boolean closed;
+
+  RangeFollower(ClientContext context, Kv kv, Watches watches, KeyRange range, Target target) {
+    this.context = context;
+    this.kv = kv;
+    this.watches = watches;
+    this.range = range;
+    this.target = target;
+  }
+
+  void start() {
+    if (!closed) {
+      Pass pass = new Pass();
+      Recovery.guard(pass::read, Get.range(range).limit(PAGE_KEYS), pass);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    closeWatcher();
+  }
+
+  private void closeWatcher() {
+    Watcher current = watcher;
+    if (current != null) {
+      current.close();
+    }
+  }
+
+  /** One read of the range with the watch after it, and the handler for what ends them. */
+  private final class Pass implements WatchListener, Consumer<Throwable> {
+    private final long epoch = context.epoch();
+    private final AtomicBoolean over = new AtomicBoolean();
+    private List<KeyValue> keys = new ArrayList<>();
+
+    private void read(Get get) {
+      Reply<GetResult> reply = kv.get(get);
+      reply.markAwaited();
+      Recovery.whenDone(
+          reply,
+          (page, failure) -> {
+            if (failure != null) {
+              onEnd(Failures.toException(failure));
+            } else if (!closed) {
+              received(page, get);
+            }
+          },
+          this);
+    }
+
+    private void received(GetResult page, Get get) {
+      long requested = get.request().getRevision();
+      long revision = requested > 0 ? requested : page.revision();
+      keys.addAll(page.kvs());
+      if (page.more()) {
+        read(get.after(keys.get(keys.size() - 1).key(), revision));
+        return;
+      }
+      target.loaded(keys, revision);
+      keys = null;
+      loadedOnce = true;
+      Watch changes = Watch.range(range).fromRevision(revision + 1).withProgress();
+      Watcher prepared = watches.prepare(changes, this, Long.MAX_VALUE);
+      watcher = prepared;
+      watches.start(prepared);
+      if (closed) {
+        prepared.close();
+      } else if (context.epoch() != epoch) { // a new watch cannot notice a restore before it
+        startOver(0);
+      }
+    }
+
+    @Override
+    public void onBatch(WatchBatch batch) {
+      Recovery.guard(it -> report(it.events(), it.revision()), batch, this);
+    }
+
+    @Override
+    public void onProgress(long revision) {
+      report(List.of(), revision);
+    }
+
+    private void report(List<WatchEvent> events, long revision) {
+      if (!over.get()) {
+        target.changed(events, revision);
+      }
+    }
+
+    @Override
+    public void onEnd(RuntimeException reason) {
+      if (reason instanceof CompactedException || ServerError.FUTURE_REV.is(reason)) {
+        startOver(0);
+      } else if (loadedOnce && Failures.isTemporary(reason, context)) {
+        startOver(RETRY_NANOS);
+      } else if (!closed) {
+        target.ended(reason);
+      }
+    }
+
+    /** Handles a step that has thrown, most likely for lack of memory. */
+    @Override
+    public void accept(Throwable thrown) {
+      if (loadedOnce && !context.isClosed()) {
+        Recovery.log(RangeFollower.class, "the cache of " + range.key() + " loads again", thrown);
+        startOver(RETRY_NANOS);
+      } else {
+        target.ended(Failures.toException(thrown));
+      }
+    }
+
+    private void startOver(long delayNanos) {
+      if (!over.getAndSet(true)) {
+        closeWatcher();
+        context.pause(
+            delayNanos, () -> context.execute(CallbackExecutor.URGENT, null, () -> start()));
+      }
+    }
+  }
+}

@@ -1,0 +1,377 @@
+package dev.balsa.client;
+
+import dev.balsa.client.QueuedWrite.Change;
+import dev.balsa.client.QueuedWrite.Plain;
+import dev.balsa.client.QueuedWrite.Update;
+import dev.balsa.client.env.Recovery;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records under a prefix, as objects. Thread-safe; it needs no setup and no closing.
+ *
+ * <pre>{@code
+ * SharedMap<Item> items = client.kv().map("items/", ValueCodec.ofText(Item::toJson, Item::parse));
+ * items.put("sku-1", new Item("Bolt", 10)).await();
+ * Item now = items.compute("sku-1", (id, old) -> old.restock(5)).await();
+ * }</pre>
+ *
+ * <p>A record is one plain key, the prefix plus its ID, with the codec's bytes as its value. Every
+ * key under the prefix counts as a record. If the codec cannot read one, a call that needs it fails
+ * with an {@link InvalidRequestException} that names the key; {@link #put} and {@link #remove}
+ * still work. Reads and writes are linearizable, and are retried as {@link Kv} describes.
+ *
+ * <p>Writes of different keys that a client has under way may share a transaction, and then have
+ * the same revision. A write that the server refuses fails alone. One client's writes of a key take
+ * effect in the order of the calls, unless one ends with {@link OutcomeUnknownException}. A call
+ * blocks while about 8,000 writes or 16 MiB are pending.
+ *
+ * @param <V> the type of the values
+ */
+public final class SharedMap<V> {
+
+  /**
+   * A record as it was read.
+   *
+   * @param revision that of its last change; see {@link #unchanged}
+   */
+  public record Entry<V>(String id, V value, long revision) {}
+
+  /**
+   * Some records, in the order of their IDs' bytes in UTF-8.
+   *
+   * @param next the cursor for the next page, which is safe in a URL; null on the last page
+   */
+  public record Page<V>(List<Entry<V>> entries, @Nullable String next) {}
+
+  /** Receives the changes of a map in order, as a {@link WatchListener} does. */
+  @FunctionalInterface
+  public interface Listener<V> {
+
+    /**
+     * Called when a record has changed.
+     *
+     * @param value empty if the record was removed or has expired
+     */
+    void changed(String id, Optional<V> value);
+
+    /** Called for a change that the codec cannot read. By default, it logs a warning. */
+    default void onUnreadable(String id, InvalidRequestException failure) {
+      warn("a listener misses a change: " + failure.getMessage());
+    }
+
+    /** Called last if the watch cannot continue; see {@link WatchListener#onEnd}. */
+    default void onEnd(RuntimeException reason) {
+      if (!(reason instanceof ClientClosedException)) {
+        warn("a map's listener receives no more changes: " + reason);
+      }
+    }
+  }
+
+  /** A large {@link #putAll} waits for room after this many records. */
+  private static final int PUTS_AT_ONCE = 1_000;
+
+  private final Calls calls;
+  private final Kv kv;
+  private final Watches watches;
+  private final MapWrites writes;
+  private final Bytes prefix;
+  private final ValueCodec<V> codec;
+
+  SharedMap(
+      Calls calls, Kv kv, Watches watches, MapWrites writes, Bytes prefix, ValueCodec<V> codec) {
+    this.calls = calls;
+    this.kv = kv;
+    this.watches = watches;
+    this.writes = writes;
+    this.prefix = prefix;
+    this.codec = Objects.requireNonNull(codec, "codec");
+  }
+
+  static void warn(String message) {
+    System.getLogger(SharedMap.class.getName()).log(System.Logger.Level.WARNING, message);
+  }
+
+  // --- Reading. ---
+
+  /** Returns the value of a record; empty if there is none. */
+  public Reply<Optional<V>> get(String id) {
+    return kv.read(Get.key(key(id)), found -> found.first().map(this::value));
+  }
+
+  /** Returns a record with its revision; empty if there is none. */
+  public Reply<Optional<Entry<V>>> getEntry(String id) {
+    return kv.read(Get.key(key(id)), found -> found.first().map(this::entry));
+  }
+
+  /**
+   * Returns a page of records. Each page is current when it is read. So a cursor never expires,
+   * works with any client, and neither skips nor repeats a record that exists all the time.
+   *
+   * @param cursor the {@link Page#next} of the previous page; null or empty for the first page
+   * @throws IllegalArgumentException if the cursor is malformed, or the limit is not positive
+   */
+  public Reply<Page<V>> page(@Nullable String cursor, int limit) {
+    if (limit < 1) {
+      throw new IllegalArgumentException("the limit of a page must be at least 1: " + limit);
+    }
+    Get get = Get.range(cursor == null ? range() : rangeFrom(cursor)).limit(limit);
+    return kv.read(
+        get,
+        found ->
+            new Page<>(
+                found.kvs().stream().map(this::entry).toList(),
+                found.more() ? cursorAfter(found.kvs().get(found.kvs().size() - 1)) : null));
+  }
+
+  /** A cursor lacks the prefix, so one that a user has made up cannot lead out of the map. */
+  private String cursorAfter(KeyValue last) {
+    byte[] successor = last.key().from(prefix.size()).plus("\0").toByteArray();
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(successor);
+  }
+
+  private KeyRange rangeFrom(String cursor) {
+    Bytes start;
+    try {
+      start = Bytes.wrap(Base64.getUrlDecoder().decode(cursor.strip()));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("the cursor is not one that a page has returned", e);
+    }
+    return start.isEmpty() ? range() : KeyRange.between(prefix.plus(start), range().end());
+  }
+
+  /**
+   * Calls a listener for every change until the watcher is closed. Await {@link Watcher#started}
+   * before a write that it has to see.
+   */
+  public Watcher listen(Listener<V> listener) {
+    Consumer<Throwable> log =
+        Recovery.logging(SharedMap.class, "a listener of " + prefix + " failed; it continues");
+    return watches.listen(
+        Watch.range(range()),
+        new WatchListener() {
+          @Override
+          public void onBatch(WatchBatch batch) {
+            batch.events().forEach(each -> Recovery.guard(it -> report(listener, it), each, log));
+          }
+
+          @Override
+          public void onEnd(RuntimeException reason) {
+            listener.onEnd(reason);
+          }
+        });
+  }
+
+  private void report(Listener<V> listener, WatchEvent event) {
+    String id = event.kv().key().from(prefix.size()).utf8();
+    Optional<V> value;
+    try {
+      value = event.isPut() ? Optional.of(entry(event.kv()).value()) : Optional.empty();
+    } catch (InvalidRequestException unreadable) {
+      listener.onUnreadable(id, unreadable);
+      return;
+    }
+    listener.changed(id, value);
+  }
+
+  /** Loads all records into a cache that stays up to date until it is closed. */
+  public Reply<MapCache<V>> cache() {
+    return new MapCache<>(this, calls.context(), kv, watches, writes).start();
+  }
+
+  /**
+   * Returns a blocking view of this map, for code that expects a {@link ConcurrentMap}. Its methods
+   * throw the exceptions of {@link Reply#await}, and it holds no nulls.
+   *
+   * <p>It compares values with {@code equals}. Iterators read page by page, and are weakly
+   * consistent. The functions of {@code compute}, {@code computeIfPresent} and {@code merge} run as
+   * those of {@link #compute}. Like {@code replace}, these methods keep a time to live, while
+   * {@code put} removes it. If the codec cannot read the value that {@code put} or {@code remove}
+   * has replaced, they log that and return null.
+   */
+  public ConcurrentMap<String, V> asMap() {
+    return new MapView<>(this, kv, writes);
+  }
+
+  // --- Writing. ---
+
+  /** Stores a record without a time to live, and returns the revision of that write. */
+  public Reply<Long> put(String id, V value) {
+    return writes.submit(put(key(id), value, 0));
+  }
+
+  /** Stores a record that expires, as in {@link Put#withTtl}, and returns the revision. */
+  public Reply<Long> put(String id, V value, Duration ttl) {
+    return writes.submit(put(key(id), value, ExpiryLeasePool.seconds(ttl)));
+  }
+
+  private Plain<Long> put(Bytes key, V value, long ttlSeconds) {
+    Bytes encoded = codec.encode(key, value);
+    Put put = Put.of(key, encoded).withTtlSeconds(ttlSeconds);
+    return new Plain<>(calls, key, encoded.size(), put, (result, revision) -> revision);
+  }
+
+  /**
+   * Stores any number of records, in as few transactions as the server allows. That is not atomic;
+   * see {@link #putOp}. If some records fail and others do not, the reply fails with an {@link
+   * OutcomeUnknownException} that names the first key that has failed.
+   */
+  public Reply<@Nullable Void> putAll(Map<String, ? extends V> records) {
+    List<Plain<Long>> puts = new ArrayList<>(records.size());
+    records.forEach((id, value) -> puts.add(put(key(id), value, 0)));
+    Reply<Void> all = AllWrites.of(puts, calls.context());
+    for (int i = 0; i < puts.size(); i += PUTS_AT_ONCE) {
+      writes.submit(puts.subList(i, Math.min(puts.size(), i + PUTS_AT_ONCE)));
+    }
+    return all;
+  }
+
+  /** Creates a record unless it exists, and returns whether this call created it. */
+  public Reply<Boolean> putIfAbsent(String id, V value) {
+    return create(id, value, 0);
+  }
+
+  /** Like {@link #putIfAbsent(String, Object)}, for a record that expires. */
+  public Reply<Boolean> putIfAbsent(String id, V value, Duration ttl) {
+    return create(id, value, ExpiryLeasePool.seconds(ttl));
+  }
+
+  private Reply<Boolean> create(String id, V value, long ttlSeconds) {
+    Plain<Long> put = put(key(id), value, ttlSeconds);
+    Txn create = Txn.when(absent(id)).then(put.op);
+    return write(put.key, put.bytes, create, result -> ((TxnResult) result).succeeded());
+  }
+
+  /** Removes a record, and returns whether there was one. */
+  public Reply<Boolean> remove(String id) {
+    return write(key(id), 0, removeOp(id), result -> ((DeleteResult) result).deleted() > 0);
+  }
+
+  /**
+   * Replaces a record's value atomically by what a function makes of it, and returns the new value.
+   * The function gets null if there is no record, and returns null to remove it. The record keeps
+   * its time to live.
+   *
+   * <p>The update takes effect once, but <b>the function may run several times</b>, also with a
+   * value that is out of date. Only the last run counts, for its result as for its exception, with
+   * which the reply then fails. It runs on the calling thread or on the client's executor, and
+   * other writes of the key wait for it. So it should be quick, and must have no side effects.
+   *
+   * <p>One client's waiting updates of a key are applied in turn and share one write, for which
+   * watchers see one event with the last value. There is no write if the bytes stay the same.
+   *
+   * <p>The reply fails with {@link RetryLaterException} if other clients get ahead for a whole
+   * request timeout. That can happen to a client that is much farther from the leader than one that
+   * changes the record all the time.
+   */
+  public Reply<@Nullable V> compute(
+      String id, BiFunction<? super String, ? super @Nullable V, ? extends @Nullable V> function) {
+    Objects.requireNonNull(function, "function");
+    Bytes key = key(id);
+    return update(
+        key,
+        stored -> {
+          V next = function.apply(id, stored == null ? null : codec.decode(key, stored));
+          return new Change<>(next == null ? null : codec.encode(key, next), next);
+        });
+  }
+
+  <T> Reply<T> write(Bytes key, int valueBytes, Op op, Function<OpResult, T> result) {
+    return writes.submit(
+        new Plain<>(calls, key, valueBytes, op, (outcome, revision) -> result.apply(outcome)));
+  }
+
+  <T extends @Nullable Object> Reply<T> update(
+      Bytes key, Function<@Nullable Bytes, Change<T>> function) {
+    return writes.submit(new Update<>(calls, key, function));
+  }
+
+  // --- Parts of transactions. ---
+
+  /**
+   * Returns the put of a record, for a {@link Txn} of the same client. It removes a time to live,
+   * unless you add {@link Put#keepingLease} or {@link Put#withTtl}.
+   *
+   * <pre>{@code
+   * Txn.when(lock.held(), items.unchanged("sku-1", read.revision())).then(items.putOp("sku-1", item))
+   * }</pre>
+   */
+  public Put putOp(String id, V value) {
+    return Put.of(key(id), encode(id, value));
+  }
+
+  /** Returns the removal of a record, for a {@link Txn}. */
+  public Delete removeOp(String id) {
+    return Delete.key(key(id));
+  }
+
+  /** Returns the condition that a record does not exist. */
+  public Compare absent(String id) {
+    return Compare.createRevision(KeyRange.key(key(id))).equalTo(0);
+  }
+
+  /** Returns the condition that a record exists. */
+  public Compare exists(String id) {
+    return Compare.createRevision(KeyRange.key(key(id))).greaterThan(0);
+  }
+
+  /** Returns the condition that a record still has this {@link Entry#revision}. */
+  public Compare unchanged(String id, long revision) {
+    return Compare.modRevision(KeyRange.key(key(id))).equalTo(revision);
+  }
+
+  // --- Keys and bytes. ---
+
+  /** Returns the key under which a record is stored. */
+  public Bytes key(String id) {
+    return prefix.plus(Objects.requireNonNull(id, "id"));
+  }
+
+  /**
+   * Returns the bytes that are stored for a record.
+   *
+   * @throws IllegalArgumentException if the codec fails; the message names the key
+   */
+  public Bytes encode(String id, V value) {
+    return codec.encode(key(id), value);
+  }
+
+  /**
+   * Returns the value for a record's stored bytes.
+   *
+   * @throws InvalidRequestException if the codec fails; the message names the key
+   */
+  public V decode(String id, Bytes stored) {
+    return codec.decode(key(id), stored);
+  }
+
+  KeyRange range() {
+    return KeyRange.prefix(prefix);
+  }
+
+  String id(Bytes key) {
+    Bytes id = key.from(prefix.size());
+    if (!id.toByteString().isValidUtf8()) {
+      throw new InvalidRequestException("the key " + key + " is not text in UTF-8", null);
+    }
+    return id.utf8();
+  }
+
+  private V value(KeyValue stored) {
+    return codec.decode(stored.key(), stored.value());
+  }
+
+  Entry<V> entry(KeyValue stored) {
+    return new Entry<>(id(stored.key()), value(stored), stored.modRevision());
+  }
+}
