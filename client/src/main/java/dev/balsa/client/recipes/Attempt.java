@@ -11,8 +11,11 @@ import dev.balsa.client.Kv;
 import dev.balsa.client.Op;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
+import dev.balsa.client.TxnResult;
 import dev.balsa.client.recipes.Stm.Isolation;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -26,6 +29,8 @@ final class Attempt implements Stm.Tx {
   private final Isolation isolation;
   private final Map<Bytes, Optional<KeyValue>> reads = new LinkedHashMap<>();
   private final Map<Bytes, Write> writes = new LinkedHashMap<>();
+  private final List<Compare> required = new ArrayList<>();
+  private final Snapshot earlier;
 
   /** The revision of the first read, which all later reads use. */
   private long snapshot;
@@ -36,8 +41,14 @@ final class Attempt implements Stm.Tx {
   /** The pending value of a key; empty for a deletion. */
   private record Write(Optional<Bytes> value, long lease, Op op) {}
 
-  Attempt(Kv kv, Isolation isolation) {
+  /** Keys as a failed commit has read them, at one revision. */
+  record Snapshot(Map<Bytes, Optional<KeyValue>> keys, long revision) {
+    static final Snapshot NONE = new Snapshot(Map.of(), 0);
+  }
+
+  Attempt(Kv kv, Isolation isolation, Snapshot earlier) {
     this.kv = kv;
+    this.earlier = earlier;
     this.isolation = isolation;
   }
 
@@ -69,7 +80,13 @@ final class Attempt implements Stm.Tx {
 
   private Optional<KeyValue> read(Bytes key) {
     Optional<KeyValue> known = reads.get(key);
-    if (known == null || isolation == Isolation.READ_COMMITTED) {
+    if (known == null
+        && earlier.keys().containsKey(key)
+        && (snapshot == 0 || snapshot == earlier.revision())) {
+      snapshot = ofOneRevision() ? earlier.revision() : 0;
+      known = earlier.keys().get(key);
+      reads.put(key, known);
+    } else if (known == null || isolation == Isolation.READ_COMMITTED) {
       GetResult result = kv.get(Get.key(key).atRevision(snapshot)).await();
       if (ofOneRevision() && snapshot == 0) {
         snapshot = result.revision();
@@ -115,9 +132,14 @@ final class Attempt implements Stm.Tx {
     writes.put(key, new Write(Optional.empty(), 0, Delete.key(key)));
   }
 
+  @Override
+  public void require(Compare condition) {
+    required.add(condition);
+  }
+
   /**
    * Returns the transaction that commits the writes. It succeeds only if nothing that the isolation
-   * level protects has changed.
+   * level protects has changed, and the required conditions are true.
    */
   Txn commit() {
     Txn commit = Txn.when().then(writes.values().stream().map(Write::op).toArray(Op[]::new));
@@ -134,6 +156,33 @@ final class Attempt implements Stm.Tx {
         }
       }
     }
-    return commit;
+    commit = commit.orElse(readAgain().stream().map(Get::key).toArray(Op[]::new));
+    for (Compare each : required) {
+      commit = commit.and(each);
+    }
+    return required.isEmpty() ? commit : commit.orElse(Txn.when(required.toArray(Compare[]::new)));
+  }
+
+  /** The keys that a failed commit reads. One without operations stays local to its member. */
+  private List<Bytes> readAgain() {
+    return isolation == Isolation.READ_COMMITTED || (writes.isEmpty() && required.isEmpty())
+        ? List.of()
+        : List.copyOf(reads.keySet());
+  }
+
+  /** Returns what a failed commit has read. */
+  Snapshot readBy(TxnResult failed) {
+    Map<Bytes, Optional<KeyValue>> keys = new LinkedHashMap<>();
+    for (Bytes key : readAgain()) {
+      keys.put(key, failed.get(keys.size()).first());
+    }
+    return new Snapshot(keys, failed.revision());
+  }
+
+  /** Whether a required condition was false, and the function has not chosen it on stale reads. */
+  boolean missedCondition(TxnResult failed) {
+    return !required.isEmpty()
+        && !failed.txn(failed.results().size() - 1).succeeded()
+        && reads.entrySet().containsAll(readBy(failed).keys().entrySet());
   }
 }

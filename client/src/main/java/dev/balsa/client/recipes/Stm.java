@@ -3,8 +3,13 @@ package dev.balsa.client.recipes;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
+import dev.balsa.client.Compare;
+import dev.balsa.client.SharedMap;
 import dev.balsa.client.TxnResult;
+import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.recipes.Attempt.Snapshot;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The function must have no side effects, because it may run many times. The number of different
  * keys that it reads or writes is limited by the servers' maximum of operations per transaction
  * (default: 128).
+ *
+ * <p>After a conflict, the function is run again at once, on the values that the failed commit has
+ * read. After further conflicts, it first pauses for a random time that grows with their number.
+ * For one key that many threads change, {@link SharedMap#compute} is far faster.
  */
 public final class Stm {
 
@@ -41,7 +50,20 @@ public final class Stm {
     READ_COMMITTED
   }
 
+  /**
+   * The result of a function whose writes are committed.
+   *
+   * @param value what the function returned in the successful attempt
+   * @param revision that of the writes, for which a cache can wait
+   */
+  public record Committed<T extends @Nullable Object>(T value, long revision) {}
+
   private static final int ATTEMPTS = 1_000;
+
+  /** A pause lasts up to two to this power times as long as the quickest attempt. */
+  private static final int MAX_DOUBLINGS = Integer.getInteger("tune.doublings", 6);
+
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final BalsaClient client;
   private final Isolation isolation;
@@ -73,22 +95,51 @@ public final class Stm {
    *
    * @return what the function returned in the successful attempt
    * @throws ConflictException if every attempt conflicted with writes of other clients
+   * @throws ConditionFailedException if a condition of {@link Tx#require} is false
    * @throws dev.balsa.client.OutcomeUnknownException if the commit may have taken effect
    */
   public <T extends @Nullable Object> T run(Function<Tx, T> body) {
+    return commit(body).value();
+  }
+
+  /** Like {@link #run}, and also returns the revision. */
+  public <T extends @Nullable Object> Committed<T> commit(Function<Tx, T> body) {
+    ClientEnvironment environment = ClientEnvironment.of(client);
+    Snapshot known = Snapshot.NONE;
+    long quickestNanos = Long.MAX_VALUE;
+    int pauses = 0;
     for (int attempt = 0; attempt < maxAttempts; attempt++) {
-      Attempt tx = new Attempt(client.kv(), isolation);
+      if (attempt > 0 && attempt % 2 == 0) {
+        pause(environment, quickestNanos << Math.min(++pauses, MAX_DOUBLINGS));
+        known = Snapshot.NONE; // the winners have changed it meanwhile
+      }
+      long beganNanos = environment.nanoTime();
+      Attempt tx = new Attempt(client.kv(), isolation, known);
+      known = Snapshot.NONE;
       try {
         T result = body.apply(tx);
         TxnResult committed = client.kv().commit(tx.commit()).await();
         if (committed.succeeded()) {
-          return result;
+          return new Committed<>(result, committed.revision());
+        } else if (tx.missedCondition(committed)) {
+          throw new ConditionFailedException();
         }
+        known = tx.readBy(committed);
       } catch (CompactedException tooOld) {
         // The snapshot has been compacted; the next attempt uses a newer one.
       }
+      quickestNanos = Math.min(quickestNanos, environment.nanoTime() - beganNanos);
     }
     throw new ConflictException(maxAttempts);
+  }
+
+  private static void pause(ClientEnvironment environment, long boundNanos) {
+    try {
+      environment.sleep(
+          (long) (environment.random().nextDouble() * Math.min(boundNanos, MAX_PAUSE_NANOS)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // the next request reports it
+    }
   }
 
   /**
@@ -154,6 +205,39 @@ public final class Stm {
     /** Like {@link #delete}, for a binary key. */
     default void deleteBytes(Bytes key) {
       throw new UnsupportedOperationException("deleteBytes");
+    }
+
+    /** Like {@link #get(String)}, for a record of a map of the same client. */
+    default <V> Optional<V> get(SharedMap<V> map, String id) {
+      return getBytes(map.key(id)).map(stored -> map.decode(id, stored));
+    }
+
+    /** Puts a record when the transaction commits. It keeps its time to live, which is a read. */
+    default <V> void put(SharedMap<V> map, String id, V value) {
+      putBytes(map.key(id), map.encode(id, value), leaseOfBytes(map.key(id)));
+    }
+
+    /** Removes a record when the transaction commits. */
+    default void delete(SharedMap<?> map, String id) {
+      deleteBytes(map.key(id));
+    }
+
+    /**
+     * Commits only if a condition is true then, such as a lock's {@code held()}. Otherwise nothing
+     * is written, and the caller gets a {@link ConditionFailedException}.
+     */
+    default void require(Compare condition) {
+      throw new UnsupportedOperationException("require");
+    }
+  }
+
+  /** Thrown when a condition of {@link Tx#require} is false. Nothing was written. */
+  public static final class ConditionFailedException extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    ConditionFailedException() {
+      super("a condition that the transaction requires is false, such as that a lock is held");
     }
   }
 
