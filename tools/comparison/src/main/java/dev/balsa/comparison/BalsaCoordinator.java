@@ -50,4 +50,9 @@ final class BalsaCoordinator implements Coordinator {
   public long counter() {
     return counter.get().await();
   }
+
+  @Override
+  public Records records() {
+    return new BalsaRecords(client);
+  }
 }

@@ -15,11 +15,13 @@ public final class Comparison {
       """
       usage: run [--systems LIST] [--rows LIST] [--warmup SECONDS] [--seconds SECONDS] [--keep]
         --systems  of balsa,zookeeper,hazelcast; default: all
-        --rows     of write,lock,first,handovers,increments,distinct,start,kill; default: all
+        --rows     of write,lock,first,handovers,increments,distinct,update,crowd,spread,create,
+                   stm,stm_spread,start,kill; default: all
         --warmup   limit of the warm-up, which ends when the compilers are idle; default: 300
         --seconds  duration of the measurement of each warm row; default: 6
         --keep     keep the members' logs and data
-      With the defaults, it takes up to 20 minutes. BALSA_CHECKOUT names another build of Balsa.
+      With the defaults, it takes up to 20 minutes. BALSA_CHECKOUT names another build of Balsa;
+      the rows from update to create need one that has SharedMap.
       For the comparison with RheaKV, see run stores --help.""";
 
   private Set<Product> products = EnumSet.allOf(Product.class);

@@ -33,4 +33,6 @@ interface Coordinator {
   void increment() throws Exception;
 
   long counter() throws Exception;
+
+  Records records();
 }

@@ -81,4 +81,9 @@ final class HazelcastCoordinator implements Coordinator {
   public long counter() {
     return counter.get();
   }
+
+  @Override
+  public Records records() {
+    return new HazelcastRecords(member.getCPSubsystem());
+  }
 }

@@ -25,6 +25,7 @@ public final class Instance {
   private final Coordinator coordinator;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final int index;
+  private final RecordLoads records;
 
   /** The lock that all threads and instances compete for. */
   private final Mutex shared;
@@ -32,6 +33,7 @@ public final class Instance {
   private Instance(Coordinator coordinator, int index) {
     this.coordinator = coordinator;
     this.index = index;
+    records = new RecordLoads(coordinator.records(), index);
     shared = coordinator.mutex("lock");
   }
 
@@ -74,7 +76,10 @@ public final class Instance {
               command, thread -> coordinator.mutex("job-" + index + "-" + thread)::lockAndUnlock);
       case "compiled" -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
       case "increment" -> repeat(command, thread -> coordinator::increment);
-      default -> throw new IllegalArgumentException("unknown command: " + command[0]);
+      case "prepare" -> records.prepare();
+      case "total" -> records.total();
+      case "remove" -> records.removeCreated();
+      default -> repeat(command, thread -> records.of(Row.valueOf(command[0])));
     };
   }
 

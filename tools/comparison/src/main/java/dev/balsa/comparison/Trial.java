@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,8 +25,16 @@ final class Trial implements AutoCloseable {
   /** The warm rows are measured in turn so often, and their medians reported. */
   private static final int ROUNDS = 3;
 
-  private static final List<Row> WARM =
-      List.of(Row.WRITE, Row.LOCK, Row.HANDOVERS, Row.INCREMENTS, Row.DISTINCT);
+  private static final Set<Row> WARM =
+      EnumSet.complementOf(
+          EnumSet.of(Row.FIRST, Row.UPDATE_SHARE, Row.CROWD_SHARE, Row.START, Row.KILL));
+
+  private static final Set<Row> UPDATES =
+      EnumSet.of(Row.UPDATE, Row.CROWD, Row.SPREAD, Row.STM, Row.STM_SPREAD);
+
+  /** The rows that come with another one. */
+  private static final Map<Row, Row> SHARES =
+      Map.of(Row.UPDATE, Row.UPDATE_SHARE, Row.CROWD, Row.CROWD_SHARE);
 
   /** The share of one core that the compilers of all instances may take when they count as idle. */
   private static final double IDLE_COMPILERS = 0.1;
@@ -36,6 +45,10 @@ final class Trial implements AutoCloseable {
   private final Path work;
   private final ThreeInstances instances = new ThreeInstances();
   private long increments;
+  private long updates;
+
+  /** Of the operations of the last load, in percent. */
+  private double smallestShare;
 
   Trial(Product product, Path work) {
     this.product = product;
@@ -54,6 +67,11 @@ final class Trial implements AutoCloseable {
           Row.FIRST, instances.leaderLast().get(0).ask("first " + FIRST_LOCKS) / 1e6 / FIRST_LOCKS);
     }
     List<Row> warm = WARM.stream().filter(rows::contains).toList();
+    boolean updatesRecords = warm.stream().anyMatch(UPDATES::contains);
+    if (updatesRecords) {
+      instances.leaderLast().get(2).ask("prepare");
+      instances.askAll("write 1", 0); // ZooKeeper's reads are local, and current after a write
+    }
     if (!warmUp.isZero() && !warm.isEmpty()) {
       warmUp(warm, warmUp);
     }
@@ -62,10 +80,13 @@ final class Trial implements AutoCloseable {
         && instances.leaderLast().get(0).ask("counter") != increments) {
       throw new IOException("the counter differs from the " + increments + " increments");
     }
+    if (updatesRecords && instances.leaderLast().get(2).ask("total") != updates) {
+      throw new IOException("the records differ from the " + updates + " updates");
+    }
     if (rows.contains(Row.KILL)) {
       results.put(Row.KILL, killHolder());
     }
-    results.keySet().retainAll(rows);
+    results.keySet().removeIf(row -> !rows.contains(row) && !SHARES.containsValue(row));
     return results;
   }
 
@@ -107,6 +128,9 @@ final class Trial implements AutoCloseable {
       for (Row row : rows) {
         double sample = sample(row, duration.toMillis() / ROUNDS);
         samples.computeIfAbsent(row, any -> new ArrayList<>()).add(sample);
+        if (SHARES.containsKey(row)) {
+          samples.computeIfAbsent(SHARES.get(row), any -> new ArrayList<>()).add(smallestShare);
+        }
       }
     }
     Map<Row, Double> medians = new EnumMap<>(Row.class);
@@ -121,8 +145,18 @@ final class Trial implements AutoCloseable {
       case HANDOVERS -> rate("lock", THREADS, millis);
       case INCREMENTS -> rate("increment", THREADS, millis);
       case DISTINCT -> rate("distinct", List.of(20, 20, 20), millis);
-      case FIRST, START, KILL -> throw new IllegalArgumentException("not a warm row: " + row);
+      case UPDATE, SPREAD, STM, STM_SPREAD -> rate(row.name(), List.of(8, 8, 8), millis);
+      case CROWD -> rate(row.name(), List.of(64, 64, 64), millis);
+      case CREATE -> creations(millis);
+      case FIRST, UPDATE_SHARE, CROWD_SHARE, START, KILL ->
+          throw new IllegalArgumentException("not a warm row: " + row);
     };
+  }
+
+  private double creations(long millis) throws IOException {
+    double rate = rate(Row.CREATE.name(), List.of(8, 8, 8), millis);
+    instances.sum(each -> each.ask("remove"));
+    return rate;
   }
 
   /** Returns the operations a second with so many threads in each instance, followers first. */
@@ -133,9 +167,14 @@ final class Trial implements AutoCloseable {
       loaded.get(i).send(operation + " " + threads.get(i) + " " + millis);
     }
     long count = 0;
+    long fewest = Long.MAX_VALUE;
     for (InstanceProcess each : loaded) {
-      count += each.answer(millis);
+      long own = each.answer(millis);
+      count += own;
+      fewest = Math.min(fewest, own);
     }
+    smallestShare = 100.0 * fewest / count;
+    updates += UPDATES.stream().anyMatch(row -> row.name().equals(operation)) ? count : 0;
     increments += operation.equals("increment") ? count : 0;
     return count / secondsSince(startNanos);
   }

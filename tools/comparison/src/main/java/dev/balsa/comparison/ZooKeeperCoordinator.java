@@ -102,4 +102,9 @@ final class ZooKeeperCoordinator implements Coordinator {
     write(); // reads are local; this one follows a write, so it is current
     return counter.get().postValue();
   }
+
+  @Override
+  public Records records() {
+    return new ZooKeeperRecords(client);
+  }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.comparison.stores;
 
 import dev.balsa.client.Kv;
+import dev.balsa.client.ValueCodec;
 import dev.balsa.comparison.process.Place;
 import dev.balsa.embedded.EmbeddedBalsa;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,9 @@ final class BalsaStore implements Store {
   private final String value = "x".repeat(VALUE_BYTES);
   private final EmbeddedBalsa balsa;
   private final Kv kv;
+
+  /** An earlier build may lack the map, and then shows its plain puts. */
+  private final boolean hasMap = Kv.class.getResource("SharedMap.class") != null;
 
   BalsaStore(Place place) {
     balsa =
@@ -31,6 +35,11 @@ final class BalsaStore implements Store {
   @Override
   public CompletionStage<?> put(String key) {
     return kv.put(key, value);
+  }
+
+  @Override
+  public CompletionStage<?> putShared(String key) {
+    return hasMap ? kv.map("", ValueCodec.text()).put(key, value) : put(key);
   }
 
   @Override

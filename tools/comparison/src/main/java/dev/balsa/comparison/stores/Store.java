@@ -12,6 +12,11 @@ interface Store {
   /** Writes a value through consensus. */
   CompletionStage<?> put(String key);
 
+  /** Like {@link #put}, and may share a log entry with other puts. RheaKV's puts always may. */
+  default CompletionStage<?> putShared(String key) {
+    return put(key);
+  }
+
   /** Reads a key linearizably. */
   CompletionStage<?> get(String key);
 }

@@ -96,6 +96,7 @@ public final class StoreInstance {
     return switch (command[0]) {
       case "latency" -> medianPutNanos(argument, endNanos);
       case "put" -> count(store::put, argument, endNanos);
+      case "shared" -> count(store::putShared, argument, endNanos);
       case "get" -> count(store::get, argument, endNanos);
       default -> throw new IllegalArgumentException("unknown command: " + command[0]);
     };

@@ -83,6 +83,8 @@ final class StoreTrial implements AutoCloseable {
     results.put(StoreRow.WARM_PUT, putMillis(SAMPLE_MILLIS));
     results.put(StoreRow.WARM_PUTS, rate("put", WARM_PUTS_MILLIS));
     results.put(StoreRow.WARM_P99, p99Millis());
+    results.put(StoreRow.WARM_SHARED, rate("shared", WARM_PUTS_MILLIS));
+    results.put(StoreRow.WARM_SHARED_P99, p99Millis());
     results.put(StoreRow.WARM_GETS, rate("get", SAMPLE_MILLIS));
     return results;
   }
@@ -90,7 +92,8 @@ final class StoreTrial implements AutoCloseable {
   /** Takes ten seconds. */
   private void mixedLoad() throws IOException {
     instances.askAll("latency 0", 4_000);
-    rate("put", 3_000);
+    rate("put", 2_000);
+    rate("shared", 1_000);
     rate("get", 3_000);
   }
 
