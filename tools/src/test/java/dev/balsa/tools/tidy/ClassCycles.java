@@ -19,8 +19,11 @@ final class ClassCycles implements Rule {
 
   private static final String API = "dev.balsa.client";
 
-  /** The released API ties these together: a put names a lease, and a lease can put. */
-  private static final int MAX_IN_THE_API = 26;
+  /**
+   * The API ties these together: a put names a lease, a lease can put, and the class that puts also
+   * returns maps, which consist of puts.
+   */
+  private static final int MAX_IN_THE_API = 35;
 
   /** The calls of the engine and their effects are sealed types, which name each other. */
   private static final int MAX_ELSEWHERE = 13;
