@@ -137,19 +137,21 @@ public final class MapCache<V> implements AutoCloseable {
    */
   public Reply<@Nullable Void> awaitRevision(long wanted) {
     Waiter waiter = new Waiter(wanted, new Reply<>());
+    waiter.reply().readsOnly();
+    waiter.reply().completesIn(context);
+    RuntimeException failure;
+    boolean waits;
     synchronized (this) {
-      if (endReason != null) {
-        return Reply.failed(endReason);
-      } else if (revision >= wanted) {
-        return Reply.of(null);
-      }
-      waiter.reply().readsOnly();
-      waiter.reply().completesIn(context);
-      waiters.add(waiter);
+      failure = endReason;
+      waits = failure == null && revision < wanted && waiters.add(waiter);
+    }
+    if (!waits) {
+      waiter.reply().settle(null, failure);
+      return waiter.reply();
     }
     long timeoutNanos = context.settings().requestTimeout().toNanos();
     var alarm = context.timer().after(timeoutNanos, () -> giveUp(waiter));
-    var unused = waiter.reply().whenComplete((result, failure) -> alarm.cancel());
+    var unused = waiter.reply().whenComplete((result, thrown) -> alarm.cancel());
     return waiter.reply();
   }
 

@@ -85,15 +85,19 @@ final class MapWrites {
       writes.forEach(each -> each.reply.completeExceptionally(full));
       return;
     }
+    List<SharedTransactions.Part> turns = new ArrayList<>(writes.size());
     try {
       for (QueuedWrite<?> each : writes) {
         calls.pendingWrites().add(each.reply);
         KeyQueue idle = enqueue(each);
-        if (idle != null) {
+        if (idle != null && each instanceof Plain<?> plain) {
+          turns.add(new PlainTurn<>(idle, plain));
+        } else if (idle != null) {
           Recovery.guardWith(KeyQueue::takeTurn, idle, Boolean.TRUE, idle::abort);
         }
       }
     } finally {
+      transactions.add(turns);
       transactions.flush();
     }
   }
@@ -170,7 +174,7 @@ final class MapWrites {
     private void takeTurn(boolean inCall) {
       QueuedWrite<?> head = head();
       if (head instanceof Plain<?> plain) {
-        transactions.add(new PlainTurn<>(this, plain));
+        transactions.add(List.of(new PlainTurn<>(this, plain)));
       } else if (head instanceof Update<?> update) {
         new UpdateRound(services, this, update).start(known, inCall);
       }

@@ -68,10 +68,12 @@ final class SharedTransactions {
         || failure instanceof RetryLaterException;
   }
 
-  /** Adds an operation on a key that no other has here. {@link #flush} has to follow. */
-  synchronized void add(Part part) {
-    waiting.add(part);
-    waitingBytes += part.bytes();
+  /** Adds operations, each on a key that no other has here. {@link #flush} has to follow. */
+  synchronized void add(List<Part> parts) {
+    for (Part each : parts) {
+      waiting.add(each);
+      waitingBytes += each.bytes();
+    }
   }
 
   /** Sends the operations that need not wait. */

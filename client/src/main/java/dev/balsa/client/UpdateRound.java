@@ -178,7 +178,7 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
       confirm(() -> succeed(base));
     } else {
       sentNanos = context.nanoTime();
-      services.transactions().add(this);
+      services.transactions().add(List.of(this));
       services.transactions().flush();
     }
   }
