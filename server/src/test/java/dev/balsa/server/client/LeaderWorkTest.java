@@ -121,4 +121,18 @@ class LeaderWorkTest {
         IllegalArgumentException.class,
         () -> LeaderWork.start(client, "boss", "me", Duration.ZERO, job));
   }
+
+  @Test
+  void onlyTheWorkWhoseTaskRunsSaysThatItLeads(BalsaClient client) {
+    try (LeaderWork first = LeaderWork.start(client, "leads", "first", job)) {
+      started.join();
+      try (LeaderWork second = LeaderWork.start(client, "leads", "second", job)) {
+        assertTrue(first.isLeader());
+        assertFalse(second.isLeader());
+        mayEnd.complete(null);
+        first.ended().toCompletableFuture().join();
+        assertFalse(first.isLeader());
+      }
+    }
+  }
 }

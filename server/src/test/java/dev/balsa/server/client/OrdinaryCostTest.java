@@ -57,6 +57,7 @@ class OrdinaryCostTest {
   private static final Cost READ = new Cost(1, 0, 0);
   private static final Cost WRITE = new Cost(1, 1, 0);
   private static final Cost TWO_WRITES = new Cost(2, 2, 0);
+  private static final Cost READ_AND_WRITE = new Cost(2, 1, 1);
   private static final Cost GRANT_AND_WRITE = new Cost(2, 2, 1);
 
   private static final List<Row> TABLE =
@@ -74,6 +75,22 @@ class OrdinaryCostTest {
               WRITE,
               (client, key) ->
                   client.kv().commit(Txn.when(Compare.absent(key)).then(Put.of(key, "v"))).await()),
+          new Row(
+              "putIfAbsent",
+              WRITE,
+              WRITE,
+              (client, key) -> client.kv().putIfAbsent(key, "v").await()),
+          new Row("map: put", WRITE, WRITE, (client, key) -> Stock.of(client).put(key, 1).await()),
+          new Row(
+              "map: putIfAbsent",
+              WRITE,
+              WRITE,
+              (client, key) -> Stock.of(client).putIfAbsent(key, 1).await()),
+          new Row(
+              "map: compute",
+              READ_AND_WRITE,
+              READ_AND_WRITE,
+              (client, key) -> Stock.of(client).compute("bolt", Stock::plusOne).await()),
           new Row(
               "counter",
               WRITE,

@@ -15,8 +15,11 @@ import dev.balsa.client.HeldLock;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.Kv;
 import dev.balsa.client.Lease;
+import dev.balsa.client.MapCache;
 import dev.balsa.client.Put;
+import dev.balsa.client.SharedMap;
 import dev.balsa.client.Txn;
+import dev.balsa.client.ValueCodec;
 import dev.balsa.client.Watch;
 import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.KeyRangeCache;
@@ -37,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -134,6 +138,24 @@ class RestoredClusterTest {
     assertFalse(cache.awaitRevision(3).toCompletableFuture().isDone());
     client.kv().put("config/limit", "later").await();
     assertEquals("config/limit=later", next(changes));
+  }
+
+  @Test
+  void theCacheOfAMapShowsTheRestoredValuesAndWaitsForNoLostWrite() {
+    SharedMap<String> config = connect().kv().map("config/", ValueCodec.text());
+    MapCache<String> cache = closeLater(config.cache().await());
+    for (String id : List.of("limit", "new", "newer")) {
+      config.put(id, "lost").await();
+    }
+    cache.awaitOwnWrites().await();
+
+    switchTo(fromBackup().member(0));
+
+    Eventually.equal(Map.of("limit", "saved"), cache::snapshot);
+    cache.awaitOwnWrites().await();
+    config.compute("limit", (id, old) -> old + " again").await();
+    cache.awaitOwnWrites().await();
+    assertEquals(Map.of("limit", "saved again"), cache.snapshot());
   }
 
   @Test

@@ -6,12 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
+import dev.balsa.client.Compare;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Lease;
+import dev.balsa.client.env.SystemEnvironment;
 import dev.balsa.client.recipes.Stm;
+import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -66,5 +71,52 @@ class StmTest {
               return null;
             });
     assertEquals(128, client.kv().get(Get.prefix("n/").countOnly()).await().count());
+  }
+
+  @Test
+  void theSecondAttemptReadsNothingAndTheThirdPausesFirst(EmbeddedBalsa balsa) {
+    RequestTap tap = new RequestTap();
+    List<String> steps = new ArrayList<>();
+    BalsaClient.Builder builder = balsa.clientBuilder().interceptors(tap);
+    new SystemEnvironment() {
+      @Override
+      public void sleep(long nanos) {
+        steps.add("pause");
+      }
+    }.applyTo(builder);
+    try (BalsaClient client = builder.build()) {
+      Stm.with(client)
+          .run(
+              tx -> {
+                String read = tx.get("hot").orElse("") + tx.get("cold").orElse("");
+                steps.add(read + tap.drain());
+                if (read.length() < 2) {
+                  balsa.client().kv().put("hot", read + "x").await();
+                }
+                tx.put("hot", read + "!");
+                return null;
+              });
+      assertEquals("xx!", client.kv().get("hot").await().orElseThrow().valueText());
+    }
+    assertEquals(List.of("[]", "x[Txn]", "pause", "xx[Txn]"), steps);
+    assertEquals(5, tap.holderChecks()); // two for each of the first and third attempts, and ours
+  }
+
+  @Test
+  void aConditionThatWasChosenOnAStaleReadIsChosenAgain(BalsaClient client) {
+    client.kv().put("pointer", "gone").await();
+    client.kv().put("there", "").await();
+    String followed =
+        Stm.with(client)
+            .run(
+                tx -> {
+                  String target = tx.get("pointer").orElseThrow();
+                  if (target.equals("gone")) {
+                    client.kv().put("pointer", "there").await();
+                  }
+                  tx.require(Compare.exists(target));
+                  return target;
+                });
+    assertEquals("there", followed);
   }
 }

@@ -1,0 +1,291 @@
+package dev.balsa.server.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
+import dev.balsa.client.ClientClosedException;
+import dev.balsa.client.InvalidRequestException;
+import dev.balsa.client.OutcomeUnknownException;
+import dev.balsa.client.Reply;
+import dev.balsa.client.RetryLaterException;
+import dev.balsa.client.SharedMap;
+import dev.balsa.client.ValueCodec;
+import dev.balsa.client.Watch;
+import dev.balsa.programs.Eventually;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The writes of a map that wait share a transaction, and none suffers from another. */
+@Timeout(120)
+class SharedWritesTest extends OnEachServer {
+
+  private TransactionGate gate;
+  private BalsaClient gated;
+  private SharedMap<String> map;
+
+  @BeforeEach
+  void connectGated() {
+    gate = new TransactionGate();
+    gated = builder().build();
+    map = gated.kv().map("m/", ValueCodec.text());
+  }
+
+  private BalsaClient.Builder builder() {
+    return BalsaClient.builder()
+        .endpoints(server.endpoints())
+        .requestTimeout(MAX_REQUEST)
+        .interceptors(gate);
+  }
+
+  @AfterEach
+  void disconnectGated() {
+    gate.open();
+    gated.close();
+  }
+
+  /** Puts a record, and makes its later writes wait until the gate opens. */
+  private void hold(String id, String value) {
+    CompletableFuture<Void> reached = gate.close();
+    var unused = map.put(id, value);
+    reached.join();
+  }
+
+  /** Makes writes of all keys wait until the gate opens. */
+  private void holdAll() {
+    hold("first", "");
+    for (int i = 0; i < 8; i++) {
+      var unused = map.put("filler" + i, "");
+    }
+  }
+
+  private Reply<String> append(String text) {
+    return map.compute("k", (id, old) -> old + text);
+  }
+
+  @Test
+  void waitingUpdatesOfAKeyAreAppliedInTurnAndCauseOneEvent() {
+    List<String> events = new CopyOnWriteArrayList<>();
+    client
+        .watches()
+        .listen(Watch.key("m/k"), it -> it.events().forEach(e -> events.add(e.kv().valueText())))
+        .started()
+        .await();
+    hold("k", "");
+    List<Reply<String>> replies = List.of(append("a"), append("b"), append("c"));
+    gate.open();
+
+    assertEquals(List.of("a", "ab", "abc"), replies.stream().map(Reply::await).toList());
+    Eventually.equal(List.of("", "abc"), () -> List.copyOf(events));
+  }
+
+  @Test
+  void anUpdateThatThrowsIsCancelledOrGrowsTooLargeTouchesNoOther() {
+    RuntimeException thrown = new IllegalStateException("thrown by the test");
+    hold("k", "");
+    Reply<String> first = append("a");
+    Reply<String> throwing = map.compute("k", (id, old) -> fail(thrown));
+    Reply<String> error = map.compute("k", (id, old) -> fail(new AssertionError()));
+    assertTrue(append("cancelled").cancel(true));
+    Reply<String> second = append("b");
+    Reply<String> large = append("x".repeat(1_600_000));
+    Reply<String> third = append("c");
+    Reply<String> huge = append("x".repeat(5_000_000));
+    Reply<String> last = append("d");
+    gate.open();
+
+    assertEquals("a", first.await());
+    assertSame(thrown, assertThrows(RuntimeException.class, throwing::await));
+    assertInstanceOf(
+        AssertionError.class, assertThrows(RuntimeException.class, error::await).getCause());
+    assertEquals("ab", second.await());
+    assertThrows(InvalidRequestException.class, large::await);
+    assertEquals("abc", third.await());
+    assertThrows(BalsaException.class, huge::await);
+    assertEquals("abcd", last.await());
+    assertEquals(Optional.of("abcd"), map.get("k").await());
+  }
+
+  private static <T extends Throwable> String fail(T thrown) throws T {
+    throw thrown;
+  }
+
+  @Test
+  void aFunctionThatChangesItsArgumentAndThrowsLeavesNoTrace() {
+    SharedMap<StringBuilder> mutable =
+        gated.kv().map("m/", ValueCodec.ofText(StringBuilder::toString, StringBuilder::new));
+    hold("k", "");
+    Reply<?> throwing = mutable.compute("k", (id, old) -> old.append("lost").deleteCharAt(9));
+    Reply<StringBuilder> next = mutable.compute("k", (id, old) -> old.append("kept"));
+    gate.open();
+
+    assertThrows(IndexOutOfBoundsException.class, throwing::await);
+    assertEquals("kept", next.await().toString());
+  }
+
+  @Test
+  void aRecordThatOneWriteRemovesAndCreatesAgainLosesItsTimeToLive() {
+    map.put("k", "same", Duration.ofDays(1)).await();
+    CompletableFuture<Void> reached = gate.close();
+    var unused = map.putIfAbsent("k", "other");
+    reached.join();
+    Reply<String> removed = map.compute("k", (id, old) -> null);
+    Reply<String> created = map.compute("k", (id, old) -> "same");
+    gate.open();
+
+    assertNull(removed.await());
+    assertEquals("same", created.await());
+    assertEquals(0, client.kv().get("m/k").await().orElseThrow().lease());
+  }
+
+  @Test
+  void noOutcomeStemsFromAValueThatHasChangedMeanwhile() {
+    assertEquals("new", computeOnStale((id, old) -> old));
+    assertEquals("new!", computeOnStale((id, old) -> old + "!"));
+    assertEquals(
+        "ok", computeOnStale((id, old) -> old.equals("old") ? fail(new AssertionError()) : "ok"));
+    assertEquals(
+        "ok", computeOnStale((id, old) -> old.equals("old") ? "x".repeat(1_600_000) : "ok"));
+  }
+
+  /** Another client changes the value while the function runs for the first time. */
+  private String computeOnStale(BiFunction<String, String, String> function) {
+    map.put("k", "old").await();
+    AtomicBoolean changed = new AtomicBoolean();
+    return map.compute(
+            "k",
+            (id, old) -> {
+              if (!changed.getAndSet(true)) {
+                client.kv().put("m/k", "new").await();
+              }
+              return function.apply(id, old);
+            })
+        .await();
+  }
+
+  @Test
+  void anUpdateThatAlwaysLosesEndsWithoutAnEffect() {
+    try (BalsaClient hasty = builder().requestTimeout(Duration.ofSeconds(2)).build()) {
+      Reply<Integer> losing =
+          Stock.of(hasty)
+              .compute(
+                  "bolt",
+                  (id, old) -> {
+                    client.kv().put("stock/bolt", "0").await();
+                    return 1;
+                  });
+      String message = assertThrows(RetryLaterException.class, losing::await).getMessage();
+      assertTrue(message.contains("stock/bolt"), message);
+    }
+    assertEquals(Optional.of(0), Stock.of(client).get("bolt").await());
+  }
+
+  @Test
+  void aFunctionRunsOnItsCallersThreadOrTheExecutorAndMayNotWriteItsOwnKey() {
+    Set<String> threads = ConcurrentHashMap.newKeySet();
+    List<Reply<String>> replies = new ArrayList<>();
+    for (int i = 0; i < 300; i++) {
+      replies.add(map.compute("k" + i % 7, (id, old) -> noted(threads, old + "x")));
+    }
+    replies.forEach(Reply::await);
+    threads.remove(Thread.currentThread().getName());
+    assertTrue(threads.stream().allMatch(it -> it.matches("balsa-client-\\d+")), "" + threads);
+
+    Reply<String> nested = map.compute("k", (id, old) -> "" + map.put(id, "").await());
+    String message = assertThrows(IllegalStateException.class, nested::await).getMessage();
+    assertTrue(message.contains("m/k"), message);
+  }
+
+  private static String noted(Set<String> threads, String result) {
+    threads.add(Thread.currentThread().getName());
+    return result;
+  }
+
+  @Test
+  void waitingPutsShareARevisionAndPlainPutsDoNot() {
+    holdAll();
+    List<Reply<Long>> shared = IntStream.range(0, 50).mapToObj(i -> map.put("" + i, "")).toList();
+    var plain = IntStream.range(0, 50).mapToObj(i -> gated.kv().put("" + i, "")).toList();
+    assertEquals(50, plain.stream().map(each -> each.await().revision()).distinct().count());
+    gate.open();
+
+    assertEquals(1, shared.stream().map(Reply::await).distinct().count());
+  }
+
+  @Test
+  void aRefusedPutFailsAloneAndACancelledOneIsNotSent() {
+    holdAll();
+    Reply<Long> before = map.put("before", "");
+    Reply<Long> emptyKey = gated.kv().map("", ValueCodec.text()).put("", "");
+    Reply<Long> endless = map.put("endless", "", Duration.ofDays(1_000_000));
+    assertTrue(map.put("cancelled", "").cancel(true));
+    Reply<Boolean> created = map.putIfAbsent("created", "");
+    Reply<Boolean> existing = map.putIfAbsent("first", "again");
+    Reply<String> updated = append("a");
+    Reply<Long> large = map.put("large", "x".repeat(1_600_000));
+    Reply<Long> after = map.put("after", "");
+    gate.open();
+
+    List.of(emptyKey, endless, large)
+        .forEach(each -> assertThrows(InvalidRequestException.class, each::await));
+    assertTrue(before.await() > 0 && after.await() > 0 && created.await());
+    assertFalse(existing.await());
+    assertEquals("nulla", updated.await());
+    assertEquals(Optional.empty(), map.get("cancelled").await());
+  }
+
+  @Test
+  void putAllSaysWhenOnlySomeRecordsHaveFailed() {
+    String large = "x".repeat(1_600_000);
+    Reply<Void> some = map.putAll(Map.of("a", "1", "b", large, "c", "3"));
+    String message = assertThrows(OutcomeUnknownException.class, some::await).getMessage();
+    assertTrue(message.contains("1 of 3") && message.contains("m/b"), message);
+    assertEquals(Map.of("a", "1", "c", "3"), map.asMap());
+
+    assertThrows(InvalidRequestException.class, map.putAll(Map.of("b", large))::await);
+    assertNull(map.putAll(Map.of()).await());
+  }
+
+  @Test
+  void aCallerThatIsFarAheadWaitsOrIsRefusedAndClosingEndsAllWrites() throws InterruptedException {
+    gated.close();
+    gated = builder().refuseWhenBusy().executor(Runnable::run).build();
+    map = gated.kv().map("m/", ValueCodec.text());
+    hold("k", "");
+    List<Reply<Long>> queued = IntStream.range(1, 8_192).mapToObj(i -> map.put("k", "")).toList();
+    assertThrows(RetryLaterException.class, map.put("other", "")::await);
+    gated.close();
+    queued.forEach(each -> assertThrows(ClientClosedException.class, each::await));
+    gate.open();
+
+    gated = builder().build();
+    map = gated.kv().map("m/", ValueCodec.text());
+    hold("k", "");
+    Thread ahead = new Thread(() -> IntStream.range(0, 9_000).forEach(i -> append("").isDone()));
+    ahead.start();
+    Eventually.equal(Thread.State.TIMED_WAITING, ahead::getState);
+    gate.open();
+    ahead.join();
+    assertEquals("!", append("!").await());
+  }
+}
