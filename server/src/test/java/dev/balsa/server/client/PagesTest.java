@@ -50,6 +50,16 @@ class PagesTest {
       void show(Object any) {} void print(Object any, long fence) {} void use(Object any) {}
       void apply(WatchEvent event) {} void connect(java.util.List<String> endpoints) {}
       void stopWorking() {} void stopWith(Object any) {} void migrate(long fence) {}
+      record Item(String name, int stock) {
+        Item restock(int count) { return this; } String toJson() { return ""; }
+        static Item parse(String json) { return null; }
+      }
+      interface Order { byte[] toByteArray(); static Order parseFrom(byte[] b) { return null; } }
+      interface Mapper {
+        String writeValueAsString(Object value) throws IOException;
+        <T> T readValue(String text, Class<T> type) throws IOException;
+      }
+      SharedMap<Item> items; SharedMap.Entry<Item> read; Item item; HeldLock lock; Mapper mapper;
       """;
 
   private static void assertCompile(Examples examples, int atLeast) {
@@ -103,7 +113,7 @@ class PagesTest {
                 "reactor.core.publisher.*"),
             """
             BalsaClient client; Lease lease; Duration ttl, timeout; WatchListener listener;
-            Compare compare; Put put; Get get; Reply<?> reply;
+            Compare compare; Put put; Get get; Reply<?> reply; ValueCodec<String> codec;
             BalsaClient.Builder builder; ClientInterceptor interceptor;
             java.util.function.Function<Stm.Tx, String> function; Instant instant; Mono<String> mono;
             String work() { return ""; } Reply<String> workAsync() { return null; }
