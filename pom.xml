@@ -107,6 +107,13 @@
     <!-- The member's metrics on /actuator/prometheus; likewise the versions that Spring Boot manages. -->
     <micrometer.version>1.15.12</micrometer.version>
     <micrometer-for-boot-4.version>1.18.0</micrometer-for-boot-4.version>
+    <!-- The starter's optional JsonMaps, for both lines of Jackson; likewise. -->
+    <jackson-2.version>2.21.4</jackson-2.version>
+    <jackson-3.version>3.1.8</jackson-3.version>
+    <!-- A real user of SharedMap.asMap(); only in tests, in the version that Spring Boot 3 manages. -->
+    <spring-session.version>3.5.7</spring-session.version>
+    <!-- Spring Boot's ApplicationContextRunner needs it; only in tests, in the version that Spring Boot 4 manages. -->
+    <assertj.version>3.27.7</assertj.version>
     <!-- Tests. JUnit stays on 5 because jqwik is an engine of its platform 1.x. -->
     <junit.version>5.14.5</junit.version>
     <!-- From 1.10 on, jqwik prints a line that is unrelated to the tests in every run. -->

@@ -51,6 +51,19 @@
       <version>${micrometer.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Optional: JsonMaps uses the Jackson that the application has. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson-2.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson-3.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Spring Boot 4's health indicator API. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -91,8 +104,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- An application has only one version of Spring Boot. -->
-          <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
+          <!-- An application has only one version of Spring Boot, and version 3 has no Jackson 3. -->
+          <classpathDependencyExcludes>org.springframework.boot:spring-boot-health,tools.jackson.core:*</classpathDependencyExcludes>
           <systemPropertyVariables>
             <!-- Only the test of the LockRegistry starts Spring Integration. -->
             <spring.autoconfigure.exclude>org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration</spring.autoconfigure.exclude>
@@ -136,6 +149,19 @@
           <artifactId>balsa-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <!-- Spring Boot 3 configures a mapper only with this. -->
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-json</artifactId>
+          <version>${spring-boot.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.session</groupId>
+          <artifactId>spring-session-core</artifactId>
+          <version>${spring-session.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -12,6 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClas
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -19,17 +20,18 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.StringUtils;
 
 /**
- * Auto-configuration of the client, leader election, health and observability. Beans that the
- * application defines take precedence; the health indicator covers its primary client, or else all
- * of them. At shutdown, clients close after all beans that they do not need themselves, so a task
- * keeps its locks while its scheduler waits for it. If the bundle of {@code balsa.ssl.bundle} has
- * {@code reload-on-update}, new connections use the new files.
+ * Auto-configuration of the client, JSON maps, leader election, health and observability. Beans
+ * that the application defines take precedence; the health indicator covers its primary client, or
+ * else all of them. At shutdown, clients close after all beans that they do not need themselves, so
+ * a task keeps its locks while its scheduler waits for it. If the bundle of {@code
+ * balsa.ssl.bundle} has {@code reload-on-update}, new connections use the new files.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(BalsaProperties.class)
@@ -52,6 +54,13 @@ public class BalsaAutoConfiguration {
         ClientFactory.settings(connection.client(), properties, bundles.getIfAvailable());
     customizers.orderedStream().forEach(each -> each.customize(client));
     return client.build();
+  }
+
+  @Bean
+  @Lazy
+  @ConditionalOnMissingBean(value = JsonMaps.class, name = "balsaJsonMaps")
+  JsonMaps balsaJsonMaps(ApplicationContext context) {
+    return new JsonMaps(context);
   }
 
   @Bean

@@ -22,6 +22,7 @@ class StarterPageTest {
                 "java.time.*",
                 "dev.balsa.client.*",
                 "dev.balsa.client.discovery.*",
+                "org.springframework.context.annotation.*",
                 "org.springframework.context.event.*",
                 "dev.balsa.spring.*",
                 "dev.balsa.spring.test.*",
@@ -29,12 +30,14 @@ class StarterPageTest {
                 "org.springframework.boot.test.context.*",
                 "org.springframework.scheduling.annotation.*"),
             "BalsaClient client; Leadership leadership; LeaderElection election;"
-                + " ServiceEndpoint here; void sendInvoices() {}");
+                + " ServiceEndpoint here; void sendInvoices() {} record Item() {}");
     examples.addBlocks(STARTER.resolve("README.md"), "A member in every instance");
     examples.addBlocks(STARTER.resolve("README.md"), "One instance leads");
     examples.addBlocks(STARTER.resolve("README.md"), "Tests");
+    examples.addBlocks(STARTER.resolve("README.md"), "Records");
     examples.addJavadoc(ELECTION);
-    assertEquals(4, examples.size());
+    examples.addJavadoc(ELECTION.resolveSibling("JsonMaps.java"));
+    assertEquals(6, examples.size());
     assertEquals("", examples.mistakes());
   }
 }

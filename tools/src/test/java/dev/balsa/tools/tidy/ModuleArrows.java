@@ -51,6 +51,9 @@ final class ModuleArrows implements Rule {
                   "org.springframework.",
                   "io.prometheus.metrics.model.",
                   "io.micrometer.",
+                  // Only if the application has them, for JsonMaps.
+                  "com.fasterxml.jackson.databind.",
+                  "tools.jackson.databind.",
                   // Only if the application has them, to log early messages with their own time.
                   "ch.qos.logback.",
                   "org.apache.commons.logging.", // Spring's own logging

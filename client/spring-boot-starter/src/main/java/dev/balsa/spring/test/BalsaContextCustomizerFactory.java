@@ -6,6 +6,7 @@ import dev.balsa.embedded.Faults;
 import dev.balsa.spring.BalsaConnectionDetails;
 import dev.balsa.spring.BalsaProperties;
 import dev.balsa.spring.ClientFactory;
+import dev.balsa.spring.JsonMaps;
 import java.util.List;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
@@ -64,20 +65,29 @@ final class BalsaContextCustomizerFactory implements ContextCustomizerFactory {
   }
 
   /**
-   * Gives a slice such as {@code @WebMvcTest}, which has no auto-configuration, a client. As a bean
-   * without an order, it runs after the configuration classes have been read.
+   * Gives a slice such as {@code @WebMvcTest}, which has no auto-configuration, a client and {@link
+   * JsonMaps}. As a bean without an order, it runs after the configuration classes have been read.
    */
   private record ClientRegistrar(ConfigurableApplicationContext context, EmbeddedBalsa balsa)
       implements BeanDefinitionRegistryPostProcessor {
 
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
-      if (context.getBeanFactory().getBeanNamesForType(BalsaClient.class, true, false).length
-          == 0) {
+      if (lacks(BalsaClient.class)) {
         RootBeanDefinition client = new RootBeanDefinition(BalsaClient.class, this::connect);
         client.setLazyInit(true);
         registry.registerBeanDefinition("balsaClient", client);
       }
+      if (lacks(JsonMaps.class) && !registry.isBeanNameInUse("balsaJsonMaps")) {
+        RootBeanDefinition maps =
+            new RootBeanDefinition(JsonMaps.class, () -> new JsonMaps(context));
+        maps.setLazyInit(true);
+        registry.registerBeanDefinition("balsaJsonMaps", maps);
+      }
+    }
+
+    private boolean lacks(Class<?> type) {
+      return context.getBeanFactory().getBeanNamesForType(type, true, false).length == 0;
     }
 
     private BalsaClient connect() {

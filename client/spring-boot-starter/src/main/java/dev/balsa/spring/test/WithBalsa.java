@@ -21,7 +21,8 @@ import java.lang.annotation.Target;
  * }</pre>
  *
  * <p>A test can also inject the {@code EmbeddedBalsa} and its {@code Faults}, which are then
- * repaired after each test. A slice such as {@code @WebMvcTest} gets the client, too.
+ * repaired after each test. A slice such as {@code @WebMvcTest} gets the client and {@code
+ * JsonMaps}, too.
  *
  * <p>Without this annotation, a test starts the member of {@code balsa.embedded}, with a start
  * timeout of 30 s unless you set one. Slices never join a cluster; their {@code balsa:} imports are

@@ -1,0 +1,57 @@
+package dev.balsa.spring;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.SharedMap;
+import dev.balsa.client.ValueCodec;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.ParameterizedTypeReference;
+
+/**
+ * Creates maps whose values are JSON, written and read by the application's own Jackson mapper.
+ * Every application has this bean. Thread-safe.
+ *
+ * <pre>{@code
+ * @Bean
+ * SharedMap<Item> items(JsonMaps maps) {
+ *   return maps.of("items/", Item.class);
+ * }
+ * }</pre>
+ *
+ * <p>The mapper is the application's only or primary one. If there are mappers of both Jackson 2
+ * and 3, Spring Boot 3 takes Jackson 2. Spring Boot 4 takes Jackson 3, unless {@code
+ * spring.http.converters.preferred-json-mapper} is {@code jackson2}. If that leaves no mapper or
+ * several, each method throws an {@link IllegalStateException} that says so.
+ */
+public final class JsonMaps {
+
+  private final ApplicationContext context;
+
+  /** Creates an instance that looks up the mapper and the client only when it is used. */
+  public JsonMaps(ApplicationContext context) {
+    this.context = context;
+  }
+
+  /** Returns the map of the keys with a prefix, on the application's only or primary client. */
+  public <V> SharedMap<V> of(String prefix, Class<V> type) {
+    return map(prefix, codec(type));
+  }
+
+  /** Like {@link #of(String, Class)}, for a generic type such as {@code List<Item>}. */
+  public <V> SharedMap<V> of(String prefix, ParameterizedTypeReference<V> type) {
+    return map(prefix, codec(type));
+  }
+
+  /** Returns the codec alone, for a map on another client. */
+  public <V> ValueCodec<V> codec(Class<V> type) {
+    return JacksonCodecs.of(context, type);
+  }
+
+  /** Like {@link #codec(Class)}, for a generic type. */
+  public <V> ValueCodec<V> codec(ParameterizedTypeReference<V> type) {
+    return JacksonCodecs.of(context, type.getType());
+  }
+
+  private <V> SharedMap<V> map(String prefix, ValueCodec<V> codec) {
+    return context.getBean(BalsaClient.class).kv().map(prefix, codec);
+  }
+}
