@@ -30,11 +30,12 @@ public final class Scheduler implements AutoCloseable {
   private final KeyRangeCache settings;
   private volatile boolean closed;
 
-  /** Starts to follow the settings. */
+  /** Loads the settings, and follows their changes. */
   public Scheduler(BalsaClient client, String instance) {
     this.client = client;
     this.instance = instance;
     settings = KeyRangeCache.follow(client, KeyRange.prefix("settings/"));
+    settings.ready().toCompletableFuture().join(); // until then, stored settings seem absent
     settings.listen(
         (key, before, after) -> System.out.println("interval is " + interval() + " ms"));
   }
@@ -47,7 +48,7 @@ public final class Scheduler implements AutoCloseable {
   private long interval() {
     try {
       return configuredInterval();
-    } catch (BalsaException notLoadedYet) {
+    } catch (BalsaException cacheHasEnded) {
       return DEFAULT_INTERVAL_MILLIS;
     }
   }
