@@ -1,0 +1,161 @@
+package dev.balsa.server.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.InvalidRequestException;
+import dev.balsa.client.SharedMap;
+import dev.balsa.client.Txn;
+import dev.balsa.client.recipes.Stm;
+import dev.balsa.pages.Examples;
+import dev.balsa.server.client.Inventory.Item;
+import dev.balsa.testkit.BalsaTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The page "Storing records" prints code that runs, and the code does what the page says. */
+@BalsaTest
+class RecordsPageTest {
+
+  private static final Path PAGE = Examples.root().resolve("client/records.md");
+  private static final Path SOURCES =
+      Examples.root().resolve("server/src/test/java/dev/balsa/server/client");
+
+  private BalsaClient client;
+  private Inventory inventory;
+  private SharedMap<Item> items;
+
+  @BeforeEach
+  void stockTwoItems(BalsaClient injected) {
+    client = injected;
+    inventory = new Inventory(client);
+    items = inventory.items;
+    inventory.create("sku-1", new Item("Bolt", 10));
+    inventory.create("sku-2", new Item("Bolt, boxed", 0));
+  }
+
+  @AfterEach
+  void closeTheCache() {
+    inventory.close();
+  }
+
+  @Test
+  void everyCodeBlockIsPartOfATest() throws IOException {
+    StringBuilder tested = new StringBuilder();
+    for (String name : List.of("Inventory", "InventoryTest", "RecordsPageTest")) {
+      tested.append(withoutSpace(Files.readString(SOURCES.resolve(name + ".java"))));
+    }
+    List<String> blocks =
+        Pattern.compile("(?s)```java\n(.*?)```")
+            .matcher(Files.readString(PAGE))
+            .results()
+            .map(block -> block.group(1))
+            .toList();
+    assertEquals(4, blocks.size());
+    blocks.forEach(each -> assertTrue(tested.indexOf(withoutSpace(each)) >= 0, each));
+  }
+
+  private static String withoutSpace(String code) {
+    return code.replaceAll("\\s", "");
+  }
+
+  @Test
+  void theCallsInTheTablesCompile() {
+    Examples examples =
+        new Examples(
+            List.of("dev.balsa.client.*", "dev.balsa.client.recipes.*", "java.time.*"),
+            """
+            record Item() {} BalsaClient client; SharedMap<Item> items; String id, name; Item item;
+            Duration ttl; java.util.Map<String, Item> records; Object work() { return null; }
+            java.util.function.BiFunction<String, Item, Item> update;
+            java.util.function.Function<Stm.Tx, Item> function;
+            """);
+    examples.addColumn(PAGE, "More calls", 1).addColumn(PAGE, "Which tool under contention", 1);
+    assertEquals(11, examples.size());
+    assertEquals("", examples.mistakes());
+  }
+
+  @Test
+  void anItemIsOnePlainKeyAndIsCreatedOnce() {
+    assertFalse(inventory.create("sku-1", new Item("Nut", 1)));
+    assertEquals(
+        "{\"name\":\"Bolt\",\"stock\":10}",
+        client.kv().get("items/sku-1").await().orElseThrow().valueText());
+    assertThrows(NoSuchElementException.class, () -> inventory.sell("sku-3", 1));
+    assertNull(inventory.list(null).next());
+  }
+
+  @Test
+  void anStmChangesTwoRecordsAndTheCacheWaitsForIt() {
+    Stm.Committed<Item> moved =
+        Stm.with(client)
+            .commit(
+                tx -> {
+                  Item left = tx.get(items, "sku-1").orElseThrow().add(-5);
+                  tx.put(items, "sku-1", left);
+                  tx.put(items, "sku-2", tx.get(items, "sku-2").orElseThrow().add(5));
+                  return left;
+                });
+    inventory.cache.awaitRevision(moved.revision()).await();
+
+    assertEquals(5, moved.value().stock());
+    assertEquals(5, inventory.cache.get("sku-2").orElseThrow().stock());
+  }
+
+  @Test
+  void aTxnSavesUnderALock() {
+    boolean saved =
+        client
+            .locks()
+            .withLock(
+                "locks/stocktaking",
+                Duration.ofSeconds(10),
+                lock -> {
+                  SharedMap.Entry<Item> read = items.getEntry("sku-1").await().orElseThrow();
+                  Item counted = countTheShelf(read.value());
+                  Txn save =
+                      Txn.when(lock.held(), items.unchanged("sku-1", read.revision()))
+                          .then(items.putOp("sku-1", counted));
+                  return client.kv().commit(save).await().succeeded();
+                });
+
+    assertTrue(saved);
+    assertEquals(9, items.get("sku-1").await().orElseThrow().stock());
+  }
+
+  private static Item countTheShelf(Item item) {
+    return item.add(-1);
+  }
+
+  @Test
+  void anUnreadableValueIsNamedAndCanBeReplaced() {
+    long revision = client.kv().put("items/sku-1", "not JSON").await().revision();
+    inventory.cache.awaitRevision(revision).await();
+    List<Runnable> reads =
+        List.of(
+            () -> inventory.sell("sku-1", 1),
+            () -> inventory.list(null),
+            () -> inventory.find("sku-1"));
+    for (Runnable read : reads) {
+      String message = assertThrows(InvalidRequestException.class, read::run).getMessage();
+      assertTrue(message.contains("items/sku-1"), message);
+    }
+    assertEquals(Set.of("sku-2"), inventory.cache.snapshot().keySet());
+
+    items.put("sku-1", new Item("Bolt", 4)).await();
+    assertEquals(4, inventory.find("sku-1").orElseThrow().stock());
+  }
+}
