@@ -155,6 +155,7 @@ final class Actor {
     return failure instanceof BalsaException
         || failure instanceof CancellationException
         || failure instanceof InterruptedException
+        || failure instanceof MapFunction.RejectedException
         || InjectedError.caused(failure);
   }
 

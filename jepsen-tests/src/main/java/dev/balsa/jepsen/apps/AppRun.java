@@ -134,6 +134,7 @@ final class AppRun {
       workUnderFaults();
       heal();
       checkWhenQuiet();
+      workloads.forEach(Workload::checkHistory);
     } catch (RuntimeException | Error e) {
       fail(e);
     }

@@ -38,12 +38,17 @@ final class Effects {
   void reported(String write, Throwable failure) {
     if (failure == null && !happened.containsKey(write)) {
       run.violated("write-lost", write + " has succeeded, but the store does not show it");
-    } else if (failure instanceof UnavailableException
-        || failure instanceof RetryLaterException
-        || failure instanceof InvalidRequestException
-        || failure instanceof NotAllowedException) {
+    } else if (rulesOutEffect(failure)) {
       denied(write, "has failed with " + failure);
     }
+  }
+
+  /** Whether a failure promises that its write has had no effect, and will have none. */
+  static boolean rulesOutEffect(Throwable failure) {
+    return failure instanceof UnavailableException
+        || failure instanceof RetryLaterException
+        || failure instanceof InvalidRequestException
+        || failure instanceof NotAllowedException;
   }
 
   /** Notes that the client has said that a write had no effect. */

@@ -27,6 +27,9 @@ interface Workload {
   /** Uses the client once more, when all is quiet and no other thread runs. */
   default void checkWhenQuiet(Actor actor) throws InterruptedException {}
 
+  /** Judges what the workload has recorded, after everything else. */
+  default void checkHistory() {}
+
   /** A promise that is not kept yet, with the name of its check. */
   record Unmet(String check, String what) {}
 }

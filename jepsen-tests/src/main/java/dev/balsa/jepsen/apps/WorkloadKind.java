@@ -17,6 +17,7 @@ enum WorkloadKind {
   REGISTRATION(RegistrationWorkload::new),
   JOB(JobWorkload::new),
   PARTITIONS(PartitionWorkload::new),
+  MAP(MapWorkload::new),
   WRITES(WriteWorkload::new);
 
   @SuppressWarnings("ImmutableEnumChecker") // stateless

@@ -10,6 +10,7 @@
  *     AppNemesis        starts and ends the faults of AppFault
  *     Outages           in a failover run, fails one member at a time; Delays has the limits
  *     StoreMirror       what the store really holds
+ *     MapHistory        the calls of a map; KeyJudge and RegisterSearch look for their order
  *     Holders           who believes that it holds which lock
  * </pre>
  *
@@ -35,6 +36,10 @@
  *       most once, and returns what it did.
  *   <li>{@code write-order}: one thread's writes take effect in the order of its calls, where that
  *       is guaranteed.
+ *   <li>{@code map-linearizable}: one order of all calls on a key of a map explains their results,
+ *       the exceptions of their functions, and every version in the store.
+ *   <li>{@code own-write}, {@code map-ttl}: after {@code awaitOwnWrites}, a map's cache shows the
+ *       caller's write or a later one; an update keeps its record's time to live.
  *   <li>{@code counted-twice}, {@code counter-result}: an addition counts at most once, and its
  *       result includes it.
  *   <li>{@code expired-early}, {@code counter-splits}: no key expires before its time, and the keys
