@@ -183,6 +183,14 @@ final class Attempt implements Stm.Tx {
   boolean missedCondition(TxnResult failed) {
     return !required.isEmpty()
         && !failed.txn(failed.results().size() - 1).succeeded()
-        && reads.entrySet().containsAll(readBy(failed).keys().entrySet());
+        && firstChanged(readBy(failed)).isEmpty();
+  }
+
+  /** Returns the first key that has changed since this attempt read it. */
+  Optional<Bytes> firstChanged(Snapshot now) {
+    return now.keys().entrySet().stream()
+        .filter(each -> !each.getValue().equals(reads.get(each.getKey())))
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 }

@@ -9,7 +9,6 @@ import dev.balsa.client.TxnResult;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.recipes.Attempt.Snapshot;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * (default: 128).
  *
  * <p>After a conflict, the function is run again at once, on the values that the failed commit has
- * read. After further conflicts, it first pauses for a random time that grows with their number.
- * For one key that many threads change, {@link SharedMap#compute} is far faster.
+ * read. If other transactions of this client compete for the same key, or after many conflicts, it
+ * pauses for a random time of up to a second instead, and reads again. For one key that many
+ * threads change, {@link SharedMap#compute} is far faster.
  */
 public final class Stm {
 
@@ -59,11 +59,6 @@ public final class Stm {
   public record Committed<T extends @Nullable Object>(T value, long revision) {}
 
   private static final int ATTEMPTS = 1_000;
-
-  /** A pause lasts up to two to this power times as long as the quickest attempt. */
-  private static final int MAX_DOUBLINGS = Integer.getInteger("tune.doublings", 6);
-
-  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final BalsaClient client;
   private final Isolation isolation;
@@ -107,39 +102,43 @@ public final class Stm {
     ClientEnvironment environment = ClientEnvironment.of(client);
     Snapshot known = Snapshot.NONE;
     long quickestNanos = Long.MAX_VALUE;
-    int pauses = 0;
-    for (int attempt = 0; attempt < maxAttempts; attempt++) {
-      if (attempt > 0 && attempt % 2 == 0) {
-        pause(environment, quickestNanos << Math.min(++pauses, MAX_DOUBLINGS));
-        known = Snapshot.NONE; // the winners have changed it meanwhile
-      }
-      long beganNanos = environment.nanoTime();
-      Attempt tx = new Attempt(client.kv(), isolation, known);
-      known = Snapshot.NONE;
-      try {
-        T result = body.apply(tx);
-        TxnResult committed = client.kv().commit(tx.commit()).await();
-        if (committed.succeeded()) {
-          return new Committed<>(result, committed.revision());
-        } else if (tx.missedCondition(committed)) {
-          throw new ConditionFailedException();
+    Bytes contended = null;
+    try {
+      for (int attempt = 0; attempt < maxAttempts; attempt++) {
+        if (contended != null && contention().pause(contended, attempt, quickestNanos)) {
+          known = Snapshot.NONE; // the winners have changed it meanwhile
         }
-        known = tx.readBy(committed);
-      } catch (CompactedException tooOld) {
-        // The snapshot has been compacted; the next attempt uses a newer one.
+        long beganNanos = environment.nanoTime();
+        Attempt tx = new Attempt(client.kv(), isolation, known);
+        try {
+          T result = body.apply(tx);
+          TxnResult committed = client.kv().commit(tx.commit()).await();
+          if (committed.succeeded()) {
+            return new Committed<>(result, committed.revision());
+          } else if (tx.missedCondition(committed)) {
+            throw new ConditionFailedException();
+          }
+          known = tx.readBy(committed);
+          if (contended == null) {
+            contended = tx.firstChanged(known).orElse(Bytes.EMPTY);
+            contention().enter(contended);
+          }
+        } catch (CompactedException tooOld) {
+          known = Snapshot.NONE; // the next attempt uses a newer snapshot
+        }
+        quickestNanos = Math.min(quickestNanos, environment.nanoTime() - beganNanos);
       }
-      quickestNanos = Math.min(quickestNanos, environment.nanoTime() - beganNanos);
+    } finally {
+      if (contended != null) {
+        contention().leave(contended);
+      }
     }
     throw new ConflictException(maxAttempts);
   }
 
-  private static void pause(ClientEnvironment environment, long boundNanos) {
-    try {
-      environment.sleep(
-          (long) (environment.random().nextDouble() * Math.min(boundNanos, MAX_PAUSE_NANOS)));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // the next request reports it
-    }
+  private Contention contention() {
+    return ClientEnvironment.shared(
+        client, Contention.class, () -> new Contention(ClientEnvironment.of(client)));
   }
 
   /**

@@ -15,8 +15,12 @@ import dev.balsa.client.recipes.Stm;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -74,32 +78,59 @@ class StmTest {
   }
 
   @Test
-  void theSecondAttemptReadsNothingAndTheThirdPausesFirst(EmbeddedBalsa balsa) {
+  void aRetryReadsNothingUnlessItHasPausedAfterManyConflicts(EmbeddedBalsa balsa) {
     RequestTap tap = new RequestTap();
-    List<String> steps = new ArrayList<>();
-    BalsaClient.Builder builder = balsa.clientBuilder().interceptors(tap);
-    new SystemEnvironment() {
-      @Override
-      public void sleep(long nanos) {
-        steps.add("pause");
-      }
-    }.applyTo(builder);
-    try (BalsaClient client = builder.build()) {
+    AtomicInteger pauses = new AtomicInteger();
+    List<String> attempts = new ArrayList<>();
+    try (BalsaClient client = counting(pauses, balsa.clientBuilder().interceptors(tap))) {
       Stm.with(client)
           .run(
               tx -> {
                 String read = tx.get("hot").orElse("") + tx.get("cold").orElse("");
-                steps.add(read + tap.drain());
-                if (read.length() < 2) {
+                attempts.add(tap.holderChecks() + " reads, " + pauses + " pauses");
+                if (read.length() < 16) {
                   balsa.client().kv().put("hot", read + "x").await();
                 }
                 tx.put("hot", read + "!");
                 return null;
               });
-      assertEquals("xx!", client.kv().get("hot").await().orElseThrow().valueText());
+      assertEquals("x".repeat(16) + "!", client.kv().get("hot").await().orElseThrow().valueText());
     }
-    assertEquals(List.of("[]", "x[Txn]", "pause", "xx[Txn]"), steps);
-    assertEquals(5, tap.holderChecks()); // two for each of the first and third attempts, and ours
+    assertEquals(Collections.nCopies(16, "2 reads, 0 pauses"), attempts.subList(0, 16));
+    assertEquals(List.of("4 reads, 1 pauses"), attempts.subList(16, attempts.size()));
+  }
+
+  @Test
+  void aRetryPausesOnlyForRivalsOnTheSameKey(EmbeddedBalsa balsa) {
+    AtomicInteger pauses = new AtomicInteger();
+    try (BalsaClient client = counting(pauses, balsa.clientBuilder())) {
+      conflictOnce(client, "a", () -> conflictOnce(client, "b", () -> {}));
+      assertEquals(0, pauses.get());
+      conflictOnce(client, "a", () -> conflictOnce(client, "a", () -> {}));
+      assertEquals(1, pauses.get());
+    }
+  }
+
+  private static void conflictOnce(BalsaClient client, String key, Runnable duringTheRetry) {
+    Queue<Runnable> steps =
+        new ArrayDeque<>(List.of(() -> client.kv().put(key, "").await(), duringTheRetry, () -> {}));
+    Stm.with(client)
+        .run(
+            tx -> {
+              tx.put(key, tx.get(key).orElse(""));
+              steps.remove().run();
+              return null;
+            });
+  }
+
+  private static BalsaClient counting(AtomicInteger pauses, BalsaClient.Builder builder) {
+    new SystemEnvironment() {
+      @Override
+      public void sleep(long nanos) {
+        pauses.incrementAndGet();
+      }
+    }.applyTo(builder);
+    return builder.build();
   }
 
   @Test
