@@ -118,8 +118,9 @@ public final class MapCache<V> implements AutoCloseable {
   }
 
   /**
-   * Completes when the cache shows the writes that have succeeded so far through any map of this
-   * client. It sends no request. After a {@link Txn} or {@code Stm}, use {@link #awaitRevision}.
+   * Completes when the cache shows the changes that any map of this client has made so far. A call
+   * that found nothing to change does not count. It sends no request. After a {@link Txn} or {@code
+   * Stm}, use {@link #awaitRevision}.
    */
   public Reply<@Nullable Void> awaitOwnWrites() {
     long epoch = context.epoch();

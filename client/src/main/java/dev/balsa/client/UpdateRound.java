@@ -197,8 +197,7 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
     Recovery.guard(
         (Update<T> it) -> {
           Change<T> change = it.function.apply(value);
-          // A gRPC transport can reject a large message without saying that it had no effect.
-          if (applied.isEmpty() || size(change.value()) <= SharedTransactions.MAX_BYTES) {
+          if (applied.isEmpty() || mayShareWrite(change.value())) {
             outcomes.add(() -> it.succeed(change.result()));
             value = change.value();
             leased &= value != null; // a key that is created again has no time to live
@@ -207,6 +206,16 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
         update,
         thrown -> outcomes.add(() -> update.fail(thrown)));
     return outcomes.size() > before && applied.add(update);
+  }
+
+  /**
+   * A gRPC transport can reject a large message without saying that it had no effect. And a removal
+   * that undid a creation would leave no revision for which a cache could wait.
+   */
+  private boolean mayShareWrite(@Nullable Bytes next) {
+    return next == null
+        ? base.value() != null || value == null
+        : next.size() <= SharedTransactions.MAX_BYTES;
   }
 
   private static int size(@Nullable Bytes bytes) {

@@ -74,7 +74,7 @@ class SharedWritesTest extends OnEachServer {
   /** Makes writes of all keys wait until the gate opens. */
   private void holdAll() {
     hold("first", "");
-    for (int i = 0; i < 8; i++) {
+    for (int i = 0; i < 7; i++) { // eight transactions may be in flight
       var unused = map.put("filler" + i, "");
     }
   }
@@ -156,6 +156,21 @@ class SharedWritesTest extends OnEachServer {
     assertNull(removed.await());
     assertEquals("same", created.await());
     assertEquals(0, client.kv().get("m/k").await().orElseThrow().lease());
+  }
+
+  @Test
+  void aRemovalThatFollowsACreationHasARevisionForWhichACacheCanWait() {
+    long before = map.put("other", "").await();
+    CompletableFuture<Void> reached = gate.close();
+    var unused = map.remove("k");
+    reached.join();
+    Reply<String> created = map.compute("k", (id, old) -> "new");
+    Reply<String> removed = map.compute("k", (id, old) -> null);
+    gate.open();
+
+    assertEquals("new", created.await());
+    assertNull(removed.await());
+    assertEquals(before + 3, map.put("other", "").await());
   }
 
   @Test
