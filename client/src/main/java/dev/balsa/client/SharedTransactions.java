@@ -27,7 +27,8 @@ final class SharedTransactions {
   /** Below the servers' default of 128, against which nested operations count, too. */
   private static final int MAX_OPS = 100;
 
-  private static final int MAX_UNFILLED = Integer.getInteger("tune.unfilled", 2);
+  /** With fewer, a handful of threads lose more time by waiting than they gain by sharing. */
+  private static final int MAX_UNFILLED = 8;
 
   /** An operation, and what waits for it. Its methods are called on any thread. */
   interface Part {

@@ -13,11 +13,16 @@ import java.util.Map;
  */
 final class WinStreaks {
 
-  private static final int FIRST_PAUSE_AFTER = Integer.getInteger("tune.streak", 8);
+  private static final int FIRST_PAUSE_AFTER = 8;
+
+  /** With eight, the two other instances of three get only a tenth of the updates each. */
+  private static final int FIRST_PAUSE_AFTER_A_RIVAL = 2;
+
   private static final int MAX_WINS_WITHOUT_PAUSE = 64;
   private static final int MAX_KEYS = 1_024;
 
-  private record Streak(long revision, long wins, long roundTripNanos, long pauseEndNanos) {}
+  private record Streak(
+      long revision, long wins, int firstPause, long roundTripNanos, long pauseEndNanos) {}
 
   /** The keys that were changed last, oldest first. Guarded by this. */
   private final Map<Bytes, Streak> streaks = new LinkedHashMap<>();
@@ -31,14 +36,18 @@ final class WinStreaks {
   /** Notes a compare-and-set that has taken a key from one revision to another. */
   synchronized void won(Bytes key, long from, long to, long sentNanos, long nowNanos) {
     Streak last = streaks.remove(key);
-    long wins = last != null && last.revision() == from ? last.wins() + 1 : 1;
+    boolean continues = last != null && last.revision() == from;
+    long wins = continues ? last.wins() + 1 : 1;
+    int firstPause =
+        continues
+            ? last.firstPause()
+            : last == null ? FIRST_PAUSE_AFTER : FIRST_PAUSE_AFTER_A_RIVAL;
     long roundTrip = nowNanos - sentNanos;
     boolean pauses =
-        wins >= FIRST_PAUSE_AFTER
-            && (Long.bitCount(wins) == 1 || wins % MAX_WINS_WITHOUT_PAUSE == 0);
+        wins >= firstPause && (Long.bitCount(wins) == 1 || wins % MAX_WINS_WITHOUT_PAUSE == 0);
     // The shorter of two, so that a write that has waited for an election causes no long pause.
     long pause = pauses ? 2 * Math.min(roundTrip, last.roundTripNanos()) : 0;
-    streaks.put(key, new Streak(to, wins, roundTrip, nowNanos + pause));
+    streaks.put(key, new Streak(to, wins, firstPause, roundTrip, nowNanos + pause));
     if (streaks.size() > MAX_KEYS) {
       streaks.remove(streaks.keySet().iterator().next());
     }
