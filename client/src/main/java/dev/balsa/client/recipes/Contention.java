@@ -4,7 +4,6 @@ import dev.balsa.client.Bytes;
 import dev.balsa.client.env.ClientEnvironment;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The backoff of one client's {@link Stm} transactions. Thread-safe.
@@ -21,7 +20,7 @@ final class Contention {
   /** This many conflicts count as another rival, for those in other clients. */
   private static final int CONFLICTS_PER_RIVAL = 16;
 
-  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final double MAX_PAUSE_NANOS = 1e9;
 
   private final ClientEnvironment environment;
 
