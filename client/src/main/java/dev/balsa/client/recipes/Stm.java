@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * (default: 128).
  *
  * <p>After a conflict, the function is run again at once, on the values that the failed commit has
- * read. If other transactions of this client compete for the same key, or after many conflicts, it
- * pauses for a random time of up to a second instead, and reads again. For one key that many
- * threads change, {@link SharedMap#compute} is far faster.
+ * read. If other transactions of this client compete for the same key, it backs off instead, until
+ * one of them has ended or for a random time of up to a second, and reads again. For one key that
+ * many threads change, {@link SharedMap#compute} is far faster.
  */
 public final class Stm {
 
@@ -120,8 +120,10 @@ public final class Stm {
           }
           known = tx.readBy(committed);
           if (contended == null) {
-            contended = tx.firstChanged(known).orElse(Bytes.EMPTY);
-            contention().enter(contended);
+            contended = tx.firstChanged(known).orElse(null);
+            if (contended != null) {
+              contention().enter(contended);
+            }
           }
         } catch (CompactedException tooOld) {
           known = Snapshot.NONE; // the next attempt uses a newer snapshot
@@ -223,7 +225,8 @@ public final class Stm {
 
     /**
      * Commits only if a condition is true then, such as a lock's {@code held()}. Otherwise nothing
-     * is written, and the caller gets a {@link ConditionFailedException}.
+     * is written, and the caller gets a {@link ConditionFailedException}. Each condition counts as
+     * two keys towards the limit of a transaction.
      */
     default void require(Compare condition) {
       throw new UnsupportedOperationException("require");

@@ -1,6 +1,7 @@
 package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,13 +14,16 @@ import dev.balsa.client.Lease;
 import dev.balsa.client.env.SystemEnvironment;
 import dev.balsa.client.recipes.Stm;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -111,14 +115,44 @@ class StmTest {
     }
   }
 
+  @Test
+  void aTransactionThatEndsWakesARivalThatPauses(EmbeddedBalsa balsa) {
+    CompletableFuture<CompletableFuture<?>> pause = new CompletableFuture<>();
+    BalsaClient.Builder builder = balsa.clientBuilder();
+    new SystemEnvironment() {
+      @Override
+      public void await(CompletableFuture<?> future, long nanos) {
+        pause.complete(future);
+        future.join(); // as if the pause were endless
+      }
+    }.applyTo(builder);
+    try (BalsaClient client = builder.build()) {
+      CompletableFuture<Void> ended = new CompletableFuture<>();
+      Thread rival =
+          new Thread(
+              () -> {
+                conflictOnce(client, "a", () -> {});
+                ended.complete(null);
+              });
+      Runnable giveUp =
+          () -> {
+            rival.start();
+            assertFalse(pause.join().isDone());
+            throw new IllegalStateException("thrown by the test");
+          };
+      assertThrows(IllegalStateException.class, () -> conflictOnce(client, "a", giveUp));
+      Eventually.until("the rival's commit", ended::isDone);
+    }
+  }
+
   private static void conflictOnce(BalsaClient client, String key, Runnable duringTheRetry) {
     Queue<Runnable> steps =
-        new ArrayDeque<>(List.of(() -> client.kv().put(key, "").await(), duringTheRetry, () -> {}));
+        new ArrayDeque<>(List.of(() -> client.kv().put(key, "").await(), duringTheRetry));
     Stm.with(client)
         .run(
             tx -> {
               tx.put(key, tx.get(key).orElse(""));
-              steps.remove().run();
+              Optional.ofNullable(steps.poll()).ifPresent(Runnable::run);
               return null;
             });
   }
@@ -126,7 +160,7 @@ class StmTest {
   private static BalsaClient counting(AtomicInteger pauses, BalsaClient.Builder builder) {
     new SystemEnvironment() {
       @Override
-      public void sleep(long nanos) {
+      public void await(CompletableFuture<?> future, long nanos) {
         pauses.incrementAndGet();
       }
     }.applyTo(builder);
