@@ -38,7 +38,8 @@ public final class MapCache<V> implements AutoCloseable {
   /** A value, or why the codec cannot read it. */
   private record Cached<V>(String id, V value, InvalidRequestException unreadable) {}
 
-  private record Waiter(long revision, Reply<@Nullable Void> reply) {}
+  /** Waits for a revision of the history that the client knew after so many restores. */
+  private record Waiter(long epoch, long revision, Reply<@Nullable Void> reply) {}
 
   private final SharedMap<V> map;
   private final KeyRange range;
@@ -52,6 +53,9 @@ public final class MapCache<V> implements AutoCloseable {
   private NavigableMap<Bytes, Cached<V>> content = new TreeMap<>();
   private final List<Waiter> waiters = new ArrayList<>();
   private long revision;
+
+  /** How many restores the client had noticed when it loaded the content. */
+  private long epoch;
 
   /** The client's last write of a record, and how many restores it had noticed by then. */
   private long ownRevision;
@@ -123,12 +127,12 @@ public final class MapCache<V> implements AutoCloseable {
    * Stm}, use {@link #awaitRevision}.
    */
   public Reply<@Nullable Void> awaitOwnWrites() {
-    long epoch = context.epoch();
+    long restores = context.epoch();
     long wanted;
     synchronized (this) {
-      wanted = ownEpoch == epoch ? ownRevision : 0;
+      wanted = ownEpoch == restores ? ownRevision : 0;
     }
-    return awaitRevision(wanted);
+    return await(new Waiter(restores, wanted, new Reply<>()));
   }
 
   /**
@@ -137,14 +141,21 @@ public final class MapCache<V> implements AutoCloseable {
    * client's request timeout.
    */
   public Reply<@Nullable Void> awaitRevision(long wanted) {
-    Waiter waiter = new Waiter(wanted, new Reply<>());
+    return await(new Waiter(context.epoch(), wanted, new Reply<>()));
+  }
+
+  private boolean hasReached(Waiter waiter) {
+    return epoch == waiter.epoch() ? revision >= waiter.revision() : epoch > waiter.epoch();
+  }
+
+  private Reply<@Nullable Void> await(Waiter waiter) {
     waiter.reply().readsOnly();
     waiter.reply().completesIn(context);
     RuntimeException failure;
     boolean waits;
     synchronized (this) {
       failure = endReason;
-      waits = failure == null && revision < wanted && waiters.add(waiter);
+      waits = failure == null && !hasReached(waiter) && waiters.add(waiter);
     }
     if (!waits) {
       waiter.reply().settle(null, failure);
@@ -157,9 +168,6 @@ public final class MapCache<V> implements AutoCloseable {
   }
 
   private void giveUp(Waiter waiter) {
-    synchronized (this) {
-      waiters.remove(waiter);
-    }
     String text =
         "the cache of %s has not reached revision %d within %s"
             .formatted(
@@ -173,14 +181,17 @@ public final class MapCache<V> implements AutoCloseable {
   private void settle(Waiter waiter, RuntimeException failure) {
     context.execute(
         CallbackExecutor.URGENT, waiter.reply(), () -> waiter.reply().settle(null, failure));
+    synchronized (this) { // only now, so that the waiter is not lost if that has thrown
+      waiters.remove(waiter);
+    }
   }
 
   private void written(Bytes key, long at) {
     if (range.contains(key)) {
-      long epoch = context.epoch();
+      long restores = context.epoch();
       synchronized (this) {
-        ownRevision = ownEpoch == epoch ? Math.max(ownRevision, at) : at;
-        ownEpoch = epoch;
+        ownRevision = ownEpoch == restores ? Math.max(ownRevision, at) : at;
+        ownEpoch = restores;
       }
     }
   }
@@ -200,10 +211,11 @@ public final class MapCache<V> implements AutoCloseable {
     RuntimeException failure;
     synchronized (this) {
       failure = endReason;
-      due = waiters.stream().filter(it -> failure != null || it.revision() <= revision).toList();
-      waiters.removeIf(it -> failure != null || it.revision() <= revision);
+      due = waiters.stream().filter(it -> failure != null || hasReached(it)).toList();
     }
-    due.forEach(each -> settle(each, failure));
+    for (Waiter each : due) {
+      settle(each, failure);
+    }
   }
 
   private void end(RuntimeException reason) {
@@ -226,12 +238,13 @@ public final class MapCache<V> implements AutoCloseable {
   /** Decodes outside the monitor, because the codec is the application's code. */
   private final class Updates implements RangeFollower.Target {
     @Override
-    public void loaded(List<KeyValue> all, long at) {
+    public void loaded(List<KeyValue> all, long at, long restores) {
       NavigableMap<Bytes, Cached<V>> next = new TreeMap<>();
       all.forEach(each -> next.put(each.key(), decoded(each)));
       synchronized (MapCache.this) {
         content = next;
         revision = at; // lower than before after a restore
+        epoch = restores;
       }
       releaseWaiters();
       context.execute(CallbackExecutor.URGENT, loaded, this::handOut);

@@ -21,8 +21,12 @@ final class RangeFollower implements AutoCloseable {
 
   /** Receives the keys and their changes in order, on the client's executor. */
   interface Target {
-    /** Replaces all that was reported before. */
-    void loaded(List<KeyValue> all, long revision);
+    /**
+     * Replaces all that was reported before.
+     *
+     * @param epoch the client's before the read
+     */
+    void loaded(List<KeyValue> all, long revision, long epoch);
 
     void changed(List<WatchEvent> events, long revision);
 
@@ -57,10 +61,6 @@ final class RangeFollower implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    closeWatcher();
-  }
-
-  private void closeWatcher() {
     Watcher current = watcher;
     if (current != null) {
       current.close();
@@ -70,7 +70,9 @@ final class RangeFollower implements AutoCloseable {
   /** One read of the range with the watch after it, and the handler for what ends them. */
   private final class Pass implements WatchListener, Consumer<Throwable> {
     private final long epoch = context.epoch();
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final AtomicBoolean followed = new AtomicBoolean();
+    private volatile boolean over;
+    private volatile Watcher watched;
     private List<KeyValue> keys = new ArrayList<>();
 
     private void read(Get get) {
@@ -96,11 +98,12 @@ final class RangeFollower implements AutoCloseable {
         read(get.after(keys.get(keys.size() - 1).key(), revision));
         return;
       }
-      target.loaded(keys, revision);
+      target.loaded(keys, revision, epoch);
       keys = null;
       loadedOnce = true;
       Watch changes = Watch.range(range).fromRevision(revision + 1).withProgress();
       Watcher prepared = watches.prepare(changes, this, Long.MAX_VALUE);
+      watched = prepared;
       watcher = prepared;
       watches.start(prepared);
       if (closed) {
@@ -121,7 +124,7 @@ final class RangeFollower implements AutoCloseable {
     }
 
     private void report(List<WatchEvent> events, long revision) {
-      if (!over.get()) {
+      if (!over) {
         target.changed(events, revision);
       }
     }
@@ -149,10 +152,18 @@ final class RangeFollower implements AutoCloseable {
     }
 
     private void startOver(long delayNanos) {
-      if (!over.getAndSet(true)) {
-        closeWatcher();
-        context.pause(
-            delayNanos, () -> context.execute(CallbackExecutor.URGENT, null, () -> start()));
+      over = true;
+      Watcher own = watched;
+      if (own != null) {
+        own.close();
+      }
+      context.pause(delayNanos, () -> context.execute(CallbackExecutor.URGENT, null, this::next));
+    }
+
+    /** A handler may run twice, but only one pass may follow. */
+    private void next() {
+      if (!followed.getAndSet(true)) {
+        start();
       }
     }
   }

@@ -142,7 +142,8 @@ class RestoredClusterTest {
 
   @Test
   void theCacheOfAMapShowsTheRestoredValuesAndWaitsForNoLostWrite() {
-    SharedMap<String> config = connect().kv().map("config/", ValueCodec.text());
+    BalsaClient client = connect();
+    SharedMap<String> config = client.kv().map("config/", ValueCodec.text());
     MapCache<String> cache = closeLater(config.cache().await());
     for (String id : List.of("limit", "new", "newer")) {
       config.put(id, "lost").await();
@@ -151,8 +152,9 @@ class RestoredClusterTest {
 
     switchTo(fromBackup().member(0));
 
-    Eventually.equal(Map.of("limit", "saved"), cache::snapshot);
+    Eventually.until("the restore", () -> client.restoresDetected() > 0);
     cache.awaitOwnWrites().await();
+    assertEquals(Map.of("limit", "saved"), cache.snapshot());
     config.compute("limit", (id, old) -> old + " again").await();
     cache.awaitOwnWrites().await();
     assertEquals(Map.of("limit", "saved again"), cache.snapshot());
