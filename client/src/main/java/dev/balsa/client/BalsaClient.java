@@ -213,6 +213,7 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     watchStreams.close();
     leaseRenewer.close();
     engine.close();
+    kv.clientClosed();
   }
 
   /** Builds a client. */

@@ -31,6 +31,12 @@ final class KeyClaims {
   private final Watches watches;
   private final ExpiryLeasePool leases;
 
+  /**
+   * The hash codes of recent lasting keys. A repeated call usually finds its key, which a read
+   * tells without a commit. This is only a hint, so it needs no monitor.
+   */
+  private final int[] recent = new int[256];
+
   KeyClaims(Calls calls, Kv kv, Watches watches) {
     this.calls = calls;
     this.kv = kv;
@@ -60,8 +66,19 @@ final class KeyClaims {
   /** Creates a key that lasts. */
   Reply<Boolean> create(Bytes key, Bytes value) {
     ReplyChain<Boolean> chain = newWrite();
+    chain.reply().direct(calls.immediateReplies());
+    int place = Math.floorMod(key.hashCode(), recent.length);
+    if (recent[place] == key.hashCode()) {
+      ifAbsent(chain, key, () -> createWithId(chain, key, value));
+    } else {
+      recent[place] = key.hashCode();
+      createWithId(chain, key, value);
+    }
+    return chain.reply();
+  }
+
+  private void createWithId(ReplyChain<Boolean> chain, Bytes key, Bytes value) {
     Reply<Boolean> reply = chain.reply();
-    reply.direct(calls.immediateReplies());
     int depth = CallbackExecutor.depthHere();
     chain.step(
         () -> kv.commitWithId(creation(Put.of(key, value), key)),
@@ -83,7 +100,6 @@ final class KeyClaims {
             chain.fail(failure);
           }
         });
-    return reply;
   }
 
   private static Txn creation(Put put, Bytes key) {

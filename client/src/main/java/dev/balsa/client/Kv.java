@@ -169,7 +169,8 @@ public final class Kv {
 
   /**
    * Creates a key unless it exists, and returns whether this call created it. That takes one
-   * commit. The client retries if a response is lost, and the result is right even then.
+   * commit. A call that repeats a recent one reads first, so polling for a key costs none. The
+   * client retries if a response is lost, and the result is right even then.
    *
    * <p>Where writes do not take effect exactly once, as with etcd, the key is created under a
    * temporary lease that identifies the call, and then detached from it. That takes four commits
@@ -278,6 +279,10 @@ public final class Kv {
   /** Like {@link #commit} without times to live; see {@link Calls#unaryWithId}. */
   Reply<TxnResult> commitWithId(Txn txn) {
     return calls.unaryWithId(KVGrpc.getTxnMethod(), wire.request(txn), wire::result);
+  }
+
+  void clientClosed() {
+    mapWrites.clientClosed();
   }
 
   PendingWrites pendingWrites() {

@@ -6,10 +6,11 @@ import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.Recovery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,17 +31,17 @@ final class MapWrites {
   private static final int MAX_WRITES = 8_192;
   private static final long MAX_BYTES = 16 << 20;
 
-  /** Bounds the time from a read to its write, in which another client can get ahead. */
-  private static final int MAX_UPDATES_IN_A_ROUND = 256;
-
   private final Calls calls;
   private final WriteTimeouts timeouts;
   private final SharedTransactions transactions;
   private final UpdateRound.Services services;
   private final List<ObjLongConsumer<Bytes>> observers = new CopyOnWriteArrayList<>();
 
+  /** The threads that run functions of updates. */
+  private final Set<Thread> computing;
+
   // Guarded by this.
-  private final Map<Bytes, KeyQueue> queues = new HashMap<>();
+  private final Map<Bytes, KeyQueue> queues = new LinkedHashMap<>();
   private int queued;
   private long queuedBytes;
 
@@ -52,10 +53,12 @@ final class MapWrites {
 
   MapWrites(Calls calls, Kv kv) {
     this.calls = calls;
+    computing = calls.context().environment().newConcurrentSet();
     timeouts = new WriteTimeouts(calls.context());
     transactions = new SharedTransactions(kv, timeouts);
     services =
-        new UpdateRound.Services(calls.context(), kv, transactions, timeouts, new WinStreaks());
+        new UpdateRound.Services(
+            calls.context(), kv, transactions, timeouts, new WinStreaks(), computing);
   }
 
   /** Tells an observer the key and revision of each change, before the change's caller knows. */
@@ -80,7 +83,12 @@ final class MapWrites {
 
   /** Queues writes, and only then sends any, so that they share transactions. */
   void submit(List<? extends QueuedWrite<?>> writes) {
-    if (!awaitRoom()) {
+    if (computing.contains(Thread.currentThread())) { // two of them could wait for each other
+      String text = "the function of an update must not write to a map, as it does to the key ";
+      writes.forEach(
+          it -> it.reply.completeExceptionally(new IllegalStateException(text + it.key)));
+      return;
+    } else if (!awaitRoom()) {
       RetryLaterException full = new RetryLaterException("too many queued requests", null);
       writes.forEach(each -> each.reply.completeExceptionally(full));
       return;
@@ -93,7 +101,7 @@ final class MapWrites {
         if (idle != null && each instanceof Plain<?> plain) {
           turns.add(new PlainTurn<>(idle, plain));
         } else if (idle != null) {
-          Recovery.guardWith(KeyQueue::takeTurn, idle, Boolean.TRUE, idle::abort);
+          Recovery.run(KeyQueue::takeTurn, idle, Boolean.TRUE);
         }
       }
     } finally {
@@ -134,22 +142,27 @@ final class MapWrites {
   }
 
   /** Returns the key's queue if this write has to take its first turn; otherwise null. */
-  private KeyQueue enqueue(QueuedWrite<?> write) {
+  private synchronized KeyQueue enqueue(QueuedWrite<?> write) {
+    KeyQueue existing = queues.get(write.key);
+    KeyQueue queue = existing == null ? new KeyQueue(write.key) : existing;
+    queue.writes.add(write);
+    queues.put(write.key, queue);
+    queued++;
+    queuedBytes += write.bytes;
+    return existing == null ? queue : null;
+  }
+
+  /** Fails the writes that the engine's end has not, such as those behind a blocked function. */
+  void clientClosed() {
+    List<QueuedWrite<?>> left = new ArrayList<>();
     synchronized (this) {
-      KeyQueue existing = queues.get(write.key);
-      if (existing == null || existing.computing != Thread.currentThread()) {
-        KeyQueue queue = existing == null ? new KeyQueue(write.key) : existing;
-        queue.writes.add(write);
-        queues.put(write.key, queue);
-        queued++;
-        queuedBytes += write.bytes;
-        return existing == null ? queue : null;
-      }
+      queues.values().forEach(each -> left.addAll(each.writes));
     }
-    write.reply.completeExceptionally(
-        new IllegalStateException(
-            "the function that computes the key " + write.key + " must not write that key"));
-    return null;
+    ClientClosedException closed = new ClientClosedException("the client was closed", null);
+    for (QueuedWrite<?> each : left) {
+      each.fail(closed);
+      each.deliver();
+    }
   }
 
   /** The writes of one key. It is in {@link #queues} for as long as it has a turn under way. */
@@ -165,28 +178,21 @@ final class MapWrites {
     /** What the last turn has learnt about the key; null if nothing. */
     private volatile UpdateRound.State known;
 
-    private volatile Thread computing;
+    /** Null until the key has had an update. */
+    private RoundPolicy policy;
 
     private KeyQueue(Bytes key) {
       this.key = key;
     }
 
+    /** Throws only for lack of memory and before the turn has begun, so it may be repeated. */
     private void takeTurn(boolean inCall) {
       QueuedWrite<?> head = head();
       if (head instanceof Plain<?> plain) {
         transactions.add(List.of(new PlainTurn<>(this, plain)));
       } else if (head instanceof Update<?> update) {
-        new UpdateRound(services, this, update).start(known, inCall);
-      }
-    }
-
-    /** Ends the write whose turn could not begin. */
-    private void abort(boolean inCall, Throwable thrown) {
-      QueuedWrite<?> head = head();
-      if (head != null) {
-        head.fail(Failures.toException(thrown));
-        endTurn(null);
-        head.deliver();
+        policy = policy == null ? new RoundPolicy(update.sinceNanos) : policy;
+        new UpdateRound(services, this, policy, update).start(known, inCall);
       }
     }
 
@@ -215,11 +221,11 @@ final class MapWrites {
     }
 
     @Override
-    public List<Update<?>> updates() {
+    public List<Update<?>> updates(int limit) {
       List<Update<?>> updates = new ArrayList<>();
       synchronized (MapWrites.this) {
         for (QueuedWrite<?> each : writes) {
-          if (!(each instanceof Update<?> update) || updates.size() == MAX_UPDATES_IN_A_ROUND) {
+          if (!(each instanceof Update<?> update) || updates.size() == limit) {
             break;
           } else if (!update.hasEnded()) {
             updates.add(update);
@@ -227,11 +233,6 @@ final class MapWrites {
         }
       }
       return updates;
-    }
-
-    @Override
-    public void computingOn(Thread thread) {
-      computing = thread;
     }
 
     @Override
@@ -244,8 +245,8 @@ final class MapWrites {
       known = learnt;
       if (turnsDue.getAndIncrement() == 0) {
         do {
-          Recovery.guardWith(KeyQueue::takeTurn, this, Boolean.FALSE, this::abort);
-          transactions.flush();
+          Recovery.run(KeyQueue::takeTurn, this, Boolean.FALSE);
+          Recovery.run(SharedTransactions::flush, transactions);
         } while (turnsDue.decrementAndGet() > 0);
       }
     }

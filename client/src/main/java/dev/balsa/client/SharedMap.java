@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Writes of different keys that a client has under way may share a transaction, and then have
  * the same revision. A write that the server refuses fails alone. One client's writes of a key take
- * effect in the order of the calls, unless one ends with {@link OutcomeUnknownException}. A call
+ * effect in the order of the calls, unless one ends with {@link OutcomeUnknownException}. For that,
+ * each waits for the one before it, and only those of {@link #compute} share a round trip. A call
  * blocks while about 8,000 writes or 16 MiB are pending.
  *
  * @param <V> the type of the values
@@ -197,7 +198,7 @@ public final class SharedMap<V> {
    * consistent. The functions of {@code compute}, {@code computeIfPresent} and {@code merge} run as
    * those of {@link #compute}. Like {@code replace}, these methods keep a time to live, while
    * {@code put} removes it. If the codec cannot read the value that {@code put} or {@code remove}
-   * has replaced, they log that and return null.
+   * has replaced, they log that and return null. {@code clear} does not wait for earlier writes.
    */
   public ConcurrentMap<String, V> asMap() {
     return new MapView<>(this, kv, writes);
@@ -264,15 +265,17 @@ public final class SharedMap<V> {
    *
    * <p>The update takes effect once, but <b>the function may run several times</b>, also with a
    * value that is out of date. Only the last run counts, for its result as for its exception, with
-   * which the reply then fails. It runs on the calling thread or on the client's executor, and
-   * other writes of the key wait for it. So it should be quick, and must have no side effects.
+   * which the reply then fails. It runs on the calling thread or on the client's executor; if that
+   * rejects it or runs tasks directly, on a thread of the client's own. Later writes of the key
+   * wait for it, however long it takes. So it should be quick, wait for no request, and have no
+   * side effects. A write to a map of this client fails there with {@link IllegalStateException}.
    *
    * <p>One client's waiting updates of a key are applied in turn and share one write, for which
    * watchers see one event with the last value. There is no write if the bytes stay the same.
    *
    * <p>The reply fails with {@link RetryLaterException} if other clients get ahead for a whole
-   * request timeout. That can happen to a client that is much farther from the leader than one that
-   * changes the record all the time.
+   * request timeout. That can happen to a client that is much farther from the leader, or has a
+   * much slower function, than one that changes the record all the time.
    */
   public Reply<@Nullable V> compute(
       String id, BiFunction<? super String, ? super @Nullable V, ? extends @Nullable V> function) {
@@ -332,9 +335,13 @@ public final class SharedMap<V> {
 
   // --- Keys and bytes. ---
 
-  /** Returns the key under which a record is stored. */
+  /**
+   * Returns the key under which a record is stored.
+   *
+   * @throws IllegalArgumentException if the ID has half of a surrogate pair, as every method does
+   */
   public Bytes key(String id) {
-    return prefix.plus(Objects.requireNonNull(id, "id"));
+    return prefix.plus(ValueCodec.utf8(Objects.requireNonNull(id, "id")));
   }
 
   /**

@@ -3,13 +3,13 @@ package dev.balsa.client;
 import dev.balsa.client.QueuedWrite.Change;
 import dev.balsa.client.QueuedWrite.Update;
 import dev.balsa.client.engine.ClientContext;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -32,15 +32,13 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
       Kv kv,
       SharedTransactions transactions,
       WriteTimeouts timeouts,
-      WinStreaks streaks) {}
+      WinStreaks streaks,
+      Set<Thread> computing) {}
 
   /** The queue of the key. */
   interface Host {
     /** Returns the updates that wait ahead of any other write. */
-    List<Update<?>> updates();
-
-    /** Notes the thread that runs functions; null for none. */
-    void computingOn(Thread thread);
+    List<Update<?>> updates(int limit);
 
     /** Notes the revision of the key's last change, which a caller is about to learn of. */
     void changed(long revision);
@@ -63,6 +61,7 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
   private final Services services;
   private final ClientContext context;
   private final Host host;
+  private final RoundPolicy policy;
   private final Update<?> first;
   private final Bytes key;
   private final AtomicBoolean ended = new AtomicBoolean();
@@ -75,12 +74,14 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
   private State base;
   private Bytes value;
   private boolean leased;
+  private long appliedNanos;
   private long sentNanos;
 
   /** The caller of the first update while it is still in its call; otherwise null. */
   private volatile Thread caller;
 
-  UpdateRound(Services services, Host host, Update<?> first) {
+  UpdateRound(Services services, Host host, RoundPolicy policy, Update<?> first) {
+    this.policy = policy;
     this.services = services;
     this.host = host;
     this.first = first;
@@ -93,26 +94,40 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
    * @param inCall whether this thread is in the call of the first update
    */
   void start(State known, boolean inCall) {
+    caller = inCall ? Thread.currentThread() : null;
+    Recovery.guard(UpdateRound::begin, this, known, this);
+    caller = null;
+  }
+
+  private void begin(State known) {
     long pauseNanos = services.streaks().pauseNanos(key, context.nanoTime());
     if (pauseNanos > 0) {
       // The timer must not wait for room in the engine's queue.
-      context.pause(pauseNanos, () -> onExecutor(this::readBase));
+      schedule(step -> context.pause(pauseNanos, step), () -> outsideEngine(this::readBase));
     } else if (known != null) {
-      onExecutor(() -> apply(known, host.updates()));
+      outsideEngine(() -> apply(known, host.updates(policy.limit())));
     } else {
-      caller = inCall ? Thread.currentThread() : null;
-      guarded(this::readBase);
-      caller = null;
+      readBase();
     }
   }
 
-  private void guarded(Runnable step) {
-    Recovery.guard(Runnable::run, step, this);
+  private void outsideEngine(Runnable step) {
+    schedule(context::executeOutside, step);
   }
 
-  /** Blocked callbacks of any depth may wait for one of the updates. */
-  private void onExecutor(Runnable step) {
-    context.execute(CallbackExecutor.URGENT, null, () -> guarded(step));
+  /**
+   * Hands over a step, which runs once. An executor that throws may have taken it all the same, so
+   * the round must not end then.
+   */
+  private void schedule(Consumer<Runnable> executor, Runnable step) {
+    AtomicBoolean begun = new AtomicBoolean();
+    Recovery.run(
+        executor,
+        () -> {
+          if (!begun.getAndSet(true)) {
+            Recovery.guard(Runnable::run, step, this);
+          }
+        });
   }
 
   private void readBase() {
@@ -124,7 +139,7 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
           if (caller == Thread.currentThread()) { // which runs no function but its own
             apply(state, List.of(first));
           } else {
-            onExecutor(() -> apply(state, host.updates()));
+            outsideEngine(() -> apply(state, host.updates(policy.limit())));
           }
         });
   }
@@ -159,10 +174,15 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
   }
 
   private void apply(State state, List<Update<?>> waiting) {
+    if (context.isClosed()) { // the executors have ended, so this may be any thread
+      fail(new ClientClosedException("the client was closed", null));
+      return;
+    }
+    appliedNanos = context.nanoTime();
     base = state;
     value = state.value();
     leased = state.leased();
-    host.computingOn(Thread.currentThread());
+    services.computing().add(Thread.currentThread());
     try {
       for (Update<?> each : waiting) {
         if (!each.hasEnded() && !(mayJoin(each) && apply(each))) {
@@ -170,14 +190,14 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
         }
       }
     } finally {
-      host.computingOn(null);
+      services.computing().remove(Thread.currentThread());
     }
+    sentNanos = context.nanoTime();
     if (applied.isEmpty()) {
       end(state);
     } else if (Objects.equals(value, base.value()) && leased == base.leased()) {
       confirm(() -> succeed(base));
     } else {
-      sentNanos = context.nanoTime();
       services.transactions().add(List.of(this));
       services.transactions().flush();
     }
@@ -290,9 +310,11 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
   }
 
   private void conflict(State now) {
-    long oldest = context.nanoTime() - context.settings().requestTimeout().toNanos();
+    long nanos = context.nanoTime();
+    policy.lost(applied.size(), sentNanos - appliedNanos, nanos - sentNanos);
+    long timeoutNanos = context.settings().requestTimeout().toNanos();
     for (Update<?> each : applied) {
-      if (each.sinceNanos - oldest < 0) {
+      if (policy.losingNanos(each.sinceNanos, nanos) > timeoutNanos) {
         String text = "request timed out, because other clients keep changing the key " + key;
         each.fail(new RetryLaterException(text, null));
       }
@@ -301,6 +323,7 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
   }
 
   private void succeed(State now) {
+    policy.won(context.nanoTime());
     host.changed(now.revision());
     outcomes.forEach(Runnable::run);
     end(now);

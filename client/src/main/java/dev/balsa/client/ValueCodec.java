@@ -46,7 +46,7 @@ public final class ValueCodec<V> {
   public static <V> ValueCodec<V> ofText(
       Converter<? super V, String> format, Converter<String, ? extends V> parse) {
     return new ValueCodec<>(
-        value -> Bytes.of(format.convert(value)), bytes -> parse.convert(textOf(bytes)));
+        value -> utf8(format.convert(value)), bytes -> parse.convert(textOf(bytes)));
   }
 
   /** Returns a codec that stores values in a binary format. */
@@ -54,6 +54,15 @@ public final class ValueCodec<V> {
       Converter<? super V, byte[]> format, Converter<byte[], ? extends V> parse) {
     return new ValueCodec<>(
         value -> Bytes.of(format.convert(value)), bytes -> parse.convert(bytes.toByteArray()));
+  }
+
+  /** Encoding would replace half of a surrogate pair by a question mark. */
+  static Bytes utf8(String text) {
+    Bytes bytes = Bytes.of(text);
+    if (!bytes.utf8().equals(text)) {
+      throw new IllegalArgumentException("the text has half of a surrogate pair");
+    }
+    return bytes;
   }
 
   /** Decoding would replace other bytes, and the next update would store the damage. */

@@ -31,6 +31,12 @@ public interface ClientContext {
    */
   void execute(int depth, CompletableFuture<?> reply, Runnable callback);
 
+  /**
+   * Runs the application's code on the callback executor, but never on this thread while the client
+   * is open. Blocked callbacks of any depth may wait for it.
+   */
+  void executeOutside(Runnable task);
+
   /** Returns what the client has seen of the cluster's history. */
   RestoreDetector.Position position();
 

@@ -139,6 +139,11 @@ public final class Engine implements StreamContext, AutoCloseable {
   }
 
   @Override
+  public void executeOutside(Runnable task) {
+    callbacks.executeOutside(task);
+  }
+
+  @Override
   public RestoreDetector.Position position() {
     return restores.position();
   }

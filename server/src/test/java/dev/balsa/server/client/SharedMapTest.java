@@ -175,6 +175,29 @@ class SharedMapTest extends OnEachServer {
     assertEquals(Map.of("bolt", 1), stock.asMap());
   }
 
+  @Test
+  void textThatUtf8CannotHoldIsRefused() {
+    assertThrows(IllegalArgumentException.class, () -> stock.put("x\ud800", 1));
+    SharedMap<String> text = client.kv().map("text/", ValueCodec.text());
+    assertThrows(IllegalArgumentException.class, () -> text.put("x", "\ud800"));
+  }
+
+  @Test
+  void pollingForAKeyWithPutIfAbsentWritesToTheLogOnlyWhenItIsFree() {
+    assertTrue(client.kv().putIfAbsent("owner", "first").await());
+    long before = lastIndex();
+    for (int i = 0; i < 50; i++) {
+      assertFalse(client.kv().putIfAbsent("owner", "again").await());
+    }
+    assertTrue(lastIndex() - before < 25); // the leases of other tests cause a few entries
+    client.kv().delete("owner").await();
+    assertTrue(client.kv().putIfAbsent("owner", "again").await());
+  }
+
+  private long lastIndex() {
+    return client.maintenance().status(client.endpoints().get(0)).await().raftIndex();
+  }
+
   private static void assertNames(String key, Executable call) {
     String message = assertThrows(InvalidRequestException.class, call).getMessage();
     assertTrue(message.contains(key), message);

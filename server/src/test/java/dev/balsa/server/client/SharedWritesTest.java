@@ -13,11 +13,13 @@ import dev.balsa.client.BalsaException;
 import dev.balsa.client.ClientClosedException;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.OutcomeUnknownException;
+import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
 import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.client.Watch;
+import dev.balsa.client.env.SystemEnvironment;
 import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +30,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -216,19 +222,84 @@ class SharedWritesTest extends OnEachServer {
   }
 
   @Test
-  void aFunctionRunsOnItsCallersThreadOrTheExecutorAndMayNotWriteItsOwnKey() {
+  void aFunctionRunsOnItsCallersThreadOrOneForCallbacksWhateverTheExecutor() {
+    Executor rejecting =
+        task -> {
+          throw new RejectedExecutionException("thrown by the test");
+        };
     Set<String> threads = ConcurrentHashMap.newKeySet();
-    List<Reply<String>> replies = new ArrayList<>();
-    for (int i = 0; i < 300; i++) {
-      replies.add(map.compute("k" + i % 7, (id, old) -> noted(threads, old + "x")));
+    for (var each :
+        List.of(builder(), builder().executor(Runnable::run), builder().executor(rejecting))) {
+      try (BalsaClient own = each.build()) {
+        SharedMap<String> texts = own.kv().map("m/", ValueCodec.text());
+        List<Reply<String>> replies = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+          replies.add(texts.compute("k" + i % 7, (id, old) -> noted(threads, old + "x")));
+        }
+        replies.forEach(Reply::await);
+      }
     }
-    replies.forEach(Reply::await);
     threads.remove(Thread.currentThread().getName());
     assertTrue(threads.stream().allMatch(it -> it.matches("balsa-client-\\d+")), "" + threads);
+  }
 
-    Reply<String> nested = map.compute("k", (id, old) -> "" + map.put(id, "").await());
-    String message = assertThrows(IllegalStateException.class, nested::await).getMessage();
-    assertTrue(message.contains("m/k"), message);
+  @Test
+  void aFunctionMayNotWriteToAMap() {
+    for (String written : List.of("k", "other")) {
+      Reply<String> nested = map.compute("k", (id, old) -> "" + map.put(written, "").await());
+      String message = assertThrows(IllegalStateException.class, nested::await).getMessage();
+      assertTrue(message.contains("m/" + written), message);
+    }
+  }
+
+  @Test
+  void closingEndsTheWritesBehindAFunctionThatBlocks() {
+    CompletableFuture<Void> running = new CompletableFuture<>();
+    CompletableFuture<String> result = new CompletableFuture<>();
+    hold("k", "");
+    Reply<String> blocked =
+        map.compute("k", (id, old) -> running.complete(null) ? result.join() : "");
+    Reply<Long> behind = map.put("k", "");
+    gate.open();
+    running.join();
+    gated.close();
+    try {
+      assertThrows(ClientClosedException.class, () -> blocked.await(TIMEOUT));
+      assertThrows(ClientClosedException.class, () -> behind.await(TIMEOUT));
+    } finally {
+      result.complete("");
+    }
+  }
+
+  @Test
+  void aRoundWhoseFunctionsOutlastTheGapsOfARivalShrinksUntilItWins() {
+    BalsaClient.Builder builder = builder();
+    AtomicLong functionNanos = new AtomicLong();
+    new SystemEnvironment() {
+      @Override
+      public long nanoTime() {
+        return super.nanoTime() + functionNanos.get();
+      }
+    }.applyTo(builder);
+    gated.close();
+    gated = builder.build();
+    map = gated.kv().map("m/", ValueCodec.text());
+    AtomicInteger runs = new AtomicInteger();
+    BiFunction<String, String, String> slow =
+        (id, old) -> {
+          functionNanos.addAndGet(20_000_000);
+          if (runs.incrementAndGet() % 20 == 0) {
+            client.kv().put(Put.of("m/k", "").keepingValue()).await();
+          }
+          return old + "x";
+        };
+    hold("k", "");
+    List<Reply<String>> replies =
+        IntStream.range(0, 40).mapToObj(i -> map.compute("k", slow)).toList();
+    gate.open();
+
+    replies.forEach(Reply::await);
+    assertEquals(Optional.of("x".repeat(40)), map.get("k").await());
   }
 
   private static String noted(Set<String> threads, String result) {

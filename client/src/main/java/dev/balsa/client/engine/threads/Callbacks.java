@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /** Runs callbacks and delayed tasks, also while the client is being closed. Thread-safe. */
@@ -16,6 +17,9 @@ public final class Callbacks implements AutoCloseable {
   private final ClientTimer timer;
   private final Set<Pause> pauses;
   private final Executor executor;
+
+  /** Takes the tasks of {@link #executeOutside} that the executor rejects or runs directly. */
+  private final CallbackExecutor spare;
 
   /** Ends the client's own threads, if it has any. */
   private final Runnable closeExecutor;
@@ -34,6 +38,7 @@ public final class Callbacks implements AutoCloseable {
       ClientSettings settings, ClientTimer timer, Predicate<CompletableFuture<?>> isAwaited) {
     this.timer = timer;
     pauses = settings.environment().newConcurrentSet();
+    spare = new CallbackExecutor(timer, isAwaited); // it has no threads until it gets a task
     Executor given = settings.executor().orElse(null);
     if (given == null) {
       CallbackExecutor owned = new CallbackExecutor(timer, isAwaited);
@@ -95,6 +100,28 @@ public final class Callbacks implements AutoCloseable {
     submit(new CallbackExecutor.Callback(callback, depth, reply));
   }
 
+  /** Like {@link #execute}, but not on this thread until this is closed. */
+  public void executeOutside(Runnable task) {
+    AtomicReference<Thread> submitter = new AtomicReference<>(Thread.currentThread());
+    Runnable unlessDirect =
+        () -> {
+          if (submitter.get() != Thread.currentThread()) {
+            task.run();
+            return;
+          }
+          try {
+            spare.execute(new CallbackExecutor.Callback(task, CallbackExecutor.URGENT, null));
+          } catch (RejectedExecutionException shutDown) {
+            task.run();
+          }
+        };
+    try {
+      execute(CallbackExecutor.URGENT, null, unlessDirect);
+    } finally {
+      submitter.set(null);
+    }
+  }
+
   private void submit(Runnable delivery) {
     try {
       executor.execute(delivery);
@@ -120,5 +147,6 @@ public final class Callbacks implements AutoCloseable {
     closed = true;
     pauses.forEach(Pause::run);
     closeExecutor.run();
+    spare.close();
   }
 }
