@@ -15,14 +15,14 @@ import java.util.function.Consumer;
  *   waiting reads      -> a round, with a number that is unique across restarts of this member
  *   reads that come while a round is under way -> the next round, as soon as that one ends
  *   the leader's index -> wait until that is applied here, then read
- *   no answer for 500 ms, or another leader -> ask again, under a new number: an answer to the old one
- *                         is ignored
+ *   no answer for 500 ms, or another leader -> ask again, under a new number
  *   no leader          -> wait for one
  *   no answer for the request time-out -> an error
  * </pre>
  *
- * <p>Asking again is always safe: an index that is confirmed later is also valid for a read that
- * began earlier.
+ * <p>An index is valid for every read that began before it was requested. So a round takes the
+ * answer to its first request or to any later one, and asking again never delays it, however slow
+ * the link is.
  *
  * <p>The numbers start at a random point: otherwise a leader's answer to a request from before a
  * restart could be taken for the answer to a new one, and its index would be too old.
@@ -51,7 +51,10 @@ final class ReadFlow<V> {
   private final class Round {
     final List<ReadCallback<V>> reads = new ArrayList<>();
     final long sinceNanos;
-    long context;
+
+    /** The number of the first request that was made after all its reads had begun. */
+    long firstContext;
+
     long askedNanos;
 
     Round(long nowNanos) {
@@ -103,9 +106,9 @@ final class ReadFlow<V> {
       round.reads.add(read);
       count++;
     }
-    round.context = nextContext++;
+    round.firstContext = nextContext++;
     round.askedNanos = nowNanos;
-    if (led && !core.readIndex(round.context)) {
+    if (led && !core.readIndex(round.firstContext)) {
       round.reads.forEach(read -> read.onFailure(Failure.OVERLOADED));
     } else if (rounds.peekLast() != round) {
       rounds.add(round);
@@ -146,19 +149,16 @@ final class ReadFlow<V> {
   }
 
   private void askAgain(long nowNanos) {
-    long context = nextContext;
     boolean due = false;
     for (Round round : rounds) {
       if (nowNanos - round.askedNanos >= RETRY_NANOS) {
-        round.context = context;
         round.askedNanos = nowNanos;
         due = true;
       }
     }
     if (due) {
-      nextContext++;
       // A refusal is treated like a lost request: both are repeated.
-      boolean unused = core.readIndex(context);
+      boolean unused = core.readIndex(nextContext++);
     }
   }
 
@@ -166,12 +166,17 @@ final class ReadFlow<V> {
   void answered(ReadState state) {
     for (Iterator<Round> each = rounds.iterator(); each.hasNext(); ) {
       Round round = each.next();
-      if (round.context == state.context()) {
+      if (wasRequestedSince(round.firstContext, state.context())) {
         each.remove();
         releaseConfirmations(round.reads);
         confirmed.accept(new WaitingReads.Round<>(state.index(), round.reads));
       }
     }
+  }
+
+  /** Whether this process has used a number since {@code first}; the numbers may wrap around. */
+  private boolean wasRequestedSince(long first, long context) {
+    return Long.compareUnsigned(context - first, nextContext - first) < 0;
   }
 
   private void releaseConfirmations(List<ReadCallback<V>> reads) {

@@ -59,9 +59,9 @@ class ReadFlowTest {
     nowNanos = reads.deadlineNanos();
     assertEquals(2, reads.start(nowNanos));
     assertEquals(nowNanos + ReadFlow.MAX_DELAY_NANOS, reads.deadlineNanos());
-    end(1);
     end(0);
-    assertEquals(List.of(2, 1), served);
+    end(1);
+    assertEquals(List.of(1, 2), served);
     assertEquals(0, reads.start(nowNanos));
     assertEquals(Long.MAX_VALUE, reads.deadlineNanos());
   }
@@ -90,5 +90,47 @@ class ReadFlowTest {
     assertEquals(Long.MAX_VALUE, reads.deadlineNanos());
     arrive(1);
     assertEquals(2, wakeUps);
+  }
+
+  @Test
+  void theAnswerToAnEarlierAttemptServesARead() {
+    arrive(1);
+    assertEquals(1, reads.start(nowNanos));
+    reads.tick(nowNanos + ReadFlow.RETRY_NANOS);
+    reads.tick(nowNanos + 2 * ReadFlow.RETRY_NANOS);
+    end(1);
+    assertEquals(List.of(1), served);
+  }
+
+  @Test
+  void anAnswerServesAllReadsThatBeganBeforeItsRequest() {
+    arrive(1);
+    assertEquals(1, reads.start(nowNanos));
+    arrive(2);
+    assertEquals(2, reads.start(reads.deadlineNanos()));
+    end(1);
+    assertEquals(List.of(1, 2), served);
+  }
+
+  @Test
+  void anAnswerServesNoReadThatBeganAfterItsRequest() {
+    arrive(1);
+    assertEquals(1, reads.start(nowNanos));
+    reads.tick(nowNanos + ReadFlow.RETRY_NANOS);
+    arrive(2);
+    assertEquals(2, reads.start(reads.deadlineNanos()));
+    end(0);
+    end(1);
+    assertEquals(List.of(1), served);
+  }
+
+  @Test
+  void anAnswerToARequestFromBeforeARestartServesNoRead() {
+    arrive(1);
+    assertEquals(1, reads.start(nowNanos));
+    for (long context : List.of(FIRST_ROUND - 1, FIRST_ROUND + 1, Long.MIN_VALUE, Long.MAX_VALUE)) {
+      reads.answered(new ReadState(context, INDEX));
+    }
+    assertEquals(List.of(), served);
   }
 }
