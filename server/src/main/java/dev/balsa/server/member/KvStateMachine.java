@@ -335,7 +335,7 @@ final class KvStateMachine
   /** Only the leader expires leases. */
   @Override
   public void onLeadershipChange(long term, long nowNanos) {
-    leases.onLeadershipChange(term);
+    leases.onLeadershipChange(term, nowNanos);
     leases.promoteIfElected(clock.nanoTime());
   }
 

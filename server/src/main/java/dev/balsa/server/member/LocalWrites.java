@@ -149,8 +149,8 @@ final class LocalWrites implements WriteApi {
   }
 
   /**
-   * Puts the leader's lease checkpoints into the log. The limits for clients do not apply: only one
-   * such entry is under way, and a busy member must not lose its clients' leases.
+   * Puts the leader's lease checkpoints into the log. The limits for clients do not apply: few such
+   * entries are under way, and a busy member must not lose its clients' leases.
    */
   void proposeCheckpoint(byte[] body, long leaderTerm, CommandReply reply) {
     long requestId = node.nextRequestId();

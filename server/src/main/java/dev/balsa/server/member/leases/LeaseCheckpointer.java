@@ -2,6 +2,7 @@ package dev.balsa.server.member.leases;
 
 import dev.balsa.api.LeaseCheckpoint;
 import dev.balsa.api.LeaseCheckpointRequest;
+import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
@@ -13,12 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Writes the leader's checkpoint commands, one at a time. Each may advance the {@link LeaseClock},
- * add the checkpoints of leases that have become idle, and move or remove those of renewed leases.
+ * Writes the leader's checkpoint commands. Each may advance the {@link LeaseClock}, add the
+ * checkpoints of leases that have become idle, and move or remove those of renewed leases.
  *
  * <pre>
  *   renewed in memory   -- idle for 4 s, or a new leader --&gt;   checkpointed
@@ -27,6 +29,11 @@ import org.agrona.collections.LongHashSet;
  *
  * <p>So a lease that is renewed often never appears in the log, an idle one appears once, and one
  * that is renewed rarely appears once for each renewal. Apply thread only.
+ *
+ * <p>Only a <em>leading</em> entry, which is made while no other can still be applied, advances the
+ * clock or sets checkpoints. Renewals that should not wait for it follow in entries that only
+ * remove checkpoints, which is safe in any order. While commits are slow, no lease gets a
+ * checkpoint, so that each waits for the log once at most.
  */
 final class LeaseCheckpointer {
 
@@ -64,14 +71,22 @@ final class LeaseCheckpointer {
    */
   private static final long COMMIT_ALLOWANCE_NANOS = 100_000_000L;
 
+  /**
+   * A commit that takes longer is slow. A renewal may wait for two commits, and the holder of a
+   * checkpointed lease that renews it after half of its time has {@link #IDLE_NANOS} to spare.
+   */
+  private static final long SLOW_NANOS = IDLE_NANOS / 2;
+
   private static final long MAX_GATHER_NANOS = 25_000_000L;
   private static final int MAX_WAITING_RENEWALS = 1 << 18;
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  private record Renewal(long id, Runnable answer, LeaseReply reply) {}
+  private record Renewal(long id, Runnable answer, Runnable retry, Consumer<EtcdError> fail) {}
 
   /** An entry under way. */
   private static final class Proposed {
+    final long sinceNanos;
+    final boolean leading;
     final List<Renewal> renewals = new ArrayList<>();
     final LongHashSet renewed = new LongHashSet();
 
@@ -80,6 +95,11 @@ final class LeaseCheckpointer {
 
     /** Set on any thread; null until then. */
     volatile CommandOutcome outcome;
+
+    Proposed(long sinceNanos, boolean leading) {
+      this.sinceNanos = sinceNanos;
+      this.leading = leading;
+    }
   }
 
   private final Store store;
@@ -98,11 +118,25 @@ final class LeaseCheckpointer {
   /** The leases whose renewal was answered after their checkpoint, with the one that is due. */
   private final TreeMap<Long, Long> answeredLate = new TreeMap<>();
 
-  private Proposed proposed;
+  /** The entries under way, oldest first. */
+  private final ArrayDeque<Proposed> proposed = new ArrayDeque<>();
+
   private boolean leads;
 
-  /** Whether {@link #active} and {@link #overdue} are maintained. */
+  /** Whether entries have a part for the {@link LeaseClock}. */
+  private boolean keepsTime;
+
+  /** Whether leases get checkpoints, and {@link #active} and {@link #overdue} are maintained. */
   private boolean recording;
+
+  /** Whether the last entry was slow or has failed, or the oldest one under way is slow. */
+  private boolean slow;
+
+  /** The index that was applied when the last entry with checkpoints was made; -1 if none was. */
+  private long checkpointsMadeAt;
+
+  /** The {@link LeaseClock#index} at which the renewals under way were last examined. */
+  private long examinedIndex;
 
   private long leadsSinceNanos;
 
@@ -116,7 +150,7 @@ final class LeaseCheckpointer {
 
   /**
    * Whether an entry that has failed may still be applied. The {@link LeaseClock} would then skip
-   * the checkpoints of the next one, so a renewal cannot rely on them.
+   * the checkpoints of the next one, so that is not a leading entry.
    */
   private boolean inDoubt;
 
@@ -140,9 +174,13 @@ final class LeaseCheckpointer {
    * Starts, because this member now leads.
    *
    * @param clockNanos the local time that corresponds to the reading of the lease clock
+   * @param electedNanos when it was elected; it has committed its first entry since
    */
-  void promote(long nowNanos, long clockNanos) {
+  void promote(long nowNanos, long clockNanos, long electedNanos) {
     leads = true;
+    slow = nowNanos - electedNanos > SLOW_NANOS;
+    inDoubt = false;
+    checkpointsMadeAt = -1;
     leadsSinceNanos = nowNanos;
     nextScanNanos = nowNanos;
     gatherUntilNanos = nowNanos;
@@ -152,16 +190,13 @@ final class LeaseCheckpointer {
   /** Stops, and fails the renewals that wait. */
   void demote(EtcdError error) {
     leads = false;
-    recording = false;
-    active.clear();
+    keepsTime = false;
+    setRecording(false);
     answeredLate.clear();
-    overdue = new LongArrayList();
-    if (proposed != null) {
-      renewals.addAll(proposed.renewals);
-      proposed = null;
-    }
+    proposed.forEach(entry -> renewals.addAll(entry.renewals));
+    proposed.clear();
     for (Renewal each = renewals.poll(); each != null; each = renewals.poll()) {
-      each.reply().failed(error);
+      each.fail().accept(error);
     }
   }
 
@@ -172,8 +207,33 @@ final class LeaseCheckpointer {
     }
   }
 
-  /** Wraps the reply to the renewal of a checkpointed lease, so that it waits for the log. */
-  LeaseReply committed(long id, LeaseReply reply) {
+  /**
+   * Lets a lease be renewed in memory if the log has no checkpoint of it, and none is on its way.
+   * An entry whose outcome nobody heard may have removed it, or a new leader has not added it yet.
+   *
+   * @return whether that is so
+   */
+  boolean releaseIfUnrecorded(long id, long nowNanos) {
+    Lease lease = store.leases().get(id);
+    // The clock skips the checkpoints of an entry that was made before its last change.
+    if (clock.index() <= checkpointsMadeAt
+        || lease == null
+        || clock.hasCheckpoint(id)
+        || lease.remainingTtlSeconds() != 0) {
+      return false;
+    }
+    if (tracker.checkpointRemoved(id)) {
+      watch(id, nowNanos);
+    }
+    return true;
+  }
+
+  /**
+   * Wraps the reply to the renewal of a checkpointed lease, so that it waits for the log.
+   *
+   * @param retry renews the lease anew, if an earlier entry removes its checkpoint meanwhile
+   */
+  LeaseReply committed(long id, LeaseReply reply, Runnable retry) {
     return new LeaseReply() {
       @Override
       public void lease(long revision, long ttlSeconds, long grantedSeconds, List<byte[]> keys) {
@@ -181,7 +241,7 @@ final class LeaseCheckpointer {
           reply.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS);
         } else {
           Runnable answer = () -> reply.lease(revision, ttlSeconds, grantedSeconds, keys);
-          renewals.add(new Renewal(id, answer, reply));
+          renewals.add(new Renewal(id, answer, retry, reply::failed));
         }
       }
 
@@ -192,28 +252,98 @@ final class LeaseCheckpointer {
     };
   }
 
-  /** Completes the entry under way, and proposes the next one if it is due. */
+  /** Completes the entries under way, and proposes the next one if it is due. */
   int doWork(long nowNanos) {
-    if (!leads || (proposed != null && proposed.outcome == null)) {
+    if (!leads) {
       return 0;
     }
-    int work = proposed == null ? 0 : complete(nowNanos);
-    if (!recording && enabled.getAsBoolean()) { // after the election, or after an upgrade
-      recording = true;
-      long[] ids = tracker.ids();
+    if (!slow && !proposed.isEmpty() && nowNanos - proposed.element().sinceNanos > SLOW_NANOS) {
+      slow = true;
+      removeMovedCheckpoints(proposed.element());
+    }
+    int work = 0;
+    for (; !proposed.isEmpty() && proposed.element().outcome != null; work++) {
+      complete(proposed.remove(), nowNanos);
+    }
+    keepsTime = keepsTime || enabled.getAsBoolean(); // after the election, or after an upgrade
+    setRecording(keepsTime && !slow);
+    if (proposed.isEmpty()) {
+      return work + proposeIfDue(nowNanos);
+    }
+    work += retryReleased(nowNanos);
+    if (!renewals.isEmpty() && nowNanos >= followNanos()) {
+      propose(withRenewals(false, nowNanos), nowNanos);
+      work++;
+    }
+    return work;
+  }
+
+  /** The holders would wait again, with their next renewal or with a retry after a timeout. */
+  private void removeMovedCheckpoints(Proposed entry) {
+    for (Renewal renewal : entry.renewals) {
+      if (entry.idle.containsKey(renewal.id())) {
+        renewals.add(new Renewal(renewal.id(), () -> {}, () -> {}, error -> {}));
+      }
+    }
+  }
+
+  private void setRecording(boolean records) {
+    if (records != recording) {
+      recording = records;
+      active.clear();
+      long[] ids = records ? tracker.ids() : new long[0];
       overdue = new LongArrayList(ids, ids.length, 0);
     }
-    boolean scans = recording && nowNanos - nextScanNanos >= 0;
+  }
+
+  /**
+   * When renewals stop waiting for the entries under way. Unless commits are slow, they only follow
+   * a leading entry: an endless chain of renewals would stop the clock.
+   */
+  private long followNanos() {
+    return slow || proposed.element().leading
+        ? proposed.getLast().sinceNanos + COMMIT_ALLOWANCE_NANOS
+        : Long.MAX_VALUE;
+  }
+
+  /** Takes the renewals out of the entries under way whose leases no longer need them. */
+  private int retryReleased(long nowNanos) {
+    if (examinedIndex == clock.index()) {
+      return 0;
+    }
+    examinedIndex = clock.index();
+    List<Renewal> released = new ArrayList<>();
+    for (Proposed entry : proposed) {
+      entry.renewals.removeIf(
+          renewal -> releaseIfUnrecorded(renewal.id(), nowNanos) && released.add(renewal));
+    }
+    released.forEach(renewal -> renewal.retry().run());
+    return released.size();
+  }
+
+  private int proposeIfDue(long nowNanos) {
+    boolean scans = keepsTime && nowNanos - nextScanNanos >= 0;
     boolean gathers = renewals.size() < MAX_PER_ENTRY && nowNanos - gatherUntilNanos < 0;
     if (!scans && (renewals.isEmpty() || gathers)) {
-      return work;
+      return 0;
     }
-    Proposed next = new Proposed();
+    Proposed next = withRenewals(!inDoubt, nowNanos);
+    int work = scans ? findIdle(next, nowNanos) : 0;
+    if (!next.renewals.isEmpty() || !next.idle.isEmpty() || isTickDue(nowNanos)) {
+      propose(next, nowNanos);
+      work++;
+    }
+    return work;
+  }
+
+  /** Begins an entry with the renewals that wait. */
+  private Proposed withRenewals(boolean leading, long nowNanos) {
+    Proposed next = new Proposed(nowNanos, leading);
     while (!renewals.isEmpty() && next.renewals.size() < MAX_PER_ENTRY) {
       Renewal renewal = renewals.remove();
       next.renewed.add(renewal.id());
       next.renewals.add(renewal);
-      if (staysCheckpointed(renewal.id(), nowNanos)) {
+      if (leading && staysCheckpointed(renewal.id(), nowNanos)) {
         next.idle.put(renewal.id(), nowNanos + COMMIT_ALLOWANCE_NANOS);
       }
     }
@@ -221,17 +351,21 @@ final class LeaseCheckpointer {
       long gatherNanos = (next.renewals.size() - 1) * GATHER_NANOS_PER_RENEWAL;
       gatherUntilNanos = nowNanos + Math.min(MAX_GATHER_NANOS, gatherNanos);
     }
-    work += scans ? findIdle(next, nowNanos) : 0;
-    if (!next.renewals.isEmpty() || !next.idle.isEmpty() || isTickDue(nowNanos)) {
-      moveLateCheckpoints(next);
-      proposed = next;
-      proposer.checkpoint(encode(next, nowNanos), tracker.term(), result -> next.outcome = result);
-      work++;
-    }
-    return work;
+    return next;
   }
 
-  /** Needs no entry of its own: the clock of leases stands still until the next one. */
+  private void propose(Proposed next, long nowNanos) {
+    if (next.leading) {
+      moveLateCheckpoints(next);
+    }
+    if (!next.idle.isEmpty()) {
+      checkpointsMadeAt = store.view().appliedIndex();
+    }
+    proposed.add(next);
+    proposer.checkpoint(encode(next, nowNanos), tracker.term(), result -> next.outcome = result);
+  }
+
+  /** Needs no entry of its own: the clock of leases stands still until the next leading one. */
   private void moveLateCheckpoints(Proposed next) {
     answeredLate.forEach(
         (id, answeredNanos) -> {
@@ -242,24 +376,31 @@ final class LeaseCheckpointer {
     answeredLate.clear();
   }
 
-  /** When {@link #doWork} must be called for renewals that gather. */
+  /** When {@link #doWork} must be called for the renewals that wait. */
   long deadlineNanos() {
-    return proposed == null && !renewals.isEmpty() ? gatherUntilNanos : Long.MAX_VALUE;
+    if (renewals.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    return proposed.isEmpty() ? gatherUntilNanos : followNanos();
   }
 
   /** A lease that was idle before this renewal would probably need a new checkpoint after it. */
   private boolean staysCheckpointed(long id, long nowNanos) {
-    if (!recording || inDoubt || !clock.hasCheckpoint(id)) {
+    if (!recording || !clock.hasCheckpoint(id)) {
       return false;
     }
     long idleMillis = clock.millis() - clock.checkpointMillis(id);
     return idleMillis * NANOS_PER_MILLI + (nowNanos - countedNanos) >= IDLE_NANOS;
   }
 
-  /** The next scan must not be too late for the tick. */
+  /**
+   * The next scan must not be too late for the tick. While commits are slow, ticks also show when
+   * that is over.
+   */
   private boolean isTickDue(long nowNanos) {
     long intervalNanos = Math.min(MAX_TICK_NANOS, (nowNanos - leadsSinceNanos) / TICKS_PER_TERM);
-    return clock.isNeeded() && nowNanos - countedNanos > intervalNanos - SCAN_NANOS / 2;
+    boolean needed = clock.isNeeded() || (slow && store.leases().size() > 0);
+    return needed && nowNanos - countedNanos > intervalNanos - SCAN_NANOS / 2;
   }
 
   private int findIdle(Proposed next, long nowNanos) {
@@ -299,10 +440,10 @@ final class LeaseCheckpointer {
         resets.addCheckpoints(LeaseCheckpoint.newBuilder().setID(renewal.id()));
       }
     }
-    if (!recording) {
+    if (!keepsTime) {
       return resets.build().toByteArray();
     }
-    long elapsedMillis = (nowNanos - countedNanos) / NANOS_PER_MILLI;
+    long elapsedMillis = entry.leading ? (nowNanos - countedNanos) / NANOS_PER_MILLI : 0;
     countedNanos += elapsedMillis * NANOS_PER_MILLI;
     LeaseProgress.Builder progress =
         LeaseProgress.newBuilder()
@@ -318,19 +459,21 @@ final class LeaseCheckpointer {
     return resets.build().toByteString().concat(extension.toByteString()).toByteArray();
   }
 
-  private int complete(long nowNanos) {
-    Proposed entry = proposed;
-    proposed = null;
+  private void complete(Proposed entry, long nowNanos) {
     for (long id : entry.idle.keySet()) {
-      if (!clock.hasCheckpoint(id)) {
+      if (recording && !clock.hasCheckpoint(id)) {
         overdue.addLong(id);
       }
     }
     inDoubt = entry.outcome instanceof CommandOutcome.Failed;
+    long tookNanos = nowNanos - entry.sinceNanos;
+    slow = inDoubt || tookNanos > SLOW_NANOS;
+    if (slow) { // ticks leave the disk to others for half of the time
+      nextScanNanos = nowNanos + Math.max(SCAN_NANOS, tookNanos);
+    }
     if (entry.outcome instanceof CommandOutcome.Failed failed) {
-      nextScanNanos = nowNanos + SCAN_NANOS;
-      entry.renewals.forEach(renewal -> renewal.reply().failed(failed.error()));
-      return 1;
+      entry.renewals.forEach(renewal -> renewal.fail().accept(failed.error()));
+      return;
     }
     for (Renewal renewal : entry.renewals) {
       Long checkpointNanos = entry.idle.get(renewal.id());
@@ -341,6 +484,5 @@ final class LeaseCheckpointer {
       }
       renewal.answer().run();
     }
-    return 1;
   }
 }

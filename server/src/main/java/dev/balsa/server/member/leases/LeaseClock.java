@@ -51,6 +51,11 @@ final class LeaseClock {
     return millis;
   }
 
+  /** The index of the entry that last set the clock. */
+  long index() {
+    return index;
+  }
+
   /** Whether any lease has a checkpoint, so that the clock has to run. */
   boolean isNeeded() {
     return stored && store.leases().hasPositiveStamps();

@@ -61,6 +61,8 @@ public final class LeaseTimekeeper {
   /** The term that this member has won, until it has applied that term's first entry; else 0. */
   private long electedTerm;
 
+  private long electedNanos;
+
   /** A local time that is not before the moment that the lease clock shows. */
   private long clockReadNanos;
 
@@ -146,8 +148,9 @@ public final class LeaseTimekeeper {
    *
    * @param term 0 if it does not lead
    */
-  public void onLeadershipChange(long term) {
+  public void onLeadershipChange(long term, long nowNanos) {
     electedTerm = term;
+    electedNanos = nowNanos;
     tracker.demote();
     pacer.clear();
     collector = null;
@@ -165,7 +168,7 @@ public final class LeaseTimekeeper {
         Math.max(0, Math.min(nowNanos - clockReadNanos, LeaseCheckpointer.MAX_TICK_NANOS));
     Takeover takeover = new Takeover(uncountedNanos);
     tracker.promote(takeover, nowNanos, nowNanos + LeadershipCheck.OVERLAP_NANOS, electedTerm);
-    checkpointer.promote(nowNanos, nowNanos - uncountedNanos);
+    checkpointer.promote(nowNanos, nowNanos - uncountedNanos, electedNanos);
     collector =
         new EmptyLeaseCollector(store.leases(), tracker.ids(), proposer, electedTerm, nowNanos);
     store.leases().onEmptied(collector::emptied);

@@ -128,12 +128,14 @@ public final class LocalLeases implements LeaseApi {
       return;
     }
     metrics.lease.renewed.inc();
+    checkpointer.releaseIfUnrecorded(leaseId, nowNanos);
     tracker.renew(
         leaseId,
         store.view().revision(),
         nowNanos,
         confirmed(leaseId, nowNanos, reply),
-        checkpointer.committed(leaseId, delayed(leaseId, nowNanos, true, reply)));
+        checkpointer.committed(
+            leaseId, delayed(leaseId, nowNanos, true, reply), () -> keepAliveHere(leaseId, reply)));
   }
 
   private LeaseReply confirmed(long leaseId, long renewedNanos, LeaseReply reply) {
