@@ -69,7 +69,8 @@ final class PreviousValueQueue implements WatchSink {
     return !pending.isEmpty() && pending.element().isLarge();
   }
 
-  private boolean canSendDirectly() {
+  /** Whether a complete message would go straight to the transport. */
+  boolean canSendDirectly() {
     return isEmpty() && ended.isEmpty() && transport.isReady();
   }
 

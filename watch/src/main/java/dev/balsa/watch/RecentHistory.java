@@ -1,5 +1,8 @@
 package dev.balsa.watch;
 
+import dev.balsa.mvcc.Event;
+import dev.balsa.mvcc.KeyValue;
+import dev.balsa.mvcc.Revision;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 
@@ -65,6 +68,15 @@ final class RecentHistory {
     int revisions = Math.max(1, Math.min(REVISIONS_PER_RANGE, maxRevisions / MIN_RANGES));
     return revisionRange.to() - revisionRange.from() >= revisions
         || revisionRange.heapBytes() >= maxBytes / MIN_RANGES;
+  }
+
+  /** Returns the version that an event replaced in an earlier revision; null if it is not here. */
+  KeyValue replacedBy(Event event) {
+    Revision previous = event.previous();
+    if (previous == null || previous.main() < first || previous.main() >= event.revision()) {
+      return null;
+    }
+    return at(previous.main()).change(previous.main()).events[(int) previous.sub()].kv();
   }
 
   /** Returns the range that covers a revision between {@link #first} and the current one. */

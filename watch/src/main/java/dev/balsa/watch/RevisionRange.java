@@ -52,6 +52,11 @@ final class RevisionRange {
     return from <= revision && revision < to;
   }
 
+  /** Returns the change of a revision, in a range that has all changes. */
+  Change change(long revision) {
+    return changes[(int) (revision - from)];
+  }
+
   /** Adds the next change, and extends the range to its revision. */
   void add(Change change) {
     if (size == changes.length) {

@@ -36,6 +36,7 @@ public final class WatchHub {
   private final WatchConfig config;
   private final WatcherRegistry registry = new WatcherRegistry();
   private final RecentHistory recent;
+  private final RecentPreviousValues recentValues;
   private final Resync resync;
   private final LivePath live;
   private final CatchUp catchUp;
@@ -76,16 +77,18 @@ public final class WatchHub {
     this.config = Objects.requireNonNull(config);
     this.revision = history.revision();
     this.recent = new RecentHistory(config, revision);
+    this.recentValues = new RecentPreviousValues(recent);
     this.resync = new Resync(registry);
     this.live = new LivePath(registry, resync, history);
     this.catchUp = new CatchUp(registry, history, recent, config);
   }
 
   /**
-   * Has previous values read by another thread, so that writes do not wait for the disk. A sink
-   * that is ready may then get several messages at once, up to about a quarter of {@link
-   * WatchConfig#recentBytes}. A revision that is larger than that goes to {@link
-   * WatchSink#sendLarge}. If a read fails, {@link #doWork} throws its exception.
+   * Has previous values read by another thread, so that writes do not wait for the disk; small ones
+   * that are among the recent events are still added at once. A sink that is ready may then get
+   * several messages at once, up to about a quarter of {@link WatchConfig#recentBytes}. A revision
+   * that is larger than that goes to {@link WatchSink#sendLarge}. If a read fails, {@link #doWork}
+   * throws its exception.
    *
    * @param background runs a task on another thread, or returns false if it cannot
    * @param wake run by that thread when {@link #doWork} has to be called
@@ -199,6 +202,7 @@ public final class WatchHub {
       outbox.flush();
     }
     unflushed.clear();
+    recentValues.flushed();
     if (reader != null) {
       reader.start();
     }
@@ -329,6 +333,12 @@ public final class WatchHub {
   /** Returns the bytes of the Java heap that the recent events take. */
   public long eventBytes() {
     return recent.heapBytes();
+  }
+
+  /** Returns a batch with its previous values if it is small and they are in memory; else null. */
+  EventBatch withRecentValues(EventBatch batch) {
+    long maxBytes = Math.min(config.messageBytes(), maxRevisionBytes());
+    return recentValues.complete(batch, history.compactRevision(), maxBytes);
   }
 
   PreviousValueReader reader() {

@@ -344,13 +344,17 @@ public final class WatchStream {
       watcher.progress = Watcher.PROGRESS_KNOWN;
     }
     hub.countSent(batch.size());
+    EventBatch complete = batch;
     if (EventFilter.isDeferred(watcher.wants)) {
+      complete = previousValues.canSendDirectly() ? hub.withRecentValues(batch) : null;
+    }
+    if (complete == null) {
       WatchMessage message = WatchMessage.events(revision, watcher.id, false, batch);
       previousValues.add(new PendingMessage(message, watcher, hub.reader().compactRevision()));
     } else if (watcher.fragment) {
-      outbox.sendFragments(revision, watcher.id, batch, hub.config().fragmentBytes());
+      outbox.sendFragments(revision, watcher.id, complete, hub.config().fragmentBytes());
     } else {
-      outbox.sendEventsNow(revision, watcher.id, batch);
+      outbox.sendEventsNow(revision, watcher.id, complete);
     }
   }
 

@@ -42,7 +42,8 @@
  *   <li>There is no queue of events. If a stream cannot take more, its watchers only remember the
  *       next revision that they need.
  *   <li>The exception is a short queue of messages whose previous values are read {@linkplain
- *       dev.balsa.watch.WatchHub#readInBackground in the background}.
+ *       dev.balsa.watch.WatchHub#readInBackground in the background}. Small events whose previous
+ *       values are among the recent changes bypass it while it is empty.
  *   <li>With that, a {@link dev.balsa.watch.LargeRevision} need not fit into memory: the sink reads
  *       it in pieces, which watchers share through a bounded cache.
  *   <li>Recent changes are in memory, as long as there are watchers. Older ones are read from the

@@ -37,7 +37,7 @@ final class NaiveHistory implements WatchHistory, StreamCheck.Truth {
     List<Event> events = new ArrayList<>();
     for (Write write : writes) {
       KeyValue old = live.get(write.key);
-      Revision before = old == null ? null : new Revision(old.modRevision(), 0);
+      Revision before = old == null ? null : revisionOf(old, events);
       byte[] key = write.key.getBytes(UTF_8);
       if (write.value != null) {
         long create = old == null ? revision : old.createRevision();
@@ -55,6 +55,13 @@ final class NaiveHistory implements WatchHistory, StreamCheck.Truth {
     }
     changes.add(events);
     return events;
+  }
+
+  /** Finds a version among the stored events, or those of the running revision. */
+  private Revision revisionOf(KeyValue kv, List<Event> running) {
+    List<Event> events =
+        kv.modRevision() == changes.size() ? running : changes.get((int) kv.modRevision());
+    return new Revision(kv.modRevision(), events.stream().map(Event::kv).toList().lastIndexOf(kv));
   }
 
   void compact(long revision) {

@@ -3,6 +3,7 @@ package dev.balsa.watch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -253,5 +254,58 @@ class PreviousValuesTest {
     source.close();
     reads.remove().run();
     assertThrows(MvccException.class, hub::doWork);
+  }
+
+  @Test
+  void aSmallEventWhosePreviousValueIsRecentLeavesWithItsBatch() {
+    RecordingSink other = new RecordingSink();
+    hub.open(other).create(ALL);
+    other.messages.clear();
+    source.write(new Write("b", "created"));
+    source.write(new Write("b", "changed"));
+    source.write(new Write("b", null));
+    assertEquals(List.of(), List.copyOf(reads));
+    assertNull(sink.messages.get(0).prevKvs().get(0));
+    assertEquals("created", new String(sink.messages.get(1).prevKvs().get(0).value(), UTF_8));
+    assertEquals("changed", new String(sink.messages.get(2).prevKvs().get(0).value(), UTF_8));
+    assertEquals(3, other.messages.size());
+  }
+
+  @Test
+  void watchersShareAnEventWhosePreviousValueIsRecent() {
+    RecordingSink other = new RecordingSink();
+    hub.open(other).create(ALL);
+    put(1, 2);
+    settle();
+    put(1, 3);
+    assertSame(sink.messages.get(1).batch(), other.messages.get(2).batch());
+  }
+
+  @Test
+  void aLargePreviousValueIsAddedInTheBackgroundAndLaterEventsWaitForIt() {
+    put(1, WatchConfig.DEFAULT.messageBytes());
+    settle();
+    sink.messages.clear();
+    put(2, 1);
+    assertEquals(List.of(), sink.messages);
+    settle();
+    assertEquals(
+        List.of(WatchConfig.DEFAULT.messageBytes(), 1),
+        sink.messages.stream().map(each -> each.prevKvs().get(0).valueLength()).toList());
+  }
+
+  @Test
+  void theHubsThreadAddsPreviousValuesToALimitedPartOfABatch() {
+    long index = source.store.appliedIndex();
+    source.store.beginBatch();
+    List<ApplyResult> applied = new ArrayList<>();
+    while (applied.size() < 100) {
+      applied.add(source.store.apply(Op.Put.of(new byte[] {1}, new byte[10_000])));
+    }
+    source.store.commitBatch(index + 1, 1);
+    applied.forEach(each -> hub.publish(each.events(), each.revision()));
+    assertEquals(WatchConfig.DEFAULT.messageBytes() / 20_000.0, events(), 1);
+    settle();
+    assertEquals(100, events());
   }
 }
