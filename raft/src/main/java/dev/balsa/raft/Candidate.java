@@ -19,6 +19,9 @@ final class Candidate implements MemberRole {
   private final Set<Long> refused = new HashSet<>();
   private int ticks;
 
+  /** Whether the leader has asked this member to take over. */
+  private boolean forced;
+
   Candidate(MemberState member, boolean preVote, int timeoutTicks) {
     this.member = member;
     this.preVote = preVote;
@@ -27,6 +30,7 @@ final class Candidate implements MemberRole {
 
   /** Requests a vote from every other voter. If there is none, the election is decided at once. */
   RoleTransition requestVotes(boolean forced) {
+    this.forced = forced;
     granted.add(member.id);
     MessageType type = preVote ? MessageType.PRE_VOTE : MessageType.VOTE;
     long term = preVote ? member.term() + 1 : member.term();
@@ -42,6 +46,17 @@ final class Candidate implements MemberRole {
       }
     }
     return decision;
+  }
+
+  /**
+   * The role of a member without a leader that learns of a committed configuration change. A
+   * candidate gives up, because it would count votes by an outdated configuration. A successor
+   * tries again once it has applied the change: its leader has stepped down for it.
+   */
+  static Follower afterConfChange(MemberRole role, MemberState member, int timeoutTicks) {
+    Follower follower = new Follower(member, 0, timeoutTicks);
+    follower.deferCampaign(role instanceof Candidate candidate && candidate.forced);
+    return follower;
   }
 
   @Override

@@ -67,7 +67,7 @@ public final class RaftCore {
       return;
     }
     if (!role.hasLeaderContact() && member.learnsOfConfChange(message)) {
-      becomeFollower(0); // a candidate's votes would be counted by an outdated configuration
+      role = Candidate.afterConfChange(role, member, timeouts.election());
     }
     if (message.term() > member.term()) {
       if (entersNewTerm(message)) {
