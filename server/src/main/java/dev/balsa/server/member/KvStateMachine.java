@@ -245,9 +245,12 @@ final class KvStateMachine
     meter.committed(clock.nanoTime() - startNanos);
   }
 
-  /** Confirms new watches before the next batch is written. */
+  /** Confirms new watches, and proposes renewals, before the next batch is written. */
   @Override
   public void afterTasks() {
+    if (leases.hasWaitingRenewals()) {
+      leases.doWork(clock.nanoTime());
+    }
     watchers.flush();
   }
 

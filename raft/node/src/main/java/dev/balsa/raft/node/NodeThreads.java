@@ -78,7 +78,8 @@ final class NodeThreads implements Agent {
     }
     work += apply.runTasks();
     if (wal.write() > 0) {
-      work += 1 + node.doWork(environment.nanoTime());
+      // What tasks propose joins the next batch, which the node agent is about to close.
+      work += 1 + apply.runTasks() + node.doWork(environment.nanoTime());
     }
     return work + apply.doWork(environment.nanoTime()) + wal.prepare();
   }

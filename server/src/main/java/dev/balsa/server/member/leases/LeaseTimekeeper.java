@@ -182,6 +182,11 @@ public final class LeaseTimekeeper {
         + (collector == null ? 0 : collector.doWork(nowNanos));
   }
 
+  /** Whether renewals wait for {@link #doWork} to propose them. */
+  public boolean hasWaitingRenewals() {
+    return checkpointer.deadlineNanos() != Long.MAX_VALUE;
+  }
+
   /** Proposes the revocation of expired leases, and returns their number. */
   public int expire(long nowNanos) {
     LongConsumer revoke =
