@@ -200,6 +200,7 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
         true,
         ephemeral,
         settings.voterTimeoutNanos(),
+        world.settings.electionNanos() / 2,
         hasSecret
             ? JoinSecret.of("the secret of all members".getBytes(StandardCharsets.UTF_8))
             : JoinSecret.NONE,

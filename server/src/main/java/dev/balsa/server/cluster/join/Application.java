@@ -18,7 +18,12 @@ import java.util.stream.Collectors;
 final class Application {
 
   private static final Log LOG = Log.of(Application.class);
+
+  /** For the first attempt, with the default election timeout. */
   private static final long TIMEOUT_MILLIS = 3_000;
+
+  /** Beyond this, the member that was asked has given up on its read and its write. */
+  private static final int MAX_TIMEOUT_FACTOR = 8;
 
   private final JoinContext context;
   private final JoinRules rules;
@@ -31,6 +36,11 @@ final class Application {
 
   private boolean pending;
   private long deadlineNanos;
+
+  /**
+   * Doubles after an attempt that timed out: an admission may always take longer than the first.
+   */
+  private int timeoutFactor = 1;
 
   Application(JoinContext context, JoinRules rules) {
     this.context = context;
@@ -47,7 +57,16 @@ final class Application {
   }
 
   void tick() {
-    pending &= context.now() - deadlineNanos < 0;
+    if (pending && context.now() - deadlineNanos >= 0) {
+      endAttempt();
+    }
+  }
+
+  private void endAttempt() {
+    pending = false;
+    if (context.now() - deadlineNanos >= 0) {
+      timeoutFactor = Math.min(MAX_TIMEOUT_FACTOR, 2 * timeoutFactor);
+    }
   }
 
   /** Asks one of the members with data, if one of them can admit this one. */
@@ -104,7 +123,8 @@ final class Application {
             drawnId, context.config().name(), Reports.members(contact.report().getMembersList()));
     int current = ++attempt;
     pending = true;
-    deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
+    long timeoutMillis = timeoutFactor * context.config().scaledMillis(TIMEOUT_MILLIS);
+    deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     context
         .driver()
         .waitFor("asking " + Reports.describe(contact.report().getSelf()) + " for admission");
@@ -114,10 +134,10 @@ final class Application {
             .setFrom(self)
             .setAdmit(id)
             .setVotersGiven(context.config().votersGiven()),
-        TIMEOUT_MILLIS,
+        timeoutMillis,
         answer -> {
           if (pending && attempt == current) {
-            pending = false;
+            endAttempt();
             answered(id, contact, answer);
           }
         });

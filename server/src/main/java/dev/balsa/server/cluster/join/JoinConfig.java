@@ -11,6 +11,7 @@ import dev.balsa.server.config.UrlList;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The settings of a {@link Joiner}.
@@ -20,6 +21,8 @@ import java.util.List;
  * @param votersGiven whether {@code voters} is set explicitly, and so has to fit the cluster
  * @param founders how many members that may found a cluster it takes to do so
  * @param forgetNanos how long a member that has left the join list still holds up a founding
+ * @param electionNanos the election timeout, by which the operator says how slow links and disks
+ *     are
  * @param peerCertificates whether the peer port accepts only callers with a valid certificate
  */
 public record JoinConfig(
@@ -33,6 +36,7 @@ public record JoinConfig(
     boolean mayFound,
     boolean ephemeral,
     long forgetNanos,
+    long electionNanos,
     JoinSecret secret,
     boolean peerCertificates,
     boolean forceNewCluster,
@@ -62,11 +66,18 @@ public record JoinConfig(
         JoinSettings.mayFound(config),
         config.get(JoinSettings.EPHEMERAL),
         config.get(JoinSettings.VOTER_TIMEOUT).toNanos(),
+        config.electionTimeout().toNanos(),
         JoinSecret.of(config),
         checksCertificates(config),
         config.get(UnsafeSettings.FORCE_NEW_CLUSTER),
         config.dataDir(),
         config.walDir());
+  }
+
+  /** A timeout that is as many times longer than usual as the election timeout is over a second. */
+  long scaledMillis(long usualMillis) {
+    return Math.max(
+        usualMillis, usualMillis * TimeUnit.NANOSECONDS.toMillis(electionNanos) / 1_000);
   }
 
   /** What is wrong with these settings if authentication is enabled; empty if nothing is. */

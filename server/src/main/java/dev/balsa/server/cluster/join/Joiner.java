@@ -246,6 +246,9 @@ public final class Joiner implements AutoCloseable {
     /** Null between surveys. */
     private Survey survey;
 
+    /** Null until one has ended. */
+    private Survey lastSurvey;
+
     private boolean surveyDue;
     private long surveyedNanos;
     private long nextTickNanos;
@@ -291,7 +294,8 @@ public final class Joiner implements AutoCloseable {
         return;
       }
       if (survey != null && survey.isOver()) {
-        Survey.Result result = survey.result();
+        Survey.Result result = survey.end();
+        lastSurvey = survey;
         survey = null;
         surveyedNanos = nowNanos;
         phase.onSurvey(result);
@@ -305,7 +309,7 @@ public final class Joiner implements AutoCloseable {
           && pause != Long.MAX_VALUE
           && (surveyDue || nowNanos - surveyedNanos >= pause)) {
         surveyDue = false;
-        survey = new Survey(context, phase.report(), phase.otherUrls());
+        survey = new Survey(context, phase.report(), phase.otherUrls(), lastSurvey);
       }
     }
 

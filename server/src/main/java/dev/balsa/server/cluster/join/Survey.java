@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 /** One attempt to resolve the join list and to get a report from each address. Agent only. */
 final class Survey {
 
+  /** With the default election timeout. A call opens a connection: up to four round trips. */
   private static final long CALL_MILLIS = 2_000;
+
   private static final long RESOLVE_MILLIS = 5_000;
 
   /**
@@ -40,26 +42,57 @@ final class Survey {
 
   private long deadlineNanos;
 
-  Survey(JoinContext context, Report self, Set<String> otherUrls) {
+  /** What DNS has answered after the end of this survey; null if nothing. */
+  private JoinNetwork.Resolution late;
+
+  private long lateUntilNanos;
+  private boolean ended;
+
+  /**
+   * @param previous the survey before this one, or null. If DNS has just answered it, too late,
+   *     this one takes that answer: a resolver whose first server is down needs five seconds every
+   *     time
+   */
+  Survey(JoinContext context, Report self, Set<String> otherUrls, Survey previous) {
     this.context = context;
     this.self = self;
     this.deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(RESOLVE_MILLIS);
     otherUrls.forEach(this::ask);
-    context.network().resolve(found -> context.driver().post(() -> resolved(found)));
+    if (previous != null && previous.late != null && context.now() - previous.lateUntilNanos < 0) {
+      resolved(previous.late);
+    } else {
+      context.network().resolve(found -> context.driver().post(() -> resolved(found)));
+    }
   }
 
   private void resolved(JoinNetwork.Resolution found) {
+    if (ended) {
+      late = found;
+      lateUntilNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(RESOLVE_MILLIS);
+      return;
+    }
     resolution = found;
-    deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(CALL_MILLIS);
+    awaitCalls();
     found.urls().forEach(this::ask);
+  }
+
+  private long callMillis() {
+    return context.config().scaledMillis(CALL_MILLIS);
+  }
+
+  private void awaitCalls() {
+    deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(callMillis());
   }
 
   private void ask(String url) {
     if (!isOwn(url) && !outcomes.containsKey(url) && pending.add(url)) {
+      if (resolution != null) {
+        awaitCalls(); // also for the URLs that an answer has named
+      }
       context.call(
           url,
           Request.newBuilder().setFrom(self),
-          CALL_MILLIS,
+          callMillis(),
           answer -> {
             pending.remove(url);
             outcomes.put(url, answer);
@@ -109,7 +142,9 @@ final class Survey {
     return (resolution != null && pending.isEmpty()) || context.now() - deadlineNanos >= 0;
   }
 
-  Result result() {
+  /** Ends the survey. */
+  Result end() {
+    ended = true;
     Map<Long, Answer> byProcess = new TreeMap<>();
     for (Answer answer : outcomes.values()) {
       if (answer.reply() != null && !isForeign(answer) && !isSelf(answer)) {

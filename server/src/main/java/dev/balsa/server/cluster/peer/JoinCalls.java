@@ -30,7 +30,6 @@ import java.util.function.Consumer;
 /** The {@link JoinNetwork} of the machine: its DNS, and gRPC calls to peer ports. Thread-safe. */
 public final class JoinCalls implements JoinNetwork, AutoCloseable {
 
-  private static final int CONNECT_MILLIS = 1_000;
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The address that Debian gives a host's own name. */
@@ -160,13 +159,13 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
   }
 
   /** Returns null after {@link #close}. */
-  private synchronized ManagedChannel open(URI url, String serverName) {
+  private synchronized ManagedChannel open(URI url, String serverName, int connectMillis) {
     if (closed) {
       return null;
     }
     channels.removeIf(ManagedChannel::isTerminated);
     PeerEventLoops loops = transport.loops();
-    ManagedChannel channel = loops.open(url, loops.copies(), CONNECT_MILLIS, serverName);
+    ManagedChannel channel = loops.open(url, loops.copies(), connectMillis, serverName);
     channels.add(channel);
     return channel;
   }
@@ -196,6 +195,7 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
     private final URI url;
     private final byte[] request;
     private final CallOptions options;
+    private final int connectMillis;
     private final Consumer<byte[]> onReply;
     private final Consumer<String> onFailure;
     private final List<String> names;
@@ -212,13 +212,14 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
       this.url = url;
       this.request = request;
       this.options = CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
+      this.connectMillis = Math.toIntExact(timeoutMillis / 2);
       this.onReply = onReply;
       this.onFailure = onFailure;
       this.names = new ArrayList<>(serverNames.getOrDefault(url.toString(), List.of("")));
     }
 
     void start() {
-      channel = open(url, names.get(attempt));
+      channel = open(url, names.get(attempt), connectMillis);
       if (channel != null) {
         ClientCalls.asyncUnaryCall(channel.newCall(PeerMethods.JOIN, options), request, this);
       }

@@ -43,6 +43,7 @@ class JoinFuzzTest {
           true,
           false,
           10_000_000_000L,
+          1_000_000_000L,
           JoinSecret.NONE,
           false,
           false,
