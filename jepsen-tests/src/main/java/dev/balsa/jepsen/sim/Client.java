@@ -142,7 +142,8 @@ final class Client implements RequestGenerator.Knowledge {
     Call asked = new Call(generator.next(), place);
     call = asked;
     note(asked, "asks");
-    world.schedule.forClient(TIMEOUT_NANOS, () -> giveUp(asked, "gave up"));
+    world.schedule.forClient(
+        world.settings.timeoutNanos(TIMEOUT_NANOS), () -> giveUp(asked, "gave up"));
     machine.after(wayNanos(), Kind.CLIENT, () -> serve(machine, asked));
   }
 
@@ -243,6 +244,7 @@ final class Client implements RequestGenerator.Knowledge {
       throw new BrokenPromiseException(
           BrokenPromiseException.Promise.CRASH, "answer", asked.request + ": " + error);
     }
+    SlowRun.checkRefusal(world, asked.request, error);
     asked.record.failed(error);
     if (error.equals(Refusals.LEASE_NOT_FOUND)) {
       leases.clear();
@@ -257,6 +259,7 @@ final class Client implements RequestGenerator.Knowledge {
     ended(
         asked,
         () -> {
+          SlowRun.checkRefusal(world, asked.request, how);
           asked.record.unknown(how);
           note(asked, how);
           world.count("requests refused or lost");

@@ -202,13 +202,14 @@ class Machine {
 
   long diskNanos(SimRandom random) {
     long usual = world.settings.syncNanos;
-    return random.between(usual / 2, usual * 2) * diskSlowness;
+    return random.between(usual / 2, usual * 2) * diskSlowness + world.extraSyncNanos(place);
   }
 
   /** Schedules an action inside this process; it is dropped if the process has ended by then. */
   Schedule.Timer after(long delayNanos, Kind kind, Runnable action) {
     int scheduledLife = life;
-    return world.schedule.after(delayNanos, kind, () -> happen(scheduledLife, kind, action));
+    long runsNanos = world.untilRunning(place, delayNanos);
+    return world.schedule.after(runsNanos, kind, () -> happen(scheduledLife, kind, action));
   }
 
   private void happen(int scheduledLife, Kind kind, Runnable action) {

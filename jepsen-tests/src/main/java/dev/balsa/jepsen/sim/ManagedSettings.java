@@ -43,6 +43,21 @@ record ManagedSettings(
         random.oneIn(5));
   }
 
+  /** The same cluster without the zones and temporary data for which members change roles. */
+  ManagedSettings undisturbed() {
+    return new ManagedSettings(
+        voters,
+        machines,
+        1,
+        0,
+        hasSecret,
+        voterTimeoutNanos,
+        observerTimeoutNanos,
+        eventMillis,
+        false,
+        false);
+  }
+
   static boolean hasOnlyDnsFaults(long seed) {
     return SimRandom.of(seed, "only DNS fails").oneIn(12);
   }

@@ -44,6 +44,14 @@ final class SeedRun {
   }
 
   SeedResult run() {
+    if (world.settings.slowness != null) {
+      return run(
+          () -> {
+            new SlowRun(this, world).play();
+            comeToRest(timeoutNanos());
+            judge();
+          });
+    }
     return run(
         () -> {
           safety();
@@ -167,6 +175,10 @@ final class SeedRun {
     }
     await(this::hasOneLeader, timeout, "all members follow one leader");
     halfAlive.playAlone(timeout);
+    comeToRest(timeout);
+  }
+
+  private void comeToRest(long timeout) {
     Long before = world.counts.get("writes");
     await(
         () -> !Objects.equals(before, world.counts.get("writes")),

@@ -11,14 +11,13 @@ record SimJoinNetwork(ManagedMachine machine) implements JoinNetwork {
   @Override
   public void resolve(Consumer<Resolution> whenDone) {
     SimWorld world = machine.world;
+    Slowness slowness = world.settings.slowness;
+    long nanos = world.settings.latencyNanos + (slowness == null ? 0 : slowness.dnsNanos());
     world
         .managed
         .dns
         .answer(machine)
-        .ifPresent(
-            answer ->
-                machine.after(
-                    world.settings.latencyNanos, Kind.TASK, () -> whenDone.accept(answer)));
+        .ifPresent(answer -> machine.after(nanos, Kind.TASK, () -> whenDone.accept(answer)));
   }
 
   @Override

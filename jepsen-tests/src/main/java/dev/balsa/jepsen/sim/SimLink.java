@@ -195,7 +195,9 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
           }
         };
     machine.after(
-        TIMEOUT_NANOS, Kind.TASK, () -> first.accept(late -> late.failed(EtcdError.TIMEOUT)));
+        machine.world.settings.timeoutNanos(TIMEOUT_NANOS),
+        Kind.TASK,
+        () -> first.accept(late -> late.failed(EtcdError.TIMEOUT)));
     if (network.reachable(machine.place, to) == null) {
       return;
     }

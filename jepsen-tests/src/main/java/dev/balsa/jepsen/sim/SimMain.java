@@ -100,6 +100,13 @@ public final class SimMain implements Callable<Integer> {
   private boolean selfManaging;
 
   @Option(
+      names = "--slow",
+      description =
+          "Nothing fails, but links, disks or processors are slow; every request has to succeed."
+              + " Of the features, only users is supported.")
+  private boolean slow;
+
+  @Option(
       names = "--voters",
       description = "Number of founders, 1 to 5; each seed selects its own if not set.")
   private Integer voters;
@@ -195,7 +202,10 @@ public final class SimMain implements Callable<Integer> {
         next - seed < seeds && !timeIsOver();
         next = nextSeed.getAndIncrement()) {
       InjectionPoints plain = new InjectionPoints();
-      SimSettings settings = SimSettings.draw(next, deployment(next));
+      SimSettings settings =
+          slow
+              ? SimSettings.slow(next, deployment(next), Slowness.draw(next))
+              : SimSettings.draw(next, deployment(next));
       InjectionPoints points =
           settings.has(SimFeature.ENCRYPTION) ? new EncryptedData(plain) : plain;
       SeedRun run = new SeedRun(next, settings, points, filter);
@@ -214,6 +224,11 @@ public final class SimMain implements Callable<Integer> {
   private SimDeployment deployment(long of) {
     SimDeployment drawn =
         selfManaging ? SimDeployment.drawSelfManaging(of) : SimDeployment.draw(of);
+    if (slow) {
+      Set<SimFeature> users = new HashSet<>(drawn.features());
+      users.retainAll(Set.of(SimFeature.USERS));
+      drawn = new SimDeployment(users, Set.of(), selfManaging, drawn.voters());
+    }
     Set<SimFeature> chosen = chosen(features, SimFeature.values(), drawn.features());
     if (encrypted) {
       chosen.add(SimFeature.ENCRYPTION);
@@ -222,6 +237,11 @@ public final class SimMain implements Callable<Integer> {
     if (selfManaging && (features.contains("from-etcd") || !made.isEmpty())) {
       throw new ParameterException(
           spec.commandLine(), "--self-managing cannot be combined with from-etcd or --mistakes");
+    }
+    if (slow && (!made.isEmpty() || !Set.of(SimFeature.USERS).containsAll(chosen))) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--slow cannot be combined with --mistakes or features other than users");
     }
     if (selfManaging) {
       chosen.remove(SimFeature.FROM_ETCD);
@@ -256,7 +276,7 @@ public final class SimMain implements Callable<Integer> {
     result.counts().forEach((what, times) -> counts.merge(what, times, Long::sum));
     if (!result.isClean()) {
       brokenSeeds.add(result.seed());
-      print(failure(result) + " " + deployment(result.seed()));
+      print(failure(result) + " " + deployment(result.seed()) + (slow ? " --slow" : ""));
       BrokenPromiseException.Promise promise = result.broken().promise;
       worst = worst == null || promise.exitCode < worst.exitCode ? promise : worst;
     }

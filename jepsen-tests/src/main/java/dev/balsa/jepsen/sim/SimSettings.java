@@ -75,6 +75,14 @@ final class SimSettings {
   /** Null unless the cluster manages its own membership. */
   final ManagedSettings managed;
 
+  /** Null unless the seed is a {@link SlowRun}. */
+  final Slowness slowness;
+
+  /** The settings of a {@link SlowRun}: the server's defaults, apart from the timeouts. */
+  static SimSettings slow(long seed, SimDeployment deployment, Slowness slowness) {
+    return new SimSettings(seed, Set.of(), 0, 0, 0, deployment, true, slowness);
+  }
+
   /** The settings of a seed without features and mistakes. */
   static SimSettings draw(long seed) {
     return draw(seed, SimDeployment.PLAIN);
@@ -139,6 +147,19 @@ final class SimSettings {
       int observers,
       SimDeployment deployment,
       boolean standard) {
+    this(seed, faults, faultMillis, etcds, observers, deployment, standard, null);
+  }
+
+  private SimSettings(
+      long seed,
+      Set<Fault> faults,
+      long faultMillis,
+      int etcds,
+      int observers,
+      SimDeployment deployment,
+      boolean standard,
+      Slowness slowness) {
+    this.slowness = slowness;
     this.deployment = deployment;
     SimRandom random = SimRandom.of(seed, "settings");
     this.faults = faults;
@@ -149,17 +170,21 @@ final class SimSettings {
     members = deployment.voters() == 0 ? usual : deployment.voters();
     // A self-managing cluster spends its time on changes of the membership, not on clients.
     boolean light = deployment.selfManaging();
-    heartbeatMillis = standard ? 100 : light ? random.between(60, 140) : random.between(20, 200);
+    long standardMillis = slowness == null ? 100 : slowness.electionMillis() / 10;
+    heartbeatMillis =
+        standard ? standardMillis : light ? random.between(60, 140) : random.between(20, 200);
     electionTicks = standard ? 10 : (int) random.between(8, 12);
     latencyNanos = random.logBetween(20_000, 5 * MILLI);
     jitterNanos = random.logBetween(1_000, 10 * MILLI);
     bulkBytes = (int) random.logBetween(1, 1 << 16);
     syncNanos = random.logBetween(20_000, (standard ? 5 : 20) * MILLI);
     // With a tiny log, the archive would lose its place all the time and ask for a new backup.
-    segmentBytes =
+    long smallSegmentBytes =
         Math.max(
             random.logBetween(4_096, light ? 1 << 14 : 1 << 18),
             has(SimFeature.BACKUPS) ? 1 << 17 : 0);
+    // A new segment takes several syncs, which a server needs only once in 64 MB.
+    segmentBytes = slowness == null ? smallSegmentBytes : 1 << 22;
     watch = standard ? WatchConfig.DEFAULT : watchLimits(random);
     clients = (int) random.between(2, light ? 3 : 10);
     subscribers = (int) random.between(0, light ? 1 : 4);
@@ -179,7 +204,8 @@ final class SimSettings {
     long catchupEntries = random.logBetween(1, light ? 200 : 2_000);
     long quotaBytes = !light && random.oneIn(4) ? random.between(400_000, 800_000) : 0;
     node = standard ? node(10_000, 5_000, 0) : node(snapshotCount, catchupEntries, quotaBytes);
-    managed = light ? ManagedSettings.draw(seed, electionNanos()) : null;
+    ManagedSettings drawn = light ? ManagedSettings.draw(seed, electionNanos()) : null;
+    managed = light && slowness != null ? drawn.undisturbed() : drawn;
   }
 
   private NodeConfig node(long snapshotCount, long catchupEntries, long quotaBytes) {
@@ -229,6 +255,11 @@ final class SimSettings {
         .withSegmentBytes(segmentBytes)
         .withMaxSegments(has(SimFeature.BACKUPS) ? 8 : 2)
         .withAllocateAheadBytes(segmentBytes / 4);
+  }
+
+  /** How long a caller waits for an answer: in a {@link SlowRun}, longer than the members do. */
+  long timeoutNanos(long usualNanos) {
+    return slowness == null ? usualNanos : node.requestTimeoutNanos() + usualNanos;
   }
 
   /** The maximum time until an election starts. */

@@ -54,6 +54,9 @@ final class SimWorld {
   /** The places of machines that do not start, whichever timer of an earlier fault asks them to. */
   final Set<Integer> keptDown = new TreeSet<>();
 
+  /** The places of the machines whose disks a {@link SlowRun} has slowed down. */
+  final Set<Integer> slowDisks = new TreeSet<>();
+
   final SimAudit audit = new SimAudit(this);
   private boolean twoHistories;
   private final SimRandom seeds;
@@ -173,6 +176,18 @@ final class SimWorld {
     return from instanceof ManagedMachine caller
         ? managed.route(caller, memberId)
         : placeOf(memberId);
+  }
+
+  long extraSyncNanos(int place) {
+    return slowDisks.contains(place) ? settings.slowness.syncNanos() : 0;
+  }
+
+  /** The time until the process at that place does what is due after this delay. */
+  long untilRunning(int place, long delayNanos) {
+    long nowNanos = schedule.nowNanos();
+    return settings.slowness == null
+        ? delayNanos
+        : settings.slowness.runsAt(place, nowNanos + Math.max(0, delayNanos)) - nowNanos;
   }
 
   /** Checks the invariants after an event in that machine's process. */
