@@ -41,6 +41,7 @@ public final class Lease implements AutoCloseable {
   /** How long a server has to renew a lease that is over by the wall clock, which may be wrong. */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  private static final long REVOKE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final Leases leases;
@@ -249,22 +250,56 @@ public final class Lease implements AutoCloseable {
     return revoked;
   }
 
+  /**
+   * Revokes the lease, and keeps trying until the cluster answers or the client is closed. Its time
+   * to live is no limit for that: the cluster does not count the time of an outage.
+   *
+   * @return the result of the first attempt
+   */
+  Reply<Void> revokeEventually() {
+    Reply<Void> first = revoke();
+    retryIfFailed(first);
+    return first;
+  }
+
+  private void retryIfFailed(Reply<?> revoking) {
+    Runnable retry = () -> retryIfFailed(leases.revoke(id));
+    Consumer<Throwable> retryLater =
+        failure -> {
+          ClientTimer.Alarm ignored = renewer.engine.timer().after(REVOKE_RETRY_NANOS, retry);
+        };
+    Recovery.whenDone(
+        revoking,
+        (revoked, failure) -> {
+          if (failure instanceof UnavailableException
+              || failure instanceof OutcomeUnknownException
+              || failure instanceof RetryLaterException) {
+            retryLater.accept(failure);
+          }
+        },
+        retryLater);
+  }
+
   /** Stops keeping the lease alive, so that it expires. */
   public void detach() {
     finish(null);
   }
 
   /**
-   * Revokes the lease, which deletes its keys, and waits up to a second for that. If it fails, the
-   * lease expires by itself.
+   * Revokes the lease, which deletes its keys, and waits up to a second for that. During an outage,
+   * the client keeps trying in the background until it is closed; otherwise the lease expires by
+   * itself.
    */
   @Override
   public void close() {
     try {
-      revoke().await(CLOSE_TIMEOUT);
+      revokeEventually().await(CLOSE_TIMEOUT);
     } catch (BalsaException e) {
       System.getLogger(Lease.class.getName())
-          .log(System.Logger.Level.DEBUG, "failed to revoke lease; it will expire", e);
+          .log(
+              System.Logger.Level.DEBUG,
+              "failed to revoke lease; it will be revoked later or expire",
+              e);
     }
   }
 

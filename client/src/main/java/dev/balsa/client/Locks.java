@@ -130,7 +130,10 @@ public final class Locks {
   /**
    * Acquires a lock, waiting at most for {@code timeout} for other owners. If that is not enough,
    * the result is empty and the client leaves the queue. A free lock is acquired even if the
-   * requests for that take longer.
+   * requests for that take longer. So during an outage the call lasts until its requests time out,
+   * which can be several times the client's request timeout. If {@code timeout} has passed by then,
+   * the result is empty although nobody may hold the lock. Use {@link Reply#await(Duration)} to
+   * limit the whole wait.
    *
    * @param ttl how long the lock stays held after its owner died
    */
@@ -141,7 +144,10 @@ public final class Locks {
   /**
    * Acquires a lock, waiting at most for {@code timeout} for other owners. If that is not enough,
    * the result is empty and the client leaves the queue. A free lock is acquired even if the
-   * requests for that take longer.
+   * requests for that take longer. So during an outage the call lasts until its requests time out,
+   * which can be several times the client's request timeout. If {@code timeout} has passed by then,
+   * the result is empty although nobody may hold the lock. Use {@link Reply#await(Duration)} to
+   * limit the whole wait.
    */
   public Reply<Optional<HeldLock>> tryAcquire(String name, Lease lease, Duration timeout) {
     return lock(name).tryAcquire(lease, timeout);

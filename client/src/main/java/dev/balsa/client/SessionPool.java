@@ -41,7 +41,6 @@ final class SessionPool {
   /** After this time without users, all sessions but the latest are ended. */
   private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
   final ClientContext engine;
@@ -202,42 +201,7 @@ final class SessionPool {
   }
 
   private Reply<Void> end(Session session) {
-    return (Reply<Void>) session.granted.thenCompose(this::revoke);
-  }
-
-  /**
-   * Revokes a lease, and keeps trying until it has expired anyway.
-   *
-   * @return the result of the first attempt
-   */
-  private Reply<Void> revoke(Lease lease) {
-    Reply<Void> first = lease.revoke();
-    retryIfFailed(first, lease.id(), engine.nanoTime() + TimeUnit.NANOSECONDS.convert(lease.ttl()));
-    return first;
-  }
-
-  private void retryIfFailed(Reply<?> revoking, long id, long endNanos) {
-    Runnable retry = () -> retryIfFailed(leases.revoke(id), id, endNanos);
-    Consumer<Throwable> retryLater =
-        failure -> {
-          if (engine.nanoTime() - endNanos < 0) {
-            ClientTimer.Alarm ignored = engine.timer().after(RETRY_DELAY_NANOS, retry);
-          }
-        };
-    Recovery.whenDone(
-        revoking,
-        (revoked, failure) -> {
-          if (isTemporary(failure)) {
-            retryLater.accept(failure);
-          }
-        },
-        retryLater);
-  }
-
-  private static boolean isTemporary(Throwable failure) {
-    return failure instanceof UnavailableException
-        || failure instanceof OutcomeUnknownException
-        || failure instanceof RetryLaterException;
+    return (Reply<Void>) session.granted.thenCompose(Lease::revokeEventually);
   }
 
   private void scheduleTrim() {
