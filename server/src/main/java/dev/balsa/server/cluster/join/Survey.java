@@ -34,6 +34,7 @@ final class Survey {
 
   private final JoinContext context;
   private final Report self;
+  private final long callMillis;
   private final Set<String> pending = new TreeSet<>();
   private final Map<String, Answer> outcomes = new TreeMap<>();
 
@@ -56,6 +57,8 @@ final class Survey {
   Survey(JoinContext context, Report self, Set<String> otherUrls, Survey previous) {
     this.context = context;
     this.self = self;
+    // A start waits for the first survey, which lasts this long if one address is dead.
+    this.callMillis = previous == null ? CALL_MILLIS : context.config().scaledMillis(CALL_MILLIS);
     this.deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(RESOLVE_MILLIS);
     otherUrls.forEach(this::ask);
     if (previous != null && previous.late != null && context.now() - previous.lateUntilNanos < 0) {
@@ -76,12 +79,8 @@ final class Survey {
     found.urls().forEach(this::ask);
   }
 
-  private long callMillis() {
-    return context.config().scaledMillis(CALL_MILLIS);
-  }
-
   private void awaitCalls() {
-    deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(callMillis());
+    deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(callMillis);
   }
 
   private void ask(String url) {
@@ -92,7 +91,7 @@ final class Survey {
       context.call(
           url,
           Request.newBuilder().setFrom(self),
-          callMillis(),
+          callMillis,
           answer -> {
             pending.remove(url);
             outcomes.put(url, answer);
