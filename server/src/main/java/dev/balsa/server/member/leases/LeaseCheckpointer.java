@@ -32,8 +32,9 @@ import org.agrona.collections.LongHashSet;
  *
  * <p>Only a <em>leading</em> entry, which is made while no other can still be applied, advances the
  * clock or sets checkpoints. Renewals that should not wait for it follow in entries that only
- * remove checkpoints, which is safe in any order. While commits are slow, no lease gets a
- * checkpoint, so that each waits for the log once at most.
+ * remove checkpoints. They must not overtake the leading entry, and within a term proposals keep
+ * their order. While commits are slow, no lease gets a checkpoint, so that each waits for the log
+ * once at most.
  */
 final class LeaseCheckpointer {
 
@@ -237,7 +238,7 @@ final class LeaseCheckpointer {
     return new LeaseReply() {
       @Override
       public void lease(long revision, long ttlSeconds, long grantedSeconds, List<byte[]> keys) {
-        if (renewals.size() == MAX_WAITING_RENEWALS) {
+        if (renewals.size() >= MAX_WAITING_RENEWALS) {
           reply.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS);
         } else {
           Runnable answer = () -> reply.lease(revision, ttlSeconds, grantedSeconds, keys);
