@@ -39,6 +39,11 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
     this.writes = writes;
   }
 
+  /** No record has an ID that UTF-8 cannot hold. */
+  private static boolean isId(String text) {
+    return Bytes.of(text).utf8().equals(text);
+  }
+
   @Override
   public int size() {
     long count = kv.get(Get.range(map.range()).countOnly()).await().count();
@@ -47,12 +52,14 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   @Override
   public boolean containsKey(Object key) {
-    return key instanceof String id && kv.get(Get.key(map.key(id)).countOnly()).await().count() > 0;
+    return key instanceof String id
+        && isId(id)
+        && kv.get(Get.key(map.key(id)).countOnly()).await().count() > 0;
   }
 
   @Override
   public @Nullable V get(Object key) {
-    return key instanceof String id ? map.get(id).await().orElse(null) : null;
+    return key instanceof String id && isId(id) ? map.get(id).await().orElse(null) : null;
   }
 
   @Override
@@ -70,7 +77,7 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   @Override
   public @Nullable V remove(Object key) {
-    if (!(key instanceof String id)) {
+    if (!(key instanceof String id) || !isId(id)) {
       return null;
     }
     Function<OpResult, Optional<KeyValue>> previous =
@@ -105,6 +112,7 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
   @Override
   public boolean remove(Object key, Object value) {
     return key instanceof String id
+        && isId(id)
         && value != null
         && value.equals(setIf(id, value::equals, null));
   }
@@ -160,7 +168,7 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
       @Override
       public boolean remove(Object key) {
-        return key instanceof String id && map.remove(id).await();
+        return key instanceof String id && isId(id) && map.remove(id).await();
       }
     };
   }

@@ -98,15 +98,16 @@ final class MapWrites {
       for (QueuedWrite<?> each : writes) {
         calls.pendingWrites().add(each.reply);
         KeyQueue idle = enqueue(each);
-        if (idle != null && each instanceof Plain<?> plain) {
-          turns.add(new PlainTurn<>(idle, plain));
-        } else if (idle != null) {
-          Recovery.run(KeyQueue::takeTurn, idle, Boolean.TRUE);
+        if (idle != null) {
+          Recovery.run(KeyQueue::takeTurn, idle, turns);
         }
       }
     } finally {
       transactions.add(turns);
       transactions.flush();
+    }
+    if (calls.context().isClosed()) {
+      clientClosed();
     }
   }
 
@@ -155,8 +156,18 @@ final class MapWrites {
   /** Fails the writes that the engine's end has not, such as those behind a blocked function. */
   void clientClosed() {
     List<QueuedWrite<?>> left = new ArrayList<>();
+    CompletableFuture<Void> awaited;
     synchronized (this) {
-      queues.values().forEach(each -> left.addAll(each.writes));
+      for (KeyQueue each : queues.values()) {
+        left.addAll(each.writes);
+        each.writes.clear();
+      }
+      queued = 0;
+      queuedBytes = 0;
+      awaited = room;
+    }
+    if (awaited != null) {
+      awaited.complete(null);
     }
     ClientClosedException closed = new ClientClosedException("the client was closed", null);
     for (QueuedWrite<?> each : left) {
@@ -178,21 +189,31 @@ final class MapWrites {
     /** What the last turn has learnt about the key; null if nothing. */
     private volatile UpdateRound.State known;
 
-    /** Null until the key has had an update. */
+    /** Null unless the last turn was a round of updates. */
     private RoundPolicy policy;
 
     private KeyQueue(Bytes key) {
       this.key = key;
     }
 
-    /** Throws only for lack of memory and before the turn has begun, so it may be repeated. */
-    private void takeTurn(boolean inCall) {
+    /**
+     * Throws only for lack of memory and before the turn has begun, so it may be repeated.
+     *
+     * @param ofCall collects the plain turns of the call that this thread is in; null outside one
+     */
+    private void takeTurn(List<SharedTransactions.Part> ofCall) {
       QueuedWrite<?> head = head();
       if (head instanceof Plain<?> plain) {
-        transactions.add(List.of(new PlainTurn<>(this, plain)));
+        policy = null;
+        PlainTurn<?> turn = new PlainTurn<>(this, plain);
+        if (ofCall == null) {
+          transactions.add(List.of(turn));
+        } else {
+          ofCall.add(turn);
+        }
       } else if (head instanceof Update<?> update) {
-        policy = policy == null ? new RoundPolicy(update.sinceNanos) : policy;
-        new UpdateRound(services, this, policy, update).start(known, inCall);
+        policy = policy == null ? new RoundPolicy(calls.context().nanoTime()) : policy;
+        new UpdateRound(services, this, policy, update).start(known, ofCall != null);
       }
     }
 
@@ -245,7 +266,7 @@ final class MapWrites {
       known = learnt;
       if (turnsDue.getAndIncrement() == 0) {
         do {
-          Recovery.run(KeyQueue::takeTurn, this, Boolean.FALSE);
+          Recovery.run(KeyQueue::takeTurn, this, (List<SharedTransactions.Part>) null);
           Recovery.run(SharedTransactions::flush, transactions);
         } while (turnsDue.decrementAndGet() > 0);
       }

@@ -198,7 +198,8 @@ public final class SharedMap<V> {
    * consistent. The functions of {@code compute}, {@code computeIfPresent} and {@code merge} run as
    * those of {@link #compute}. Like {@code replace}, these methods keep a time to live, while
    * {@code put} removes it. If the codec cannot read the value that {@code put} or {@code remove}
-   * has replaced, they log that and return null. {@code clear} does not wait for earlier writes.
+   * has replaced, they log that and return null. {@code clear} is a plain delete of the prefix,
+   * which does not wait for earlier writes.
    */
   public ConcurrentMap<String, V> asMap() {
     return new MapView<>(this, kv, writes);
@@ -267,8 +268,9 @@ public final class SharedMap<V> {
    * value that is out of date. Only the last run counts, for its result as for its exception, with
    * which the reply then fails. It runs on the calling thread or on the client's executor; if that
    * rejects it or runs tasks directly, on a thread of the client's own. Later writes of the key
-   * wait for it, however long it takes. So it should be quick, wait for no request, and have no
-   * side effects. A write to a map of this client fails there with {@link IllegalStateException}.
+   * wait for it, however long it takes, and may then time out. So it should be quick, wait for no
+   * request, and have no side effects. Writing a record through a map of this client fails there
+   * with {@link IllegalStateException}.
    *
    * <p>One client's waiting updates of a key are applied in turn and share one write, for which
    * watchers see one event with the last value. There is no write if the bytes stay the same.
@@ -338,7 +340,8 @@ public final class SharedMap<V> {
   /**
    * Returns the key under which a record is stored.
    *
-   * @throws IllegalArgumentException if the ID has half of a surrogate pair, as every method does
+   * @throws IllegalArgumentException if the ID has half of a surrogate pair, as do the other
+   *     methods of this class
    */
   public Bytes key(String id) {
     return prefix.plus(ValueCodec.utf8(Objects.requireNonNull(id, "id")));

@@ -208,6 +208,7 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
         || (!update.alone
             && !applied.get(0).alone
             && bytes() <= SharedTransactions.MAX_BYTES
+            && services.timeouts().leavesTimeToSend(appliedNanos)
             && services.timeouts().mayShare(applied.get(0).sinceNanos, update.sinceNanos));
   }
 

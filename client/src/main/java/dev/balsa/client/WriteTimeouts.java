@@ -53,6 +53,11 @@ final class WriteTimeouts {
     return Math.abs(start(otherSinceNanos) - start(firstSinceNanos)) <= timeoutNanos / 10;
   }
 
+  /** Whether functions that have run since then leave their round most of its timeout. */
+  boolean leavesTimeToSend(long beganNanos) {
+    return context.nanoTime() - beganNanos <= timeoutNanos / 10;
+  }
+
   private long start(long sinceNanos) {
     long answered = answeredNanos;
     return answered - sinceNanos > 0 ? answered : sinceNanos;

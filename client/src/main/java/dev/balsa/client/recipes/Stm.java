@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * (default: 128).
  *
  * <p>After a conflict, the function is run again at once, on the values that the failed commit has
- * read. If other transactions of this client compete for the same key, it backs off instead, until
- * one of them has ended or for a random time of up to a second, and reads again. For one key that
- * many threads change, {@link SharedMap#compute} is far faster.
+ * read. If other transactions of this client compete for the same key, or after many conflicts, it
+ * backs off instead, until one of them has ended or for a random time of up to a second, and reads
+ * again. For one key that many threads change, {@link SharedMap#compute} is far faster.
  */
 public final class Stm {
 

@@ -178,6 +178,7 @@ class SharedMapTest extends OnEachServer {
   @Test
   void textThatUtf8CannotHoldIsRefused() {
     assertThrows(IllegalArgumentException.class, () -> stock.put("x\ud800", 1));
+    assertNull(stock.asMap().get("x\ud800"));
     SharedMap<String> text = client.kv().map("text/", ValueCodec.text());
     assertThrows(IllegalArgumentException.class, () -> text.put("x", "\ud800"));
   }

@@ -266,24 +266,47 @@ class SharedWritesTest extends OnEachServer {
     try {
       assertThrows(ClientClosedException.class, () -> blocked.await(TIMEOUT));
       assertThrows(ClientClosedException.class, () -> behind.await(TIMEOUT));
+      assertThrows(ClientClosedException.class, () -> map.put("k", "").await(TIMEOUT));
     } finally {
       result.complete("");
     }
   }
 
-  @Test
-  void aRoundWhoseFunctionsOutlastTheGapsOfARivalShrinksUntilItWins() {
+  /** Replaces the gated client by one whose clock is ahead by the result. */
+  private AtomicLong reconnectWithClock() {
     BalsaClient.Builder builder = builder();
-    AtomicLong functionNanos = new AtomicLong();
+    AtomicLong aheadNanos = new AtomicLong();
     new SystemEnvironment() {
       @Override
       public long nanoTime() {
-        return super.nanoTime() + functionNanos.get();
+        return super.nanoTime() + aheadNanos.get();
       }
     }.applyTo(builder);
     gated.close();
     gated = builder.build();
     map = gated.kv().map("m/", ValueCodec.text());
+    return aheadNanos;
+  }
+
+  @Test
+  void functionsThatTogetherOutlastTheTimeoutAreSpreadOverRounds() {
+    AtomicLong functionNanos = reconnectWithClock();
+    BiFunction<String, String, String> slow =
+        (id, old) -> {
+          functionNanos.addAndGet(MAX_REQUEST.toNanos() / 100);
+          return old + "x";
+        };
+    hold("k", "");
+    var replies = IntStream.range(0, 150).mapToObj(i -> map.compute("k", slow)).toList();
+    gate.open();
+
+    replies.forEach(Reply::await);
+    assertEquals(Optional.of("x".repeat(150)), map.get("k").await());
+  }
+
+  @Test
+  void aRoundWhoseFunctionsOutlastTheGapsOfARivalShrinksUntilItWins() {
+    AtomicLong functionNanos = reconnectWithClock();
     AtomicInteger runs = new AtomicInteger();
     BiFunction<String, String, String> slow =
         (id, old) -> {
