@@ -123,7 +123,7 @@ public final class MapCache<V> implements AutoCloseable {
 
   /**
    * Completes when the cache shows the changes that any map of this client has made so far. A call
-   * that found nothing to change does not count. It sends no request. After a {@link Txn} or {@code
+   * that found nothing to change may not count. It sends no request. After a {@link Txn} or {@code
    * Stm}, use {@link #awaitRevision}.
    */
   public Reply<@Nullable Void> awaitOwnWrites() {

@@ -93,7 +93,7 @@ final class MapWrites {
       writes.forEach(each -> each.reply.completeExceptionally(full));
       return;
     }
-    List<SharedTransactions.Part> turns = new ArrayList<>(writes.size());
+    Queue<SharedTransactions.Part> turns = new ArrayDeque<>(writes.size());
     try {
       for (QueuedWrite<?> each : writes) {
         calls.pendingWrites().add(each.reply);
@@ -103,8 +103,8 @@ final class MapWrites {
         }
       }
     } finally {
-      transactions.add(turns);
-      transactions.flush();
+      Recovery.run(SharedTransactions::addAll, transactions, turns);
+      Recovery.run(SharedTransactions::flush, transactions);
     }
     if (calls.context().isClosed()) {
       clientClosed();
@@ -144,13 +144,13 @@ final class MapWrites {
 
   /** Returns the key's queue if this write has to take its first turn; otherwise null. */
   private synchronized KeyQueue enqueue(QueuedWrite<?> write) {
-    KeyQueue existing = queues.get(write.key);
-    KeyQueue queue = existing == null ? new KeyQueue(write.key) : existing;
+    KeyQueue queue = queues.computeIfAbsent(write.key, KeyQueue::new);
     queue.writes.add(write);
-    queues.put(write.key, queue);
     queued++;
     queuedBytes += write.bytes;
-    return existing == null ? queue : null;
+    boolean idle = !queue.begun;
+    queue.begun = true;
+    return idle ? queue : null;
   }
 
   /** Fails the writes that the engine's end has not, such as those behind a blocked function. */
@@ -165,6 +165,7 @@ final class MapWrites {
       queued = 0;
       queuedBytes = 0;
       awaited = room;
+      room = null;
     }
     if (awaited != null) {
       awaited.complete(null);
@@ -182,6 +183,9 @@ final class MapWrites {
 
     /** Guarded by the outer monitor. A write stays until it has ended and is at the head. */
     private final Queue<QueuedWrite<?>> writes = new ArrayDeque<>(2);
+
+    /** Guarded by the outer monitor. False only if a full heap has stopped its first write. */
+    private boolean begun;
 
     /** Turns that end at once follow each other in a loop, so that the stack does not grow. */
     private final AtomicInteger turnsDue = new AtomicInteger();
@@ -201,13 +205,13 @@ final class MapWrites {
      *
      * @param ofCall collects the plain turns of the call that this thread is in; null outside one
      */
-    private void takeTurn(List<SharedTransactions.Part> ofCall) {
+    private void takeTurn(Queue<SharedTransactions.Part> ofCall) {
       QueuedWrite<?> head = head();
       if (head instanceof Plain<?> plain) {
         policy = null;
         PlainTurn<?> turn = new PlainTurn<>(this, plain);
         if (ofCall == null) {
-          transactions.add(List.of(turn));
+          transactions.add(turn);
         } else {
           ofCall.add(turn);
         }
@@ -266,7 +270,7 @@ final class MapWrites {
       known = learnt;
       if (turnsDue.getAndIncrement() == 0) {
         do {
-          Recovery.run(KeyQueue::takeTurn, this, (List<SharedTransactions.Part>) null);
+          Recovery.run(KeyQueue::takeTurn, this, (Queue<SharedTransactions.Part>) null);
           Recovery.run(SharedTransactions::flush, transactions);
         } while (turnsDue.decrementAndGet() > 0);
       }

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * the same revision. A write that the server refuses fails alone. One client's writes of a key take
  * effect in the order of the calls, unless one ends with {@link OutcomeUnknownException}. For that,
  * each waits for the one before it, and only those of {@link #compute} share a round trip. A call
- * blocks while about 8,000 writes or 16 MiB are pending.
+ * blocks while about 8,000 writes or 16 MiB are pending; it fails with {@link RetryLaterException}
+ * if none of them ends for two request timeouts, or if the client refuses requests when it is busy.
  *
  * @param <V> the type of the values
  */
@@ -267,7 +268,7 @@ public final class SharedMap<V> {
    * <p>The update takes effect once, but <b>the function may run several times</b>, also with a
    * value that is out of date. Only the last run counts, for its result as for its exception, with
    * which the reply then fails. It runs on the calling thread or on the client's executor; if that
-   * rejects it or runs tasks directly, on a thread of the client's own. Later writes of the key
+   * rejects it or runs tasks directly, on a thread of the client's own. Other writes of the key
    * wait for it, however long it takes, and may then time out. So it should be quick, wait for no
    * request, and have no side effects. Writing a record through a map of this client fails there
    * with {@link IllegalStateException}.

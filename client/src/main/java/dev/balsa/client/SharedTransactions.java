@@ -3,21 +3,20 @@ package dev.balsa.client;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
  * Sends operations on different keys, and joins those that wait into one transaction, which costs
  * one log entry. Thread-safe.
  *
- * <p>An operation waits only while {@link #MAX_UNFILLED} transactions that had room to spare are in
- * flight. If a server refuses a transaction, each half is sent again, so that only the operation at
- * fault fails.
+ * <p>Operations wait only while {@link #MAX_WITHOUT_WAITING} others are in flight, and only until
+ * they fill a transaction. If a server refuses one, each half is sent again, so that only the
+ * operation at fault fails.
  */
 final class SharedTransactions {
 
@@ -28,7 +27,7 @@ final class SharedTransactions {
   private static final int MAX_OPS = 100;
 
   /** With fewer, a handful of threads lose more time by waiting than they gain by sharing. */
-  private static final int MAX_UNFILLED = 8;
+  private static final int MAX_WITHOUT_WAITING = 8;
 
   /** An operation, and what waits for it. Its methods are called on any thread. */
   interface Part {
@@ -36,8 +35,13 @@ final class SharedTransactions {
 
     int bytes();
 
-    /** The write whose timeout and context apply. */
+    /** The write whose timeout applies. */
     QueuedWrite<?> write();
+
+    /** Returns the caller's context if the operation serves only one. */
+    default Context callersContext() {
+      return write().context;
+    }
 
     /** If not, it fails with {@link CancellationException} instead of being sent. */
     boolean isWanted();
@@ -52,9 +56,11 @@ final class SharedTransactions {
   private final WriteTimeouts timeouts;
 
   // Guarded by this.
-  private final Queue<Part> waiting = new ArrayDeque<>();
+  @SuppressWarnings("JdkObsolete") // an array that cannot grow has already taken the element
+  private final Queue<Part> waiting = new LinkedList<>();
+
   private long waitingBytes;
-  private int unfilled;
+  private int inFlight;
   private int maxOps = MAX_OPS;
 
   SharedTransactions(Kv kv, WriteTimeouts timeouts) {
@@ -69,12 +75,21 @@ final class SharedTransactions {
         || failure instanceof RetryLaterException;
   }
 
-  /** Adds operations, each on a key that no other has here. {@link #flush} has to follow. */
-  synchronized void add(List<Part> parts) {
-    for (Part each : parts) {
-      waiting.add(each);
-      waitingBytes += each.bytes();
+  /**
+   * Moves operations here, each on a key that no other has. It may be repeated after it has thrown.
+   * {@link #flush} has to follow.
+   */
+  synchronized void addAll(Queue<Part> parts) {
+    while (!parts.isEmpty()) {
+      add(parts.element());
+      parts.remove();
     }
+  }
+
+  /** Like {@link #addAll}, for one operation. */
+  synchronized void add(Part part) {
+    waiting.add(part);
+    waitingBytes += part.bytes();
   }
 
   /** Sends the operations that need not wait. */
@@ -86,10 +101,10 @@ final class SharedTransactions {
 
   private synchronized Transaction take() {
     boolean full = waiting.size() >= maxOps || waitingBytes >= MAX_BYTES;
-    if (waiting.isEmpty() || (!full && unfilled >= MAX_UNFILLED)) {
+    if (waiting.isEmpty() || (!full && inFlight >= MAX_WITHOUT_WAITING)) {
       return null;
     }
-    Transaction next = new Transaction(new ArrayList<>(Math.min(waiting.size(), maxOps)), !full);
+    Transaction next = new Transaction(new ArrayList<>(Math.min(waiting.size(), maxOps)));
     long since = waiting.element().write().sinceNanos;
     long bytes = 0;
     do {
@@ -100,12 +115,15 @@ final class SharedTransactions {
         && bytes + waiting.element().bytes() <= MAX_BYTES
         && timeouts.mayShare(since, waiting.element().write().sinceNanos));
     waitingBytes -= bytes;
-    unfilled += full ? 0 : 1;
+    next.counted = next.parts.size();
+    inFlight += next.counted;
     return next;
   }
 
-  private synchronized void freePlace() {
-    unfilled--;
+  /** May be repeated. */
+  private synchronized void uncount(Transaction ended) {
+    inFlight -= ended.counted;
+    ended.counted = 0;
   }
 
   private synchronized void lowerMaxOps(int limit) {
@@ -114,12 +132,13 @@ final class SharedTransactions {
 
   /** The parts that share a transaction, and the handler for a step that throws. */
   private final class Transaction implements Consumer<Throwable> {
-    private final AtomicBoolean hasPlace;
     private List<Part> parts;
 
-    private Transaction(List<Part> parts, boolean hasPlace) {
+    /** What it adds to {@link #inFlight}; 0 for a half. Guarded by the outer monitor. */
+    private int counted;
+
+    private Transaction(List<Part> parts) {
       this.parts = parts;
-      this.hasPlace = new AtomicBoolean(hasPlace);
     }
 
     private void start() {
@@ -139,7 +158,7 @@ final class SharedTransactions {
       }
       parts = wanted;
       if (wanted.isEmpty()) {
-        leavePlace(); // the caller is in a flush, or this had no place
+        uncount(this); // the caller is in a flush, or this was not counted
         return;
       }
       long youngest = wanted.get(0).write().sinceNanos;
@@ -151,7 +170,7 @@ final class SharedTransactions {
       }
       Txn txn = ops.length == 1 && ops[0] instanceof Txn lone ? lone : Txn.of(ops);
       // A caller's context applies only to a request that serves no other.
-      Context context = ops.length == 1 ? wanted.get(0).write().context : Context.ROOT;
+      Context context = ops.length == 1 ? wanted.get(0).callersContext() : Context.ROOT;
       Context previous = context.attach();
       Reply<TxnResult> reply;
       try {
@@ -165,7 +184,7 @@ final class SharedTransactions {
 
     private void ended(TxnResult result, Throwable failure) {
       timeouts.ended(failure);
-      leavePlace();
+      uncount(this);
       flush();
       if (failure == null) {
         boolean unwrapped = parts.size() == 1 && parts.get(0).op() instanceof Txn;
@@ -184,21 +203,15 @@ final class SharedTransactions {
       if (ServerError.TOO_MANY_OPS.is(refusal)) {
         lowerMaxOps(half);
       }
-      Transaction first = new Transaction(parts.subList(0, half), false);
-      Transaction second = new Transaction(parts.subList(half, parts.size()), false);
+      Transaction first = new Transaction(parts.subList(0, half));
+      Transaction second = new Transaction(parts.subList(half, parts.size()));
       first.start();
       second.start();
     }
 
-    private void leavePlace() {
-      if (hasPlace.getAndSet(false)) {
-        freePlace();
-      }
-    }
-
     @Override
     public void accept(Throwable thrown) {
-      leavePlace();
+      uncount(this);
       Throwable failure = new OutcomeUnknownException("the client failed: " + thrown, thrown);
       parts.forEach(each -> each.failed(failure));
       flush();

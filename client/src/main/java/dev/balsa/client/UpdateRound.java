@@ -198,7 +198,7 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
     } else if (Objects.equals(value, base.value()) && leased == base.leased()) {
       confirm(() -> succeed(base));
     } else {
-      services.transactions().add(List.of(this));
+      services.transactions().add(this);
       services.transactions().flush();
     }
   }
@@ -259,6 +259,11 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
   @Override
   public Update<?> write() {
     return applied.get(applied.size() - 1);
+  }
+
+  @Override
+  public Context callersContext() {
+    return applied.size() > 1 ? Context.ROOT : write().context;
   }
 
   @Override

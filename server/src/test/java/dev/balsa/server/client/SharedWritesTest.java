@@ -1,5 +1,6 @@
 package dev.balsa.server.client;
 
+import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -77,12 +78,11 @@ class SharedWritesTest extends OnEachServer {
     reached.join();
   }
 
-  /** Makes writes of all keys wait until the gate opens. */
+  /** Makes up to 99 writes of all keys wait until the gate opens. */
   private void holdAll() {
     hold("first", "");
-    for (int i = 0; i < 7; i++) { // eight transactions may be in flight
-      var unused = map.put("filler" + i, "");
-    }
+    var unused =
+        map.putAll(IntStream.range(0, 200).boxed().collect(toMap(i -> "filler" + i, i -> "")));
   }
 
   private Reply<String> append(String text) {
