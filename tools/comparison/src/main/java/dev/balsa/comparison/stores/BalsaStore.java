@@ -1,6 +1,7 @@
 package dev.balsa.comparison.stores;
 
 import dev.balsa.client.Kv;
+import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.comparison.process.Place;
 import dev.balsa.embedded.EmbeddedBalsa;
@@ -15,6 +16,8 @@ final class BalsaStore implements Store {
 
   /** An earlier build may lack the map, and then shows its plain puts. */
   private final boolean hasMap = Kv.class.getResource("SharedMap.class") != null;
+
+  private volatile SharedMap<String> map;
 
   BalsaStore(Place place) {
     balsa =
@@ -39,7 +42,14 @@ final class BalsaStore implements Store {
 
   @Override
   public CompletionStage<?> putShared(String key) {
-    return hasMap ? kv.map("", ValueCodec.text()).put(key, value) : put(key);
+    return hasMap ? map().put(key, value) : put(key);
+  }
+
+  private SharedMap<String> map() {
+    if (map == null) { // not before, so that the start is measured without it
+      map = kv.map("", ValueCodec.text());
+    }
+    return map;
   }
 
   @Override

@@ -27,8 +27,8 @@ final class StoreTrial implements AutoCloseable {
   private static final int ROUNDS_IN_A_MINUTE = 6;
   private static final long SAMPLE_MILLIS = 5_000;
 
-  /** Long enough for several flushes and collections, which decide the p99. */
-  private static final long WARM_PUTS_MILLIS = 15_000;
+  /** Enough samples for several flushes, collections and compactions, which decide the p99. */
+  private static final int WARM_PUT_SAMPLES = 5;
 
   /** The share of one core that the compilers of all instances may take when they count as idle. */
   private static final double IDLE_COMPILERS = 0.1;
@@ -81,12 +81,23 @@ final class StoreTrial implements AutoCloseable {
     results.put(StoreRow.MINUTE_P99, p99Millis());
     results.put(StoreRow.COMPILER, awaitIdleCompilers(warmUp));
     results.put(StoreRow.WARM_PUT, putMillis(SAMPLE_MILLIS));
-    results.put(StoreRow.WARM_PUTS, rate("put", WARM_PUTS_MILLIS));
-    results.put(StoreRow.WARM_P99, p99Millis());
-    results.put(StoreRow.WARM_SHARED, rate("shared", WARM_PUTS_MILLIS));
-    results.put(StoreRow.WARM_SHARED_P99, p99Millis());
+    measureWarmPuts();
     results.put(StoreRow.WARM_GETS, rate("get", SAMPLE_MILLIS));
     return results;
+  }
+
+  /** The two kinds take turns, because a compaction of the history slows either for many seconds. */
+  private void measureWarmPuts() throws IOException {
+    for (int i = 0; i < WARM_PUT_SAMPLES; i++) {
+      addToMean(StoreRow.WARM_PUTS, rate("put", SAMPLE_MILLIS));
+      addToMean(StoreRow.WARM_P99, p99Millis());
+      addToMean(StoreRow.WARM_SHARED, rate("shared", SAMPLE_MILLIS));
+      addToMean(StoreRow.WARM_SHARED_P99, p99Millis());
+    }
+  }
+
+  private void addToMean(StoreRow row, double sample) {
+    results.merge(row, sample / WARM_PUT_SAMPLES, Double::sum);
   }
 
   /** Takes ten seconds. */
