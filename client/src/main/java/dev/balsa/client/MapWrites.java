@@ -7,6 +7,7 @@ import dev.balsa.client.env.Recovery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -182,7 +183,8 @@ final class MapWrites {
     private final Bytes key;
 
     /** Guarded by the outer monitor. A write stays until it has ended and is at the head. */
-    private final Queue<QueuedWrite<?>> writes = new ArrayDeque<>(2);
+    @SuppressWarnings("JdkObsolete") // an ArrayDeque that cannot grow loses its elements
+    private final Queue<QueuedWrite<?>> writes = new LinkedList<>();
 
     /** Guarded by the outer monitor. False only if a full heap has stopped its first write. */
     private boolean begun;

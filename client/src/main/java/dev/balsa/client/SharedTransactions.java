@@ -56,7 +56,7 @@ final class SharedTransactions {
   private final WriteTimeouts timeouts;
 
   // Guarded by this.
-  @SuppressWarnings("JdkObsolete") // an array that cannot grow has already taken the element
+  @SuppressWarnings("JdkObsolete") // an ArrayDeque that cannot grow loses its elements
   private final Queue<Part> waiting = new LinkedList<>();
 
   private long waitingBytes;

@@ -47,7 +47,7 @@ class MapFaultsTest {
       List<Reply<Integer>> replies = new ArrayList<>();
       IntStream.range(0, 500).forEach(i -> replies.add(stock.compute("bolt", Stock::plusOne)));
       executed.join();
-      balsa.faults().kill(balsa.leader().orElseThrow());
+      balsa.faults().kill(Eventually.present("a leader", balsa::leader));
       gate.open();
 
       assertEquals(
@@ -60,13 +60,13 @@ class MapFaultsTest {
   @Test
   void aMemberThatIsCutOffGivesNoResultAndItsCacheLoadsAgainAfterACompaction() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).listen().breakable().start()) {
-      EmbeddedMember follower =
-          balsa.members().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();
-      EmbeddedMember leader = balsa.leader().orElseThrow();
+      EmbeddedMember leader = Eventually.present("a leader", balsa::leader);
+      EmbeddedMember follower = balsa.member(balsa.members().indexOf(leader) == 0 ? 1 : 0);
       try (BalsaClient far = clientOf(follower).requestTimeout(Duration.ofSeconds(3)).build();
           BalsaClient near = clientOf(leader).requestTimeout(MAX_REQUEST).build()) {
         Stock.of(near).putAll(Map.of("bolt", 1, "nut", 1)).await();
-        MapCache<Integer> cache = Stock.of(far).cache().await();
+        MapCache<Integer> cache =
+            Eventually.succeeds(UnavailableException.class, () -> Stock.of(far).cache().await());
         balsa.faults().isolate(follower);
         Stock.of(near).remove("nut").await();
         Stock.of(near).put("bolt", 2).await();
