@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -26,6 +27,12 @@ final class MapWorkload implements Workload {
   static final String PREFIX = "map/";
 
   private static final int MAX_UNAWAITED = 6;
+
+  /** Enough records in flight to make a client's other writes wait, and so share a transaction. */
+  private static final Map<String, String> BALLAST =
+      IntStream.range(0, 8)
+          .boxed()
+          .collect(Collectors.toMap(String::valueOf, any -> "", (a, b) -> a, TreeMap::new));
 
   private final AppRun run;
   private final MapHistory history;
@@ -116,6 +123,8 @@ final class MapWorkload implements Workload {
     String id = actor.random.nextBoolean() ? anyId(actor) : null;
     List<MapCaller.Pending<?>> writes = new ArrayList<>();
     Map<String, MapCall> latest = new TreeMap<>();
+    SharedMap<String> others = actor.client.kv().map("map-ballast/", ValueCodec.text());
+    var ballast = actor.blocking("putAll of ballast", () -> others.putAll(BALLAST));
     for (long left = actor.random.between(2, MAX_UNAWAITED); left > 0; left--) {
       MapCaller.Pending<?> next = write(actor, caller, id == null ? anyId(actor) : id);
       next.calls.forEach(call -> call.predecessor = latest.put(call.id, call));
@@ -126,6 +135,9 @@ final class MapWorkload implements Workload {
       actor.random.pick(writes).cancel();
     }
     writes.forEach(MapCaller.Pending::await);
+    if (ballast.failure() == null) {
+      var unused = actor.call("await of ballast", ballast::value);
+    }
   }
 
   private void writeAndReadCache(Actor actor, MapCaller caller) {
