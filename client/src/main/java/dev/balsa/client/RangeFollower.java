@@ -120,7 +120,7 @@ final class RangeFollower implements AutoCloseable {
 
     @Override
     public void onProgress(long revision) {
-      report(List.of(), revision);
+      Recovery.guard(at -> report(List.of(), at), revision, this);
     }
 
     private void report(List<WatchEvent> events, long revision) {
@@ -131,6 +131,10 @@ final class RangeFollower implements AutoCloseable {
 
     @Override
     public void onEnd(RuntimeException reason) {
+      Recovery.run(Pass::ended, this, reason); // a watch reports its end only once
+    }
+
+    private void ended(RuntimeException reason) {
       if (reason instanceof CompactedException || ServerError.FUTURE_REV.is(reason)) {
         startOver(0);
       } else if (loadedOnce && Failures.isTemporary(reason, context)) {
