@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +19,11 @@ final class RangeFollower implements AutoCloseable {
 
   private static final int PAGE_KEYS = 1_000;
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  // Constants, because the first use of a lambda needs memory.
+  private static final BiConsumer<Pass, WatchBatch> REPORT = Pass::reportBatch;
+  private static final BiConsumer<Pass, RuntimeException> ENDED = Pass::ended;
+  private static final Consumer<Pass> READ_FIRST = Pass::readFirst;
 
   /** Receives the keys and their changes in order, on the client's executor. */
   interface Target {
@@ -52,9 +58,12 @@ final class RangeFollower implements AutoCloseable {
   }
 
   void start() {
+    start(new Pass());
+  }
+
+  private void start(Pass pass) {
     if (!closed) {
-      Pass pass = new Pass();
-      Recovery.guard(pass::read, Get.range(range).limit(PAGE_KEYS), pass);
+      Recovery.guard(READ_FIRST, pass, pass);
     }
   }
 
@@ -74,6 +83,10 @@ final class RangeFollower implements AutoCloseable {
     private volatile boolean over;
     private volatile Watcher watched;
     private List<KeyValue> keys = new ArrayList<>();
+
+    private void readFirst() {
+      read(Get.range(range).limit(PAGE_KEYS));
+    }
 
     private void read(Get get) {
       Reply<GetResult> reply = kv.get(get);
@@ -115,12 +128,16 @@ final class RangeFollower implements AutoCloseable {
 
     @Override
     public void onBatch(WatchBatch batch) {
-      Recovery.guard(it -> report(it.events(), it.revision()), batch, this);
+      Recovery.guard(REPORT, this, batch, this);
     }
 
     @Override
     public void onProgress(long revision) {
       Recovery.guard(at -> report(List.of(), at), revision, this);
+    }
+
+    private void reportBatch(WatchBatch batch) {
+      report(batch.events(), batch.revision());
     }
 
     private void report(List<WatchEvent> events, long revision) {
@@ -131,7 +148,7 @@ final class RangeFollower implements AutoCloseable {
 
     @Override
     public void onEnd(RuntimeException reason) {
-      Recovery.run(Pass::ended, this, reason); // a watch reports its end only once
+      Recovery.run(ENDED, this, reason); // a watch reports its end only once
     }
 
     private void ended(RuntimeException reason) {
@@ -166,8 +183,9 @@ final class RangeFollower implements AutoCloseable {
 
     /** A handler may run twice, but only one pass may follow. */
     private void next() {
+      Pass next = new Pass(); // first, so that this is repeated if there is no memory for it
       if (!followed.getAndSet(true)) {
-        start();
+        start(next);
       }
     }
   }

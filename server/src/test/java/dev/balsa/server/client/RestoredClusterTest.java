@@ -21,7 +21,6 @@ import dev.balsa.client.SharedMap;
 import dev.balsa.client.Txn;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.client.Watch;
-import dev.balsa.client.env.SystemEnvironment;
 import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.KeyRangeCache;
 import dev.balsa.client.recipes.ScheduledJob;
@@ -39,7 +38,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +46,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -165,36 +162,9 @@ class RestoredClusterTest {
 
   @Test
   void theCacheOfAMapLoadsAgainAlthoughTheHeapIsFullWhenItsWatchEnds() {
-    AtomicBoolean full = new AtomicBoolean(true);
+    FullHeapInOnEnd heap = new FullHeapInOnEnd();
     BalsaClient.Builder builder = clientOf(fromBackup().member(0));
-    new SystemEnvironment() {
-      @Override
-      public Scheduler newScheduler() {
-        Scheduler real = super.newScheduler();
-        return new Scheduler() {
-          @Override
-          public Runnable after(long nanos, Runnable task) {
-            boolean inOnEnd =
-                Arrays.stream(new Throwable().getStackTrace())
-                    .anyMatch(frame -> frame.getMethodName().equals("onEnd"));
-            if (inOnEnd && full.getAndSet(false)) {
-              throw new OutOfMemoryError("thrown by the test");
-            }
-            return real.after(nanos, task);
-          }
-
-          @Override
-          public Runnable every(long nanos, Runnable task) {
-            return real.every(nanos, task);
-          }
-
-          @Override
-          public void close() {
-            real.close();
-          }
-        };
-      }
-    }.applyTo(builder);
+    heap.applyTo(builder);
     SharedMap<String> config = closeLater(builder.build()).kv().map("config/", ValueCodec.text());
     MapCache<String> cache = closeLater(config.cache().await());
     config.put("limit", "lost").await();
@@ -203,7 +173,7 @@ class RestoredClusterTest {
     switchTo(fromBackup().member(0));
 
     Eventually.equal(Map.of("limit", "saved"), cache::snapshot);
-    assertFalse(full.get());
+    assertFalse(heap.full.get());
   }
 
   @Test
