@@ -132,8 +132,8 @@ public final class Locks {
    * the result is empty and the client leaves the queue. A free lock is acquired even if the
    * requests for that take longer. So during an outage the call lasts until its requests time out,
    * which can be several times the client's request timeout. If {@code timeout} has passed by then,
-   * the result is empty although nobody may hold the lock. Use {@link Reply#await(Duration)} to
-   * limit the whole wait.
+   * the result is empty although the lock may be free. Use {@link Reply#await(Duration)} to limit
+   * the whole wait.
    *
    * @param ttl how long the lock stays held after its owner died
    */
@@ -146,8 +146,8 @@ public final class Locks {
    * the result is empty and the client leaves the queue. A free lock is acquired even if the
    * requests for that take longer. So during an outage the call lasts until its requests time out,
    * which can be several times the client's request timeout. If {@code timeout} has passed by then,
-   * the result is empty although nobody may hold the lock. Use {@link Reply#await(Duration)} to
-   * limit the whole wait.
+   * the result is empty although the lock may be free. Use {@link Reply#await(Duration)} to limit
+   * the whole wait.
    */
   public Reply<Optional<HeldLock>> tryAcquire(String name, Lease lease, Duration timeout) {
     return lock(name).tryAcquire(lease, timeout);

@@ -210,7 +210,7 @@ final class LeaseCheckpointer {
 
   /**
    * Lets a lease be renewed in memory if the log has no checkpoint of it, and none is on its way.
-   * An entry whose outcome nobody heard may have removed it, or a new leader has not added it yet.
+   * An entry whose outcome is unknown may have removed it, or a new leader has not added it yet.
    *
    * @return whether that is so
    */
