@@ -3,6 +3,7 @@ package dev.balsa.jepsen.apps;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,6 +19,10 @@ import java.util.stream.IntStream;
  * Decides whether the operations on one key are linearizable, by Lowe's just-in-time linearization.
  * It goes through the history once, and keeps every configuration that explains the returns so far.
  *
+ * <p>Operations of unknown outcome can reach one position in exponentially many ways. The search
+ * therefore keeps only a few of them at first: any order that it finds is valid. It starts again
+ * with more only if it finds no order and has dropped some.
+ *
  * <p>The package {@code check} cannot judge a map: there, each write has a revision of its own.
  */
 final class RegisterSearch {
@@ -28,6 +33,9 @@ final class RegisterSearch {
   static final int NO_PREDECESSOR = -1;
 
   private static final int MAX_CONFIGURATIONS = 200_000;
+
+  /** How many configurations of one position each attempt keeps. */
+  private static final List<Integer> WIDTHS = List.of(4, 32, 256);
 
   /**
    * An operation with its result.
@@ -52,7 +60,7 @@ final class RegisterSearch {
   private record Configuration(Position position, BitSet used) {}
 
   /** Leaves out a configuration if another one has reached its position with less. */
-  private static final class Configurations {
+  private final class Configurations {
     private final Map<Position, List<BitSet>> minimal = new LinkedHashMap<>();
 
     boolean add(Configuration next) {
@@ -61,6 +69,14 @@ final class RegisterSearch {
         return false;
       }
       known.removeIf(each -> isSubset(next.used(), each));
+      if (known.size() == width) {
+        complete = false;
+        BitSet largest = Collections.max(known, Comparator.comparingInt(BitSet::cardinality));
+        if (largest.cardinality() <= next.used().cardinality()) {
+          return false;
+        }
+        known.remove(largest);
+      }
       return known.add(next.used());
     }
 
@@ -71,7 +87,12 @@ final class RegisterSearch {
     }
 
     private static boolean isSubset(BitSet part, BitSet whole) {
-      return part.stream().allMatch(whole::get);
+      for (int bit = part.nextSetBit(0); bit >= 0; bit = part.nextSetBit(bit + 1)) {
+        if (!whole.get(bit)) {
+          return false;
+        }
+      }
+      return true;
     }
   }
 
@@ -79,17 +100,35 @@ final class RegisterSearch {
   private final BitSet underWay = new BitSet();
   private final BitSet returned = new BitSet();
   private final List<Integer> optional = new ArrayList<>();
+  private final int width;
 
-  private RegisterSearch(List<Step> steps) {
+  /** Whether the width has cost no configuration, so that a failed search proves a violation. */
+  private boolean complete = true;
+
+  private RegisterSearch(List<Step> steps, int width) {
     this.steps = steps;
+    this.width = width;
   }
 
   /**
    * Returns the index of the first operation whose return no order explains. A call and a return at
    * the same time overlap.
+   *
+   * @throws IllegalStateException if the history has too many possible orders to decide
    */
   static OptionalInt firstUnexplained(String initial, List<Step> steps) {
-    return new RegisterSearch(steps).search(initial);
+    for (int width : WIDTHS) {
+      RegisterSearch attempt = new RegisterSearch(steps, width);
+      OptionalInt unexplained = attempt.search(initial);
+      if (unexplained.isEmpty() || attempt.complete) {
+        return unexplained;
+      }
+    }
+    throw undecided();
+  }
+
+  private static IllegalStateException undecided() {
+    return new IllegalStateException("the search for a linearization is undecided");
   }
 
   private OptionalInt search(String initial) {
@@ -139,7 +178,7 @@ final class RegisterSearch {
         after.add(new Configuration(new Position(at.position().value(), done), at.used()));
       } else if (visited.add(at)) {
         if (++count > MAX_CONFIGURATIONS) {
-          throw new IllegalStateException("the search for a linearization is undecided");
+          throw undecided();
         }
         addSuccessors(at, open);
       }

@@ -5,8 +5,10 @@ import static dev.balsa.jepsen.apps.RegisterSearch.NO_PREDECESSOR;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.jepsen.apps.RegisterSearch.Step;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Small histories of a key whose value is "0" at first. */
@@ -54,6 +56,39 @@ class RegisterSearchTest {
     Step second = new Step(2, 4, any -> "b", false, 0);
     assertExplained(put(1, 3, "a"), second, read(5, 6, "b"));
     assertLastUnexplained(put(1, 3, "a"), second, read(5, 6, "a"));
+  }
+
+  @Test
+  void manyWritesOfUnknownOutcomeDoNotStopTheSearch() {
+    // Any 15 of the 30 unknown writes explain the reads: 155 million ways.
+    List<Step> steps = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      steps.add(put(1, NEVER, "a"));
+    }
+    for (long time = 2; time < 62; time += 4) {
+      steps.add(read(time, time + 1, "a"));
+      steps.add(put(time + 2, time + 3, "b"));
+    }
+    assertExplained(steps.toArray(Step[]::new));
+  }
+
+  @Test
+  void anOrderThatANarrowSearchDropsIsStillFound() {
+    // Only the last of ten unknown updates can be spared for the first read.
+    List<Step> steps = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      String second = i < 9 ? "b" : "none";
+      UnaryOperator<String> effect = old -> old.equals("0") || old.equals(second) ? "a" : null;
+      steps.add(new Step(1, NEVER, effect, false, NO_PREDECESSOR));
+    }
+    steps.add(read(2, 3, "a"));
+    for (long time = 4; time < 40; time += 4) {
+      steps.add(put(time, time + 1, "b"));
+      steps.add(read(time + 2, time + 3, "a"));
+    }
+    assertExplained(steps.toArray(Step[]::new));
+    steps.addAll(List.of(put(50, 51, "b"), read(52, 53, "a")));
+    assertLastUnexplained(steps.toArray(Step[]::new));
   }
 
   private static Step put(long called, long returned, String value) {
