@@ -1,5 +1,6 @@
 package dev.balsa.mvcc;
 
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.List;
 
@@ -18,10 +19,12 @@ final class CachedLeafVersions {
   /** Marks a leaf whose versions are too large to be cached. */
   static final CachedLeafVersions TOO_LARGE = new CachedLeafVersions(null, 0, List.of(), 0);
 
-  /** Memory of the array headers and of this object. */
-  private static final int OBJECT_BYTES = 250;
+  /** Memory of the array headers, of this object and of its reference to the leaf. */
+  private static final int OBJECT_BYTES = 300;
 
-  private final IndexLeaf leaf;
+  /** Weak, because an entry stays in the cache after the index has replaced its leaf. */
+  private final WeakReference<IndexLeaf> leaf;
+
   private final long revision;
   private final byte[] bytes;
   private final int[] offsets;
@@ -38,7 +41,7 @@ final class CachedLeafVersions {
   private volatile boolean used;
 
   private CachedLeafVersions(IndexLeaf leaf, long revision, List<KeyValue> kvs, int framedBytes) {
-    this.leaf = leaf;
+    this.leaf = new WeakReference<>(leaf);
     this.revision = revision;
     this.bytes = new byte[framedBytes];
     this.offsets = new int[kvs.size() + 1];
@@ -79,8 +82,9 @@ final class CachedLeafVersions {
 
   /** Removes this entry from its leaf, unless a newer one has replaced it. */
   void detach() {
-    if (leaf.cached == this) {
-      leaf.cached = null;
+    IndexLeaf owner = leaf.get();
+    if (owner != null && owner.cached == this) {
+      owner.cached = null;
     }
   }
 
@@ -131,9 +135,9 @@ final class CachedLeafVersions {
     parts.add(bytes, offsets[from], offsets[to] - offsets[from]);
   }
 
-  /** Approximate size in memory, with the leaf, which this entry keeps after it is replaced. */
+  /** Approximate size in memory. */
   int sizeBytes() {
-    return OBJECT_BYTES + leaf.sizeBytes() + bytes.length + 3 * count() * Integer.BYTES;
+    return OBJECT_BYTES + bytes.length + 3 * count() * Integer.BYTES;
   }
 
   void use() {

@@ -1,11 +1,13 @@
 package dev.balsa.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -87,6 +89,20 @@ class LeafVersionCacheTest {
     }
     assertTrue(listed.bytes() > 10_000, () -> listed.bytes() + " bytes");
     assertNull(leaves.get(1).cached);
+  }
+
+  @Test
+  void anEntryDoesNotKeepALeafThatTheIndexHasReplaced() {
+    put(0, 10);
+    LeafVersionCache listed = new LeafVersionCache(1 << 20, MAX_LEAF_BYTES);
+    assertNull(listed.of(leaves().get(0), revision, values));
+    assertNotNull(listed.of(leaves().get(0), revision, values));
+    WeakReference<IndexLeaf> replaced = new WeakReference<>(leaves().get(0));
+    put(10, 200);
+    assertFalse(leaves().contains(replaced.get()));
+    System.gc();
+    assertNull(replaced.get());
+    assertTrue(listed.bytes() > 0, "the entry is still in the cache");
   }
 
   @Test
