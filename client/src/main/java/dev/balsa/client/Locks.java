@@ -92,6 +92,10 @@ public final class Locks {
    * <p>Cancelling or completing the reply, as a timeout does, ends the wait for the lock. It does
    * not cancel work that has begun, which keeps the lock until its stage completes.
    *
+   * <p>The work must not need a pool whose threads can all be waiting for this lock in {@link
+   * #withLock}: it could never end, and the lock would stay held. That includes the common pool,
+   * which has only 256 spare threads. Let such tasks use this method, too.
+   *
    * @param ttl how long the lock stays held after its owner died
    * @param work runs like a callback of a {@link Reply}
    */

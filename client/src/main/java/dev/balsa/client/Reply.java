@@ -182,11 +182,15 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
-    if (waitsAsPlainFuture()) {
-      awaited = true;
-      return super.get();
+    try {
+      if (waitsAsPlainFuture()) {
+        awaited = true;
+        return super.get();
+      }
+      return waitForResult();
+    } catch (RejectedExecutionException e) {
+      throw new ExecutionException(unknownOutcome(e));
     }
-    return waitForResult();
   }
 
   private T waitForResult() throws InterruptedException, ExecutionException {
@@ -221,19 +225,27 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
     awaited = true;
-    if (!waitsAsPlainFuture()) {
-      Waits.beforeGet(this, unit.toNanos(timeout), mayNeedPool);
+    try {
+      if (!waitsAsPlainFuture()) {
+        Waits.beforeGet(this, unit.toNanos(timeout), mayNeedPool);
+      }
+      return super.get(timeout, unit);
+    } catch (RejectedExecutionException e) {
+      throw new ExecutionException(unknownOutcome(e));
     }
-    return super.get(timeout, unit);
   }
 
   @Override
   public T join() {
     awaited = true;
-    if (!waitsAsPlainFuture()) {
-      Waits.beforeJoin(this, mayNeedPool);
+    try {
+      if (!waitsAsPlainFuture()) {
+        Waits.beforeJoin(this, mayNeedPool);
+      }
+      return super.join();
+    } catch (RejectedExecutionException e) {
+      throw new CompletionException(unknownOutcome(e));
     }
-    return super.join();
   }
 
   /** Waits for any outcome. An interrupt stays set. */
@@ -333,9 +345,18 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   /** A caller that cannot wait must not get a lock later. Other requests go on. */
   private T rejected(RejectedExecutionException e) {
     if (!cancelHasNoEffect || giveUp()) {
-      throw e;
+      throw unknownOutcome(e);
     }
     return outcome();
+  }
+
+  /** A caller would take the pool's own exception for "no effect", and repeat its write. */
+  private OutcomeUnknownException unknownOutcome(RejectedExecutionException e) {
+    if (readsOnly || cancelHasNoEffect) {
+      throw e;
+    }
+    return new OutcomeUnknownException(
+        "the fork-join pool has no thread left to wait for the response; the request goes on", e);
   }
 
   private T aborted(Error e) {

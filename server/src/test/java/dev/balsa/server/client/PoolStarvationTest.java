@@ -6,14 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
 import dev.balsa.client.HeldLock;
+import dev.balsa.client.OutcomeUnknownException;
+import dev.balsa.client.PutResult;
 import dev.balsa.client.Reply;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -145,6 +152,42 @@ class PoolStarvationTest {
     }
   }
 
+  static Stream<Named<ThrowingConsumer<Reply<?>>>> allWaits() {
+    return Stream.of(
+        Named.of("join", Reply::join),
+        Named.of("get", Reply::get),
+        Named.of("timed get", reply -> reply.get(1, TimeUnit.HOURS)),
+        Named.of("await", Reply::await),
+        Named.of("timed await", reply -> reply.await(TTL)),
+        Named.of("join of a stage", reply -> reply.thenApply(String::valueOf).join()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("allWaits")
+  void aRejectedWaitForAWriteSaysThatItsOutcomeIsUnknown(ThrowingConsumer<Reply<?>> wait)
+      throws Exception {
+    ForkJoinPool pool = oneWorker(0);
+    Queue<Runnable> held = new ConcurrentLinkedQueue<>(); // so that the reply cannot complete
+    try (BalsaClient client = balsa.clientBuilder().executor(held::add).build()) {
+      Reply<PutResult> put = client.kv().put("unknown", "v", TTL);
+      FutureTask<Throwable> waiter =
+          new FutureTask<>(() -> assertThrows(Exception.class, () -> wait.accept(put)));
+      pool.execute(waiter);
+      Throwable thrown = waiter.get();
+      Throwable failure = thrown instanceof BalsaException ? thrown : thrown.getCause();
+      assertInstanceOf(OutcomeUnknownException.class, failure, thrown::toString);
+      Eventually.until(
+          "the write has gone on",
+          () -> {
+            Stream.generate(held::poll).takeWhile(Objects::nonNull).forEach(Runnable::run);
+            return put.isDone();
+          });
+      assertTrue(put.await().revision() > 0);
+    } finally {
+      pool.shutdown();
+    }
+  }
+
   @Test
   void aFullPoolAlsoRejectsAWaitForAReplyThatItsCallerMayComplete() {
     ForkJoinPool pool = oneWorker(0);
@@ -155,7 +198,8 @@ class PoolStarvationTest {
               () -> client.kv().counter("no number").incrementAndGet().await(), pool);
       Eventually.until("the wait has ended", waiter::isDone);
       Throwable failure = assertThrows(ExecutionException.class, waiter::get).getCause();
-      assertInstanceOf(RejectedExecutionException.class, failure);
+      assertInstanceOf(OutcomeUnknownException.class, failure);
+      assertInstanceOf(RejectedExecutionException.class, failure.getCause());
     } finally {
       pool.shutdown();
     }
