@@ -13,59 +13,38 @@ import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.spring.config.StoreConfigAutoConfiguration;
 import dev.balsa.spring.embedded.EmbeddedAutoConfiguration;
-import dev.balsa.spring.scheduling.BalsaScheduled;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.ApplicationRunner;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Profile;
-import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.context.event.EventListener;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** A member outlasts a failed start if, and only if, a stored value has reached the failed code. */
+/** A member outlasts a failed start only if the failure points to a stored value. */
 @Timeout(300)
 public class StoredCauseTest {
-  @TempDir Path directory;
 
-  private static String pool(int threads) {
-    Executors.newFixedThreadPool(threads).shutdown();
-    return "pool";
-  }
+  private static final String STORED =
+      "threads=0\nlocal=1\nlogging.level.shop=off\nsize=large\nquota.per.weeks=2\nshop.gift-wrap=true";
+  private static final String PROFILE = "spring.profiles.active=live";
+
+  @TempDir Path directory;
 
   @ImportAutoConfiguration({
     PropertyPlaceholderAutoConfiguration.class,
@@ -73,351 +52,133 @@ public class StoredCauseTest {
     EmbeddedAutoConfiguration.class,
     StoreConfigAutoConfiguration.class
   })
-  @Import(Settings.class)
+  @Import(FailingBeans.Settings.class)
   static class Application {}
 
-  static class Settings {
-    @Value("${threads:4}")
-    int threads;
-  }
-
-  static class FieldOfConfiguration {
-    @Value("${threads:4}")
-    int threads;
-
-    @Bean
-    String workers() {
-      return pool(threads);
-    }
-  }
-
-  static class ThroughEnvironment {
-    @Bean
-    String workers(Environment environment) {
-      return pool(environment.getProperty("threads", int.class, 4));
-    }
-  }
-
-  static class ThroughOtherBeans {
-    @Bean
-    Integer size(Settings settings) {
-      return settings.threads;
+  /**
+   * A start that fails.
+   *
+   * @param poolSize what an initializer creates a pool with; null for no initializer
+   */
+  record Case(
+      boolean waits, List<Class<?>> beans, String stored, ToIntFunction<Environment> poolSize) {
+    Case storing(String properties) {
+      return new Case(waits, beans, properties, poolSize);
     }
 
-    @Bean
-    String workers(Integer size) {
-      return pool(size);
-    }
-  }
-
-  static class ThroughExpression {
-    @Bean
-    String workers(@Value("#{${alias} * 2}") int threads) {
-      return pool(threads);
-    }
-  }
-
-  record InOtherCase(@Value("#{'${size}'.toUpperCase()}") TimeUnit unit) {}
-
-  static class ThroughCondition {
-    @Bean
-    @ConditionalOnProperty(name = "threads", havingValue = "0")
-    String workers() {
-      return pool(0);
-    }
-  }
-
-  static class InListener {
-    @Value("${threads:4}")
-    int threads;
-
-    @EventListener(ContextRefreshedEvent.class)
-    void begin() {
-      pool(threads);
-    }
-  }
-
-  static class InLambda {
-    @Bean
-    SmartInitializingSingleton workers(Settings settings) {
-      return () -> pool(settings.threads);
-    }
-  }
-
-  record Size(@Value("${size}") String text) {}
-
-  @Import(Size.class)
-  static class ThroughProvider {
-    @Bean
-    String workers(ObjectProvider<Size> size) {
-      return pool(Integer.parseInt(size.getObject().text()));
-    }
-  }
-
-  static class UnquotedFromProvider {
-    @Bean
-    String workers(ObjectProvider<Settings> settings) {
-      return pool(settings.getObject().threads);
-    }
-  }
-
-  record ThroughContext(ApplicationContext context) {
-    ThroughContext {
-      pool(context.getBean(Settings.class).threads);
-    }
-  }
-
-  /** Stands for a value that has come through a static field. */
-  static class OnlyQuoted {
-    @Bean
-    String workers() {
-      throw new IllegalStateException("no pool has the size 'large'");
-    }
-  }
-
-  static class Feature {
-    @Bean
-    @ConditionalOnProperty(prefix = "shop", name = "gift-wrap")
-    Integer gifts() {
-      return 0;
-    }
-  }
-
-  @Import(Feature.class)
-  static class ThroughConditionalBean {
-    @Bean
-    String workers(Integer gifts) {
-      return pool(gifts);
-    }
-  }
-
-  static class SwitchedOff {
-    @Bean
-    @ConditionalOnProperty(name = "threads", havingValue = "4")
-    Integer size() {
-      return 4;
+    Case afterInitializer(ToIntFunction<Environment> size) {
+      return new Case(waits, beans, stored, size);
     }
 
-    @Bean
-    String workers(Integer size) {
-      return pool(size);
-    }
-  }
-
-  @Conditional(OwnCondition.class)
-  static class OwnCondition extends UnrelatedBean implements Condition {
     @Override
-    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return context.getEnvironment().getProperty("threads") != null;
+    public String toString() {
+      return beans.get(0).getSimpleName() + (waits ? " waits" : " exits");
     }
   }
 
-  @Profile("live")
-  static class InProfile extends UnrelatedBean {}
-
-  @ConditionalOnProperty("local")
-  static class OtherCondition extends UnrelatedBean {}
-
-  static class Job {
-    @BalsaScheduled(name = "${size}", cron = "@yearly")
-    void run() {}
+  private static Case waits(Class<?>... beans) {
+    return new Case(true, List.of(beans), STORED, null);
   }
 
-  @ConfigurationProperties("quota")
-  record Quota(Map<TimeUnit, Integer> per) {}
+  private static Case exits(Class<?>... beans) {
+    return new Case(false, List.of(beans), STORED, null);
+  }
 
-  @EnableConfigurationProperties(Quota.class)
-  static class KeyOfMap {}
+  static Stream<Case> commonCases() {
+    return Stream.of(
+        waits(FailingBeans.FieldOfConfiguration.class),
+        waits(FailingBeans.UnquotedFromProvider.class),
+        exits(FailingBeans.DatabaseDown.class),
+        exits(FailingBeans.OtherCondition.class, FailingBeans.Feature.class)
+            .storing(PROFILE + "\nshop.gift-wrap=true"));
+  }
 
-  static class Deleted {
-    @Bean
-    String workers(Environment environment) {
-      return environment.getRequiredProperty("deleted");
+  static Stream<Case> otherCases() {
+    return Stream.of(
+        // The code rejects a stored value, however it arrives.
+        waits(FailingBeans.ThroughEnvironment.class),
+        waits(FailingBeans.ThroughOtherBeans.class),
+        waits(FailingBeans.ThroughExpression.class),
+        waits(FailingBeans.InOtherCase.class),
+        waits(FailingBeans.InListener.class),
+        waits(FailingBeans.InLambda.class),
+        waits(FailingBeans.ThroughProvider.class),
+        waits(FailingBeans.ThroughContext.class),
+        waits(FailingBeans.KeyOfMap.class),
+        waits(FailingBeans.OnlyQuoted.class),
+        waits(FailingBeans.NamedByOwnError.class),
+        waits(ScheduledBeans.AsRate.class),
+        waits(ScheduledBeans.AsInheritedRate.class),
+        waits(ScheduledBeans.AsOneOfTwoSchedules.class),
+        waits(ScheduledBeans.AsRegisteredRate.class),
+        waits(FailingBeans.Settings.class)
+            .afterInitializer(env -> env.getProperty("threads", int.class, 4)),
+        // A stored value has selected the beans, or is missing.
+        waits(FailingBeans.ThroughCondition.class),
+        waits(FailingBeans.ThroughConditionalBean.class),
+        waits(FailingBeans.SwitchedOff.class),
+        waits(FailingBeans.OwnCondition.class),
+        waits(FailingBeans.Deleted.class),
+        waits(FailingBeans.InProfile.class).storing(PROFILE),
+        // Another service is down, and the failed code has stored values.
+        exits(FailingBeans.SelectedAndDatabaseDown.class),
+        exits(FailingBeans.DatabaseDownInListener.class),
+        exits(FailingBeans.OutageWithoutCause.class),
+        exits(FailingBeans.OutageAsIllegalArgument.class),
+        exits(FailingBeans.BrokerTimesOut.class),
+        // No stored value has reached the failure.
+        exits(FailingBeans.UnrelatedBean.class),
+        exits(FailingBeans.UnrelatedListener.class),
+        exits(FailingBeans.Overridden.class),
+        exits(FailingBeans.LocalTypo.class),
+        exits(FailingBeans.MissingBean.class),
+        exits(FailingBeans.InRunner.class),
+        exits(FailingBeans.TypoBesideDash.class).storing("cron=" + Scheduled.CRON_DISABLED),
+        exits(FailingBeans.Settings.class).storing(PROFILE).afterInitializer(env -> 0),
+        exits(FailingBeans.UnrelatedBean.class, FailingBeans.Feature.class, FailingBeans.Job.class)
+            .storing(PROFILE + "\nshop.gift-wrap=true\nsize=large"),
+        exits(
+                FailingBeans.UnrelatedListener.class,
+                FailingBeans.Feature.class,
+                FailingBeans.Job.class)
+            .storing(PROFILE + "\nshop.gift-wrap=true\nsize=large"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("commonCases")
+  void theMemberWaitsOnlyIfTheFailurePointsToAStoredValue(Case start) throws Exception {
+    store(start.stored());
+    var application = application(start.beans().toArray(Class<?>[]::new));
+    if (start.poolSize() != null) {
+      application.initializers(
+          context -> FailingBeans.pool(start.poolSize().applyAsInt(context.getEnvironment())));
     }
-  }
-
-  static class UnrelatedBean {
-    @Bean
-    String workers(BalsaClient client) {
-      throw new IllegalStateException("the database is down");
-    }
-  }
-
-  @EnableAutoConfiguration
-  static class UnrelatedListener {
-    @EventListener(ContextRefreshedEvent.class)
-    void begin() {
-      pool(0);
-    }
-  }
-
-  static class Overridden {
-    @Bean
-    String workers(@Value("${local}") String local) {
-      return pool(0);
-    }
-  }
-
-  static class LocalTypo {
-    @Bean
-    String workers(@Value("${threads}") int threads, @Value("${local}") int local) {
-      return "pool";
-    }
-  }
-
-  record TypoBesideDash(@Value("${cron}") String cron, @Value("${local}") int local) {}
-
-  static class MissingBean {
-    @Bean
-    String workers(@Value("${threads}") int threads, Duration missing) {
-      return "pool";
-    }
-  }
-
-  static class InRunner {
-    @Bean
-    ApplicationRunner work(Settings settings) {
-      return any -> pool(settings.threads);
-    }
-  }
-
-  @BeforeEach
-  void store() {
-    store(
-        "threads=0\nlocal=1\nlogging.level.shop=off\nsize=large\nquota.per.weeks=2\nshop.gift-wrap=true");
-  }
-
-  private void store(String properties) {
-    try (EmbeddedBalsa earlier = EmbeddedBalsa.builder().directory(directory).start()) {
-      earlier.client().kv().put("config/app.properties", properties).await();
-    }
-  }
-
-  private SpringApplicationBuilder application(Class<?> configuration) {
-    return new SpringApplicationBuilder(Application.class, configuration)
-        .properties(
-            "spring.config.import=balsa:config/",
-            "balsa.embedded.directory=" + directory,
-            "alias=${threads}",
-            "spring.main.banner-mode=off",
-            "logging.level.root=off");
-  }
-
-  private boolean waits(SpringApplicationBuilder application) throws InterruptedException {
-    FutureTask<?> start = new FutureTask<>(() -> application.run("--local=many").close(), null);
-    Thread main = new Thread(start);
-    main.start();
-    Eventually.until(
-        "the start ends or waits",
-        () -> start.isDone() || List.of(main.getStackTrace()).toString().contains("runUntil"));
-    boolean waits = !start.isDone();
-    main.interrupt();
-    main.join();
-    Throwable failure = assertThrows(ExecutionException.class, start::get);
-    assertInstanceOf(RuntimeException.class, NestedExceptionUtils.getRootCause(failure));
-    return waits;
-  }
-
-  @Test
-  void theMemberWaitsIfTheConfigurationClassHasReadTheValue() throws Exception {
-    assertTrue(waits(application(FieldOfConfiguration.class)));
+    assertEquals(start.waits(), waitsOn("main", application), start::toString);
   }
 
   @ParameterizedTest
   @Tag("extended")
-  @ValueSource(
-      classes = {
-        ThroughEnvironment.class,
-        ThroughOtherBeans.class,
-        ThroughExpression.class,
-        InOtherCase.class,
-        ThroughCondition.class,
-        InListener.class,
-        InLambda.class,
-        ThroughProvider.class,
-        ThroughContext.class,
-        OnlyQuoted.class,
-        ThroughConditionalBean.class,
-        SwitchedOff.class,
-        OwnCondition.class,
-        KeyOfMap.class,
-        Deleted.class
-      })
-  void theMemberWaitsHoweverTheValueArrives(Class<?> configuration) throws Exception {
-    assertTrue(waits(application(configuration)));
+  @MethodSource("otherCases")
+  void thatHoldsForEveryKindOfFailure(Case start) throws Exception {
+    theMemberWaitsOnlyIfTheFailurePointsToAStoredValue(start);
   }
 
-  @ParameterizedTest
-  @Tag("extended")
-  @ValueSource(
-      classes = {
-        UnrelatedBean.class,
-        UnrelatedListener.class,
-        Overridden.class,
-        LocalTypo.class,
-        MissingBean.class,
-        InRunner.class
-      })
-  void otherFailuresEndTheProcess(Class<?> configuration) throws Exception {
-    assertFalse(waits(application(configuration)));
+  @Test
+  void devtoolsCanRestartAtOnce() throws Exception {
+    store(STORED);
+    assertFalse(waitsOn("restartedMain", application(FailingBeans.Deleted.class)));
   }
 
   @Test
   @Tag("extended")
-  void theMemberWaitsIfAnInitializerHasReadTheValue() throws Exception {
-    assertTrue(
-        waits(
-            application(Settings.class)
-                .initializers(
-                    context ->
-                        pool(context.getEnvironment().getProperty("threads", int.class, 4)))));
-  }
-
-  @Test
-  @Tag("extended")
-  void theMemberWaitsIfTheValueHasSelectedAProfile() throws Exception {
-    store("spring.profiles.active=live");
-    assertTrue(waits(application(InProfile.class)));
-  }
-
-  @ParameterizedTest
-  @Tag("extended")
-  @ValueSource(
-      classes = {
-        ScheduledBeans.AsRate.class,
-        ScheduledBeans.AsInheritedRate.class,
-        ScheduledBeans.AsOneOfTwoSchedules.class,
-        ScheduledBeans.AsRegisteredRate.class
-      })
-  void theMemberWaitsIfTheSchedulerRefusesTheValue(Class<?> configuration) throws Exception {
-    assertTrue(waits(application(configuration)));
-  }
-
-  @Test
-  @Tag("extended")
-  void aStoredDashIsNotTakenForALocalTypo() throws Exception {
-    store("cron=" + Scheduled.CRON_DISABLED);
-    assertFalse(waits(application(TypoBesideDash.class)));
-  }
-
-  @Test
-  void theMemberWaitsIfALookedUpBeanHasReadTheValue() throws Exception {
-    assertTrue(waits(application(UnquotedFromProvider.class)));
-  }
-
-  @Test
-  void storedProfilesAndConditionsOfOtherBeansDelayNoExit() throws Exception {
-    store("spring.profiles.active=live\nshop.gift-wrap=true");
-    var application = application(OtherCondition.class).sources(Feature.class);
-    assertFalse(waits(application));
-  }
-
-  @ParameterizedTest
-  @Tag("extended")
-  @ValueSource(classes = {UnrelatedBean.class, UnrelatedListener.class})
-  void storedProfilesConditionsAndJobsDelayNoExit(Class<?> failing) throws Exception {
-    store("spring.profiles.active=live\nshop.gift-wrap=true\nsize=large");
-    assertFalse(waits(application(failing).sources(Feature.class, Job.class)));
+  void anOverriddenValueLetsTheApplicationStartForItsCorrection() {
+    store(STORED);
+    try (var app = application(FailingBeans.FieldOfConfiguration.class).run("--threads=4")) {
+      app.getBean(BalsaClient.class).kv().put("config/app.properties", "threads=2").await();
+    }
+    try (var app = application(FailingBeans.FieldOfConfiguration.class).run()) {
+      assertEquals("2", app.getEnvironment().getProperty("threads"));
+    }
   }
 
   /** The remote import may have the settings that protect the member's ports. */
@@ -441,38 +202,66 @@ public class StoredCauseTest {
       Path local =
           Files.writeString(files.resolve("local.properties"), imports + "\n#---\n" + later);
       var application =
-          application(Settings.class)
+          application(FailingBeans.Settings.class)
               .properties(
                   "spring.config.import=" + local.toUri(),
                   "balsa.embedded.flags.listen-client-urls=" + Ports.url(Ports.free()));
-      assertEquals(waits, waits(application));
+      assertEquals(waits, waitsOn("main", application));
     }
   }
 
   @Test
   @Tag("extended")
   void theLogNamesTheValueAlthoughTheLifecycleHasStopped() {
-    var failing = application(InListener.class).properties("logging.level.root=error");
-    String log = LocalInstances.printedBy(() -> assertDoesNotThrow(() -> waits(failing)));
+    store(STORED);
+    var failing = application(FailingBeans.InListener.class).properties("logging.level.root=error");
+    String log = LocalInstances.printedBy(() -> assertDoesNotThrow(() -> waitsOn("main", failing)));
     assertTrue(log.contains("(see threads)"), log);
   }
 
   @Test
   @Tag("extended")
-  void anInitializerThatHasReadNothingEndsTheProcess() throws Exception {
-    store("spring.profiles.active=live");
-    assertFalse(waits(application(Settings.class).initializers(context -> pool(0))));
-  }
-
-  @Test
-  @Tag("extended")
   void aFailedChildLeavesItsParentsMemberAndImportRunning() {
-    try (var parent = application(Settings.class).run()) {
-      SpringApplication child = new SpringApplication(InRunner.class);
+    store(STORED);
+    try (var parent = application(FailingBeans.Settings.class).run()) {
+      SpringApplication child = new SpringApplication(FailingBeans.InRunner.class);
       child.addInitializers(context -> context.setParent(parent));
       assertThrows(IllegalArgumentException.class, () -> child.run("--logging.level.root=off"));
       parent.getBean(BalsaClient.class).kv().put("config/limit", "7").await();
       Eventually.equal("7", () -> parent.getEnvironment().getProperty("limit"));
     }
+  }
+
+  private void store(String properties) {
+    try (EmbeddedBalsa earlier = EmbeddedBalsa.builder().directory(directory).start()) {
+      earlier.client().kv().put("config/app.properties", properties).await();
+    }
+  }
+
+  private SpringApplicationBuilder application(Class<?>... beans) {
+    return new SpringApplicationBuilder(Application.class)
+        .sources(beans)
+        .properties(
+            "spring.config.import=balsa:config/",
+            "balsa.embedded.directory=" + directory,
+            "alias=${threads}",
+            "spring.main.banner-mode=off",
+            "logging.level.root=off");
+  }
+
+  private boolean waitsOn(String thread, SpringApplicationBuilder application)
+      throws InterruptedException {
+    FutureTask<?> start = new FutureTask<>(() -> application.run("--local=many").close(), null);
+    Thread main = new Thread(start, thread);
+    main.start();
+    Eventually.until(
+        "the start ends or waits",
+        () -> start.isDone() || List.of(main.getStackTrace()).toString().contains("runUntil"));
+    boolean waits = !start.isDone();
+    main.interrupt();
+    main.join();
+    Throwable failure = assertThrows(ExecutionException.class, start::get);
+    assertInstanceOf(Exception.class, NestedExceptionUtils.getRootCause(failure));
+    return waits;
   }
 }

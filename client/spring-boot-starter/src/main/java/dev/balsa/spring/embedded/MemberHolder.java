@@ -28,10 +28,7 @@ public final class MemberHolder implements AutoCloseable {
   /** The property that is true in a test without auto-configuration, such as a {@code JsonTest}. */
   public static final String SLICE_PROPERTY = "balsa.test-slice";
 
-  /**
-   * How long a member outlasts a failed start by default. The cause may be a passing one, such as a
-   * database that is down, and then only a restart helps.
-   */
+  /** How long a member outlasts a failed start by default. The store may not be the cause. */
   private static final Duration CORRECTION_TIMEOUT = Duration.ofMinutes(5);
 
   private final AtomicReference<Runnable> beforeStop = new AtomicReference<>(() -> {});

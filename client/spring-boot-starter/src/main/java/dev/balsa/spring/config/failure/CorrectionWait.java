@@ -25,7 +25,8 @@ record CorrectionWait(MemberHolder member, StoredCause cause) {
 
   /** Returns when the configuration has changed; at once if the store cannot be the cause. */
   void await() {
-    if (!cause.isPossible()) {
+    // Devtools restart on a thread of this name, and only once the failed start has ended.
+    if (Thread.currentThread().getName().equals("restartedMain") || !cause.isPossible()) {
       return;
     }
     member.openPorts();

@@ -121,9 +121,10 @@ final class ReadRecorder implements InstantiationAwareBeanPostProcessor {
     return BeanDeclaration.of(beans, bean, types.get(bean));
   }
 
-  /** Returns what these readers and the beans that they use have read, or were selected by. */
-  Map<String, Object> inputsOf(Set<Object> failed) {
+  /** Returns the values that selected these readers or their beans, and suspect ones they read. */
+  Map<String, Object> inputsOf(Set<Object> failed, Predicate<String> suspect) {
     Map<String, Object> inputs = new TreeMap<>();
+    Map<String, Object> selectors = new TreeMap<>();
     Set<Object> seen = new HashSet<>(failed);
     for (Deque<Object> next = new ArrayDeque<>(seen); !next.isEmpty(); ) {
       Object reader = next.pop();
@@ -131,11 +132,13 @@ final class ReadRecorder implements InstantiationAwareBeanPostProcessor {
       if (reader instanceof String name && types.containsKey(name)) {
         BeanDeclaration bean = declaration(name);
         bean.classNames().map(this::readBy).forEach(inputs::putAll);
-        bean.conditions().map(this::inputsOfCondition).forEach(inputs::putAll);
+        bean.conditions().map(this::inputsOfCondition).forEach(selectors::putAll);
         dependencies.getOrDefault(name, Set.of()).stream().filter(seen::add).forEach(next::add);
         bean.lookups().flatMap(this::beansOfType).filter(seen::add).forEach(next::add);
       }
     }
+    inputs.keySet().removeIf(key -> !suspect.test(key) && !suspect.test(inputs.get(key) + " "));
+    inputs.putAll(selectors);
     return inputs;
   }
 

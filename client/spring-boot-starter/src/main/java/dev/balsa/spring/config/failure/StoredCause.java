@@ -5,7 +5,6 @@ import dev.balsa.spring.config.imports.StorePropertySource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,11 +27,8 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
   /** A chain of causes may be circular. */
   private static final int MAX_CAUSES = 50;
 
-  /** The web server has no bean. These hold its settings in Spring Boot 3 and 4. */
-  private static final Set<String> SERVER_SETTINGS =
-      Set.of(
-          "org.springframework.boot.autoconfigure.web.ServerProperties",
-          "org.springframework.boot.web.server.autoconfigure.ServerProperties");
+  /** How the JDK, drivers and clients name the exceptions for a service that is down. */
+  private static final String OUTAGE = ".*(Connect|NoRoute|SQL|Timeout|Unavailable|UnknownHost).*";
 
   private static final String DEFINES_BEANS =
       "org.springframework.context.support.PostProcessorRegistrationDelegate";
@@ -47,10 +43,11 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
   boolean isPossible() {
     // A store at revision 1 has never been written, as in a test, and has nothing to lose.
     boolean written = sources.stream().anyMatch(source -> source.seenRevision() != 1);
-    return !suspects().isEmpty()
-        || (!reads.open.lackSettings()
-            && sources.stream().anyMatch(StorePropertySource::wasMalformed))
-        || (written && causes(Throwable.class).anyMatch(StoredCause::mayLackProperty));
+    boolean malformed = sources.stream().anyMatch(StorePropertySource::wasMalformed);
+    return causes(Throwable.class).noneMatch(e -> e.getClass().getSimpleName().matches(OUTAGE))
+        && (!suspects().isEmpty()
+            || (malformed && !reads.open.lackSettings())
+            || (written && causes(Throwable.class).anyMatch(StoredCause::mayLackProperty)));
   }
 
   private static boolean mayLackProperty(Throwable cause) {
@@ -70,9 +67,9 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
         causes(Throwable.class)
             .filter(cause -> !(cause instanceof BeansException)) // it quotes the names of beans
             .map(cause -> String.valueOf(cause.getMessage()).replace('"', '\''))
-            .collect(Collectors.joining());
+            .collect(Collectors.joining(" ", " ", " "));
     // Missing settings may protect the member's ports. An outage must not open them.
-    Set<String> suspects = new TreeSet<>(reads.open.lackSettings() ? Set.of() : readByFailedCode());
+    Set<String> suspects = new TreeSet<>(reads.open.lackSettings() ? Set.of() : inputs(errors));
     sources.stream()
         .flatMap(source -> source.values().entrySet().stream())
         .filter(stored -> isQuoted("" + stored.getValue(), errors) || isBadMapKey(stored.getKey()))
@@ -95,11 +92,10 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
             .anyMatch(key -> property.contains("" + key.getValue()));
   }
 
-  private Set<String> readByFailedCode() {
-    Map<String, Object> inputs = reads.inputsOf(failedReaders());
-    if (!reads.open.isLoaded()) { // a profile is not why one of its imports is down
-      inputs.keySet().removeIf(name -> name.startsWith("spring.profiles."));
-    }
+  /** Code also fails for many reasons other than the values that it has read. */
+  private Set<String> inputs(String errors) {
+    boolean rejected = causes(Throwable.class).anyMatch(StoredCause::rejectsInput);
+    var inputs = reads.inputsOf(failedReaders(), it -> rejected || errors.contains(" " + it));
     if (causes(BindException.class).count() == 0) { // Spring Boot has accepted the log levels
       inputs.keySet().removeIf(name -> name.startsWith("logging.level."));
     }
@@ -111,6 +107,11 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
         .findFirst()
         .ifPresent(text -> inputs.values().removeIf(v -> !overlap(relaxed(v), relaxed(text))));
     return inputs.keySet();
+  }
+
+  private static boolean rejectsInput(Throwable cause) {
+    return cause instanceof IllegalArgumentException
+        || (cause instanceof BeansException && cause.getCause() == null);
   }
 
   /** An expression may have made {@code READ_ONLY} of {@code read-only}. */
@@ -135,9 +136,6 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
             .filter(cause -> cause.getBeanName() != null)
             .reduce((outer, inner) -> inner);
     if (innermost.isEmpty()) { // a bean has failed after its creation, as a listener does
-      if (classes.stream().anyMatch(name -> name.matches(".*WebServer(?!ApplicationContext).*"))) {
-        classes.addAll(SERVER_SETTINGS);
-      }
       reads.beansThat(bean -> bean.appearsIn(classes)).forEach(readers::add);
       classes.stream().filter(BeanDeclaration::isOfApplication).forEach(readers::add);
     } else if (!(lacksBean && innermost.get() instanceof UnsatisfiedDependencyException)) {
