@@ -20,6 +20,7 @@ import dev.balsa.wal.WalConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -131,7 +132,7 @@ final class IdentityResolver {
   }
 
   private List<PeerSurvey.Response> ask(long timeoutMillis) throws StartException {
-    return new PeerSurvey(transport, etcd).ask(others(), timeoutMillis);
+    return new PeerSurvey(transport, etcd).ask(others(), timeoutMillis, any -> true);
   }
 
   private RestoredDataCheck.Cluster queryOthers(long timeoutMillis) throws StartException {
@@ -201,12 +202,15 @@ final class IdentityResolver {
   }
 
   private MemberConfig join(MemberConfig initial) throws StartException {
-    List<PeerSurvey.Response> responses = ask(JOIN_MILLIS);
+    List<PeerSurvey.Response> responses =
+        new PeerSurvey(transport, etcd)
+            .ask(others(), JOIN_MILLIS, each -> each.etcdProtocol() || awaitsThisMember(each));
+    // A member that lags may not have applied the addition yet, or the removal before it.
     ClusterLookup.Found found =
         responses.stream()
             .filter(response -> !response.etcdProtocol())
+            .min(Comparator.comparing(response -> !awaitsThisMember(response)))
             .map(response -> new ClusterLookup.Found(response.clusterId(), response.members()))
-            .findFirst()
             .orElse(null);
     String release = "";
     if (found == null) {
@@ -231,6 +235,14 @@ final class IdentityResolver {
     if (self.isStarted()) {
       throw bootstrapped(found.members(), self);
     }
+    // The chosen list may itself be too old to show that this member has run before.
+    for (PeerSurvey.Response response : responses) {
+      for (MemberInfo member : response.members()) {
+        if (member.id() == self.id() && member.isStarted()) {
+          throw bootstrapped(response.members(), member);
+        }
+      }
+    }
     LOG.info(
         "joining a cluster",
         "member-id",
@@ -241,6 +253,16 @@ final class IdentityResolver {
         self.learner());
     return initial.joining(
         self.id(), new JoinedCluster(found.clusterId(), release, found.members()));
+  }
+
+  /** Whether the list has the expected size, and has this member as one that has not started. */
+  private boolean awaitsThisMember(PeerSurvey.Response response) {
+    InitialCluster listed = config.initialCluster();
+    return (config.get(ClusterSettings.OBSERVER)
+            || response.members().size() == listed.peerUrls().size())
+        && response.members().stream()
+            .anyMatch(
+                member -> !member.isStarted() && config.name().equals(nameOf(listed, member)));
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /**
  * Asks other members for their member lists: all at once, and each in both peer protocols, because
@@ -29,7 +30,7 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
 
   private static final Log LOG = Log.of(PeerSurvey.class);
 
-  /** After this time the wait is logged, and it ends if any member has answered. */
+  /** After this time the wait is logged, and it ends if an answer suffices. */
   private static final long ROUND_MILLIS = 1_000;
 
   /**
@@ -48,10 +49,11 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
   /**
    * Returns the answers, in the order of the URLs. Blocks.
    *
-   * @param timeoutMillis how long to wait for URLs that stay silent while none has answered
+   * @param timeoutMillis how long to wait for URLs that stay silent while no answer suffices
    * @throws StartException if the thread is interrupted
    */
-  List<Response> ask(List<URI> urls, long timeoutMillis) throws StartException {
+  List<Response> ask(List<URI> urls, long timeoutMillis, Predicate<Response> suffices)
+      throws StartException {
     Map<URI, CompletableFuture<Response>> results = new LinkedHashMap<>();
     for (URI url : urls) {
       CompletableFuture<Response> result = new CompletableFuture<>();
@@ -60,7 +62,8 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
     }
     try {
       for (long waited = 0; waited < timeoutMillis; waited += ROUND_MILLIS) {
-        if (awaitRound(results.values()) || !responses(results.values()).isEmpty()) {
+        if (awaitRound(results.values())
+            || responses(results.values()).stream().anyMatch(suffices)) {
           break;
         }
         if (waited == 0) {
