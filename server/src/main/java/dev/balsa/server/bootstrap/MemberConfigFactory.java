@@ -112,7 +112,7 @@ final class MemberConfigFactory {
         ? new AutopilotConfig(
             true,
             Math.toIntExact(config.get(JoinSettings.VOTERS)),
-            config.get(JoinSettings.VOTER_TIMEOUT).toNanos(),
+            JoinSettings.voterTimeout(config).toNanos(),
             config.get(JoinSettings.EPHEMERAL))
         : AutopilotConfig.OFF;
   }

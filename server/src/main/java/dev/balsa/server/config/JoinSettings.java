@@ -155,7 +155,7 @@ public final class JoinSettings {
           "--balsa-join has an https address, but this member's peer URL has no TLS: set"
               + " --peer-cert-file and --peer-key-file, and use https in the peer URLs");
     }
-    if (config.get(VOTER_TIMEOUT).compareTo(config.electionTimeout()) < 0) {
+    if (voterTimeout(config).compareTo(config.electionTimeout()) < 0) {
       throw new ConfigException(
           "--balsa-voter-timeout must be at least the election timeout of "
               + config.electionTimeout().toMillis()
@@ -188,6 +188,14 @@ public final class JoinSettings {
               + config.dataDir()
               + " has none: check the mount, or remove the flag");
     }
+  }
+
+  /** The voter timeout in force. Unless it is given, it is at least the election timeout. */
+  public static Duration voterTimeout(BalsaConfig config) {
+    Duration timeout = config.get(VOTER_TIMEOUT);
+    return config.isGiven(VOTER_TIMEOUT) || timeout.compareTo(config.electionTimeout()) >= 0
+        ? timeout
+        : config.electionTimeout();
   }
 
   /** Whether the member may take part in founding a cluster. */

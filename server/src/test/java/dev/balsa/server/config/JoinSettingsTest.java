@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.cluster.join.JoinConfig;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,14 @@ class JoinSettingsTest {
     assertRefused("has no TLS", "--balsa-join=https://a");
     assertRefused("remove --discovery-srv", "--balsa-join=a", "--discovery-srv=b");
     assertRefused("at least the election timeout", "--balsa-join=a", "--balsa-voter-timeout=0s");
+  }
+
+  @Test
+  void theDefaultVoterTimeoutGrowsWithALongerElectionTimeout() {
+    BalsaConfig slow = parse("--balsa-join=a", "--election-timeout=40000");
+    assertEquals(Duration.ofSeconds(40).toNanos(), JoinConfig.of(slow).forgetNanos());
+    BalsaConfig usual = parse("--balsa-join=a");
+    assertEquals(Duration.ofSeconds(30).toNanos(), JoinConfig.of(usual).forgetNanos());
   }
 
   @Test

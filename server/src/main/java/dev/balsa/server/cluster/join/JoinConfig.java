@@ -65,7 +65,7 @@ public record JoinConfig(
         founders == 0 ? voters : founders,
         JoinSettings.mayFound(config),
         config.get(JoinSettings.EPHEMERAL),
-        config.get(JoinSettings.VOTER_TIMEOUT).toNanos(),
+        JoinSettings.voterTimeout(config).toNanos(),
         config.electionTimeout().toNanos(),
         JoinSecret.of(config),
         checksCertificates(config),
