@@ -1,4 +1,4 @@
-// The driver of etcd's Go client for ordinary-days. DriverProcess.java describes its protocol.
+// The driver of etcd's Go client for ordinary-days and slow-days. DriverProcess.java describes its protocol.
 package main
 
 import (

@@ -74,7 +74,7 @@ final class DriverProcess implements RealClient.Factory {
   }
 
   @Override
-  public CompletableFuture<RealClient> connect(List<String> endpoints) {
+  public synchronized CompletableFuture<RealClient> connect(List<String> endpoints) {
     DrivenClient client = new DrivenClient(clients++);
     return client
         .call("connect", String.join(",", endpoints), ChartCluster.PASSWORD)

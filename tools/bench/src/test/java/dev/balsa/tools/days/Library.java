@@ -21,7 +21,7 @@ enum Library {
     Path module = checkout.resolve("tools/bench");
     return switch (this) {
       case JETCD -> JetcdClient.factory();
-      case GO -> new DriverProcess(buildGoDriver(module));
+      case GO -> new DriverProcess(buildGoDriver(checkout));
       case ETCD3GW -> python(Program.PYTHON3_ETCD3GW, module, "etcd3gw_driver.py");
       case PYTHON_ETCD3 -> python(Program.PYTHON3_ETCD3, module, "etcd3_driver.py");
       case IN_PROCESS -> throw new IllegalStateException("the stubs run in their host");
@@ -34,7 +34,9 @@ enum Library {
     return new DriverProcess(python.path().toString(), "-B", file.toString());
   }
 
-  private static String buildGoDriver(Path module) throws IOException, InterruptedException {
+  /** Returns the path of the program. */
+  static String buildGoDriver(Path checkout) throws IOException, InterruptedException {
+    Path module = checkout.resolve("tools/bench");
     String driver = module.resolve("target/go-driver").toString();
     ProcessBuilder builder =
         new ProcessBuilder(Program.GO.path().toString(), "build", "-buildvcs=false", "-o", driver)

@@ -23,5 +23,9 @@
  * quiet day. Builds 1 to 7 can end Go watches with {@code server stopped} when they stop, so an
  * upgrade from them fails at times; without {@code --earlier}, that day restarts only this
  * checkout.
+ *
+ * <p>{@code tools/bin/slow-days} uses the same clients on slow clusters. For each {@code
+ * SlowCondition}, a {@code SlowDayRun} repeats every {@code SlowWork} on a {@code SlowCluster} of
+ * etcd and on two of Balsa, all at the same time, and a {@code SlowTable} compares them.
  */
 package dev.balsa.tools.days;

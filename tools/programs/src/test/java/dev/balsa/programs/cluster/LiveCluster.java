@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -106,7 +107,7 @@ public final class LiveCluster implements AutoCloseable {
     this.faketime = faketime;
     this.directory = directory;
     this.flags = List.copyOf(flags);
-    links = new Links((source, proxy) -> SocketOwners.find(source, proxy, pids()));
+    links = new Links(this::caller);
     List<int[]> ports = new ArrayList<>();
     List<String> initial = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -116,6 +117,13 @@ public final class LiveCluster implements AutoCloseable {
     for (int[] own : ports) {
       describe(program, own, String.join(",", initial), List.of());
     }
+  }
+
+  /** Peers call a member that is down many times a second, and finding each of them is costly. */
+  private OptionalInt caller(int sourcePort, int proxyPort) throws IOException {
+    boolean isUp =
+        members.stream().anyMatch(each -> each.ports()[0] == proxyPort && each.process().isAlive());
+    return isUp ? SocketOwners.find(sourcePort, proxyPort, pids()) : OptionalInt.empty();
   }
 
   /**

@@ -25,7 +25,6 @@ final class PeerProxy implements AutoCloseable {
     OptionalInt find(int sourcePort, int proxyPort) throws IOException;
   }
 
-  private static final int BUFFER_BYTES = 256 << 10;
   private static final int BACKLOG = 64;
 
   private final int target;
@@ -105,18 +104,12 @@ final class PeerProxy implements AutoCloseable {
   }
 
   private void pump(Connection connection, Socket from, Socket to, Link link) {
-    byte[] buffer = new byte[BUFFER_BYTES];
-    try {
+    byte[] buffer = new byte[DelayLine.CAPACITY_BYTES];
+    try (DelayLine line = new DelayLine(link, to.getOutputStream(), connection::close)) {
       for (int read = from.getInputStream().read(buffer);
           read >= 0;
           read = from.getInputStream().read(buffer)) {
-        int delayMillis = link.awaitFlow();
-        if (delayMillis > 0) {
-          // The latency of the link.
-          Thread.sleep(delayMillis);
-          link.awaitFlow();
-        }
-        to.getOutputStream().write(buffer, 0, read);
+        line.send(buffer, read);
       }
     } catch (IOException e) {
       // one side has closed; the other follows

@@ -1,0 +1,196 @@
+package dev.balsa.tools.days;
+
+import dev.balsa.programs.Program;
+import dev.balsa.programs.Scratch;
+import dev.balsa.programs.cluster.CpuQuota;
+import dev.balsa.programs.cluster.SlowSyncs;
+import dev.balsa.tools.days.SlowCluster.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The command that runs the slow days and prints their table. */
+@Command(
+    name = "slow-days",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeOnExecutionException = 2,
+    description = {
+      "Runs the same work on Balsa and on etcd with slow links, disks and processors. Exits with 1 if something fails on Balsa that succeeds on etcd, and with 2 if it cannot compare them.",
+      ""
+    })
+public final class SlowDays implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--conditions",
+      split = ",",
+      paramLabel = "NAME",
+      description =
+          "Some of ${COMPLETION-CANDIDATES} (default: all). The numbers are the milliseconds of a round trip or a sync.")
+  private List<SlowCondition> conditions = List.of(SlowCondition.values());
+
+  @Option(
+      names = "--clusters",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Balsa's clusters: fixed, self-managing, or both (the default).")
+  private List<Kind> kinds = List.of(Kind.values());
+
+  @Option(
+      names = "--etcd",
+      paramLabel = "FILE",
+      description = "A program named etcd (default: the one on the PATH).")
+  private Path etcd;
+
+  @Option(
+      names = "--checkout",
+      paramLabel = "DIR",
+      description = "The built checkout to test (default: this one).")
+  private Path tested;
+
+  @Option(
+      names = "--election-timeout",
+      paramLabel = "MILLIS",
+      description =
+          "For all conditions (default: ten round trips or syncs, as etcd recommends, and at least 1000).")
+  private Integer electionMillis;
+
+  @Option(
+      names = "--parallel",
+      paramLabel = "N",
+      description = "How many conditions run at once (default: ${DEFAULT-VALUE}).")
+  private int parallel = 3;
+
+  /** The checkout with the Go driver. */
+  private final Path home;
+
+  SlowDays(Path home) {
+    this.home = home.toAbsolutePath().normalize();
+    this.tested = this.home;
+  }
+
+  /** The launcher passes its checkout as the first argument. */
+  public static void main(String[] arguments) {
+    CommandLine command = new CommandLine(new SlowDays(Path.of(arguments[0])));
+    System.exit(command.execute(Arrays.copyOfRange(arguments, 1, arguments.length)));
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException, ExecutionException {
+    checkPrerequisites();
+    String goDriver = Library.buildGoDriver(home);
+    SlowTable table = new SlowTable(spec.commandLine().getOut());
+    List<SlowCondition> days = new ArrayList<>(EnumSet.copyOf(conditions));
+    // The throttled members of one day already need two cores, so that day runs alone.
+    boolean throttles = days.remove(SlowCondition.FIFTH_OF_A_CORE);
+    ExecutorService threads = Executors.newFixedThreadPool(parallel);
+    try {
+      Map<SlowCondition, Future<Map<Kind, Map<String, SlowResult>>>> running =
+          new EnumMap<>(SlowCondition.class);
+      days.forEach(day -> running.put(day, threads.submit(() -> runSideBySide(day, goDriver))));
+      for (var day : running.entrySet()) {
+        table.add(day.getKey(), day.getValue().get());
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+    if (throttles) {
+      SlowCondition day = SlowCondition.FIFTH_OF_A_CORE;
+      table.add(day, runSideBySide(day, goDriver));
+    }
+    return table.finish();
+  }
+
+  private void checkPrerequisites() {
+    etcd = etcd == null ? Program.ETCD.find().orElse(null) : etcd.toAbsolutePath();
+    require(
+        etcd != null && etcd.endsWith("etcd") && Files.isRegularFile(etcd),
+        "put etcd on the PATH, or pass a file of that name with --etcd");
+    require(Program.GO.find().isPresent(), "etcd's Go client needs go on the PATH");
+    require(
+        Files.isDirectory(tested.resolve("server/target/launch")),
+        tested + " is not a built checkout");
+    require(parallel > 0, "--parallel must be at least 1");
+    for (SlowCondition condition : conditions) {
+      switch (condition.part()) {
+        case LINKS -> {}
+        case PROCESSORS ->
+            require(
+                CpuQuota.isAvailable(),
+                condition + " needs root, to create cgroups; choose others with --conditions");
+        case LEADER_DISK, FOLLOWER_DISK, ALL_DISKS ->
+            require(
+                SlowSyncs.isAvailable(),
+                condition + " needs strace, and the right to attach it to a process");
+      }
+    }
+  }
+
+  private void require(boolean holds, String message) {
+    if (!holds) {
+      throw new ParameterException(spec.commandLine(), message);
+    }
+  }
+
+  /** The clusters run at the same time, so that other load on the machine disturbs them alike. */
+  private Map<Kind, Map<String, SlowResult>> runSideBySide(SlowCondition condition, String goDriver)
+      throws InterruptedException, ExecutionException {
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      Map<Kind, Future<Map<String, SlowResult>>> running = new EnumMap<>(Kind.class);
+      for (Kind kind : Kind.values()) {
+        if (kind == Kind.ETCD || kinds.contains(kind)) {
+          running.put(kind, threads.submit(() -> run(condition, kind, goDriver)));
+        }
+      }
+      Map<Kind, Map<String, SlowResult>> results = new EnumMap<>(Kind.class);
+      for (var cluster : running.entrySet()) {
+        results.put(cluster.getKey(), cluster.getValue().get());
+      }
+      return results;
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private Map<String, SlowResult> run(SlowCondition condition, Kind kind, String goDriver)
+      throws IOException, InterruptedException, ExecutionException {
+    Path program = kind == Kind.ETCD ? etcd : tested.toAbsolutePath().resolve("server/bin/balsa");
+    SlowTimeouts timeouts =
+        new SlowTimeouts(
+            electionMillis == null
+                ? condition.recommendedElectionTimeout()
+                : Duration.ofMillis(electionMillis),
+            condition.delay());
+    Path directory = Scratch.directory("slow-days-" + condition + "-" + kind + "-");
+    Map<String, SlowResult> results;
+    try (SlowCluster cluster = new SlowCluster(kind, program, condition, timeouts, directory)) {
+      results = new SlowDayRun(cluster, timeouts, goDriver).run();
+    }
+    if (results.values().stream().allMatch(SlowResult::isServed)) {
+      Scratch.delete(directory);
+    } else {
+      spec.commandLine().getErr().println("The logs of a failure are in " + directory);
+    }
+    return results;
+  }
+}
