@@ -20,6 +20,7 @@ import dev.balsa.api.MemberPromoteRequest;
 import dev.balsa.api.MemberRemoveRequest;
 import dev.balsa.api.Permission;
 import dev.balsa.api.PutRequest;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.AuthSettings;
@@ -72,6 +73,10 @@ class GrowingClusterTest extends ServerCluster {
   }
 
   private void assertLearnerServesLittle(int i) {
+    for (String path : List.of("/health", "/readyz?exclude=non_learner")) {
+      Eventually.value(path, () -> page("m" + i, path), said -> said.startsWith("200"));
+    }
+    assertTrue(page("m" + i, "/readyz").contains("[-]non_learner"));
     withRetries(
         () -> KVGrpc.newBlockingStub(channel(i)).range(rangeOf("a").setSerializable(true).build()));
     assertTrue(status(i).getIsLearner());

@@ -27,7 +27,8 @@ record LocalReads(RaftNode<?, View> node, Store store, RevisionTimes times, bool
 
   @Override
   public void linearize(ReadReply reply) {
-    if (node.status().learner() && !observer && !node.isStopped()) {
+    // As in etcd, a learner refuses the reads of clients, but not those of its health checks.
+    if (node.status().learner() && !observer && !reply.isHealthCheck() && !node.isStopped()) {
       reply.failed(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
     } else {
       node.read(reply);
