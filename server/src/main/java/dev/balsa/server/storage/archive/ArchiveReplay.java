@@ -1,6 +1,7 @@
 package dev.balsa.server.storage.archive;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.balsa.api.AlarmRequest;
 import dev.balsa.mvcc.Store;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
@@ -73,8 +74,8 @@ public final class ArchiveReplay {
   }
 
   /**
-   * Whether an entry only concerns the clock of leases. That is not restored: leases get their full
-   * time again.
+   * Whether an entry changes nothing that a restore brings back. Leases get their full time again,
+   * and clients log in again.
    */
   static boolean ignores(Entry entry) {
     if (entry.type() != EntryType.NORMAL) {
@@ -82,8 +83,20 @@ public final class ArchiveReplay {
     }
     try {
       var request = CommandCodec.decode(entry.data());
-      return request.hasLeaseCheckpoint()
-          && request.getLeaseCheckpoint().getCheckpointsCount() == 0;
+      CommandKind kind = CommandKind.of(request);
+      return kind != null
+          && switch (kind) {
+            case LEASE_CHECKPOINT -> request.getLeaseCheckpoint().getCheckpointsCount() == 0;
+            case ALARM -> request.getAlarm().getAction() == AlarmRequest.AlarmAction.GET;
+            case AUTHENTICATE,
+                AUTH_STATUS,
+                AUTH_USER_GET,
+                AUTH_USER_LIST,
+                AUTH_ROLE_GET,
+                AUTH_ROLE_LIST ->
+                true;
+            default -> false;
+          };
     } catch (InvalidProtocolBufferException other) {
       return false;
     }

@@ -297,6 +297,25 @@ class SlowStoreTest extends ArchivingMembers {
   }
 
   @Test
+  void tokensAndQueriesInTheLogCostOneFileInTenMinutes() throws IOException {
+    requests.clear();
+    for (int second = 0; second < 900; second += 3) {
+      InternalRaftRequest.Builder request = InternalRaftRequest.newBuilder();
+      switch (second / 3 % 4) {
+        case 0 -> request.getAuthenticateBuilder(); // the use of tokens
+        case 1 -> request.getAuthenticateBuilder().setName("probe");
+        case 2 -> request.getAlarmBuilder(); // the list, for which health checks ask
+        default -> request.getAuthStatusBuilder();
+      }
+      append(request.build().toByteArray());
+      poll(3 * SECOND);
+    }
+    assertEquals(1, requests.stream().filter(each -> each.startsWith("create")).count());
+    archive(1);
+    assertComplete();
+  }
+
+  @Test
   void aCheckpointThatChangesARestoredLeaseDoesNotWait() throws IOException {
     checkpoint(
         LeaseCheckpointRequest.newBuilder().addCheckpoints(LeaseCheckpoint.newBuilder().setID(1)));
