@@ -8,12 +8,15 @@ import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Adds an observer to a cluster. If its peer URLs are listed already, an operator has added it, or
@@ -71,8 +74,17 @@ record ObserverAdmission(Cluster cluster, List<String> peerUrls) {
   /** Whether a member with these peer URLs is running. */
   private boolean isReachable() {
     HostPort place = HostPort.of(URI.create(peerUrls.get(0)));
+    try {
+      return Stream.of(InetAddress.getAllByName(place.host()))
+          .anyMatch(address -> accepts(new InetSocketAddress(address, place.port())));
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+
+  private static boolean accepts(InetSocketAddress address) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(place.host(), place.port()), CONNECT_MILLIS);
+      socket.connect(address, CONNECT_MILLIS);
       return true;
     } catch (IOException e) {
       return false;

@@ -16,11 +16,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A DNS server on loopback for SRV records, and for host names whose address can change. */
+/**
+ * A DNS server on loopback for SRV and PTR records, and for host names whose address can change.
+ */
 final class DnsServer implements AutoCloseable {
 
   private static final int HEADER_BYTES = 12;
   private static final int SRV = 33;
+  private static final int PTR = 12;
   private static final int ADDRESS = 1;
   private static final int INTERNET = 1;
   private static final int ANSWER = 0x8580;
@@ -93,7 +96,7 @@ final class DnsServer implements AutoCloseable {
       return addressed(request, length, type == ADDRESS ? host : null);
     }
     List<Place> places = records.get(name.toString());
-    boolean found = places != null && type == SRV;
+    boolean found = places != null && (type == SRV || type == PTR);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
     out.writeShort(id);
@@ -104,7 +107,7 @@ final class DnsServer implements AutoCloseable {
     out.write(request, HEADER_BYTES, length - HEADER_BYTES);
     if (found) {
       for (Place place : places) {
-        write(place, out);
+        write(place, type, out);
       }
     }
     return bytes.toByteArray();
@@ -133,15 +136,17 @@ final class DnsServer implements AutoCloseable {
     return bytes.toByteArray();
   }
 
-  private static void write(Place place, DataOutputStream out) throws IOException {
+  private static void write(Place place, int type, DataOutputStream out) throws IOException {
     byte[] target = encoded(place.host());
     out.writeShort(0xc000 | HEADER_BYTES); // pointer to the name in the question
-    out.writeShort(SRV);
+    out.writeShort(type);
     out.writeShort(INTERNET);
     out.writeInt(60);
-    out.writeShort(6 + target.length);
-    out.writeInt(0); // priority and weight
-    out.writeShort(place.port());
+    out.writeShort(target.length + (type == SRV ? 6 : 0));
+    if (type == SRV) {
+      out.writeInt(0); // priority and weight
+      out.writeShort(place.port());
+    }
     out.write(target);
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +21,7 @@ import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Which certificates members accept from each other, by their names and by revocation. */
 class PeerCertificatesTest {
+
+  private static final String HOSTS_FILE = "jdk.net.hosts.file";
 
   @TempDir private Path directory;
 
@@ -97,6 +101,30 @@ class PeerCertificatesTest {
       assertNull(responseTo(otherName));
       TestAuthority untrusted = TestAuthority.in(directory.resolve("unknown"), "unknown");
       assertNull(responseTo(untrusted.issue("x", Wish.of("member", "127.0.0.1", "m.test"))));
+    }
+  }
+
+  @Test
+  void aWildcardMayMatchAnyNameOfTheCallersAddress() throws IOException {
+    KeyFiles wildcard = authority.issue("wildcard", Wish.of("member", "*.peers.db.test"));
+    KeyFiles elsewhere = authority.issue("elsewhere", Wish.of("member", "*.other.db.test"));
+    Path hosts =
+        Files.writeString(
+            directory.resolve("hosts"),
+            """
+            127.0.0.1 m1 m1.peers.db.test # m1.other.db.test
+            127.0.0.2 m2.other.db.test
+            """);
+    try (BalsaServer server = BalsaServer.start(as(own).build())) {
+      expectAnother(server);
+      // The JVM has chosen its resolver by now, so this does not affect other tests.
+      String before = System.setProperty(HOSTS_FILE, hosts.toString());
+      try {
+        assertNotNull(responseTo(wildcard));
+        assertNull(responseTo(elsewhere));
+      } finally {
+        System.getProperties().compute(HOSTS_FILE, (name, now) -> before);
+      }
     }
   }
 

@@ -25,8 +25,8 @@ interface HostNetwork {
   /** The addresses of a host; empty if its name does not resolve. */
   List<InetAddress> resolve(String host);
 
-  /** The name of an address, or else the address as text. */
-  String reverseLookup(InetAddress address);
+  /** All names of an address. */
+  List<String> reverseLookup(InetAddress address);
 
   /** The name of this machine; empty if it is unknown. */
   Optional<String> hostName();

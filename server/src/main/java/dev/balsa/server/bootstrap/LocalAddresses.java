@@ -208,7 +208,7 @@ record LocalAddresses(
     HostNames.dnsNames(certificate).forEach(name -> names.add(name.replace("*", label)));
     joinList.forEach(entry -> names.add(entry.host()));
     last.ifPresent(each -> names.add(each.host()));
-    names.add(network.reverseLookup(address));
+    names.addAll(network.reverseLookup(address));
     if (joinList.size() == 1) { // it stands for all members, even if only this one is up yet
       names.removeIf(joinList.get(0).host()::equalsIgnoreCase);
     }

@@ -1,6 +1,7 @@
 package dev.balsa.server.bootstrap;
 
 import dev.balsa.client.dns.FreshDns;
+import dev.balsa.server.platform.dns.ReverseNames;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -73,8 +74,8 @@ final class SystemNetwork implements HostNetwork {
   }
 
   @Override
-  public String reverseLookup(InetAddress address) {
-    return address.getCanonicalHostName();
+  public List<String> reverseLookup(InetAddress address) {
+    return ReverseNames.ofSystem().of(address);
   }
 
   @Override

@@ -91,8 +91,8 @@ class AddressChoiceTest {
     }
 
     @Override
-    public String reverseLookup(InetAddress address) {
-      return address.getHostAddress();
+    public List<String> reverseLookup(InetAddress address) {
+      return List.of();
     }
 
     @Override

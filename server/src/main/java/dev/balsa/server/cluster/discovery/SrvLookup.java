@@ -1,36 +1,26 @@
 package dev.balsa.server.cluster.discovery;
 
+import dev.balsa.server.platform.dns.DnsRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Hashtable;
 import java.util.List;
-import javax.naming.Context;
-import javax.naming.NameNotFoundException;
-import javax.naming.NamingEnumeration;
 import javax.naming.NamingException;
-import javax.naming.directory.Attribute;
-import javax.naming.directory.DirContext;
-import javax.naming.directory.InitialDirContext;
 
 /** Queries DNS for SRV records. Blocks. */
 final class SrvLookup {
 
-  private static final String RECORD = "SRV";
+  /** Fifteen seconds in total. */
+  private static final int ATTEMPTS = 4;
 
-  /** Timeout of the first query; it doubles with each retry, to 15 seconds in total. */
-  private static final String TIMEOUT_MILLIS = "1000";
-
-  private static final String RETRIES = "4";
-
-  private final String provider;
+  private final DnsRecords dns;
 
   /**
    * @param server host and port of the name server; empty for the machine's own configuration
    */
   SrvLookup(String server) {
-    this.provider = server.isEmpty() ? "dns:" : "dns://" + server;
+    this.dns = new DnsRecords(server, ATTEMPTS);
   }
 
   /**
@@ -49,41 +39,12 @@ final class SrvLookup {
   }
 
   /** Returns the records of a fully qualified name; empty if there are none. */
-  @SuppressWarnings("BanJNDI") // the DNS provider only reads text records and creates no objects
   private List<SrvRecord> query(String name) throws DiscoveryException {
     try {
-      DirContext dns = new InitialDirContext(environment());
-      try {
-        Attribute found = dns.getAttributes(name, new String[] {RECORD}).get(RECORD);
-        return found == null ? List.of() : read(found);
-      } finally {
-        dns.close();
-      }
-    } catch (NameNotFoundException e) {
-      return List.of();
+      return dns.find(name, "SRV").stream().map(SrvRecord::parse).sorted(SrvRecord.ORDER).toList();
     } catch (NamingException | IllegalArgumentException e) {
       throw new DiscoveryException("lookup " + name + ": " + e.getMessage(), e);
     }
-  }
-
-  private static List<SrvRecord> read(Attribute found) throws NamingException {
-    List<SrvRecord> records = new ArrayList<>();
-    NamingEnumeration<?> all = found.getAll();
-    while (all.hasMore()) {
-      records.add(SrvRecord.parse(String.valueOf(all.next())));
-    }
-    records.sort(SrvRecord.ORDER);
-    return records;
-  }
-
-  @SuppressWarnings("JdkObsolete") // required by the JNDI interface
-  private Hashtable<String, String> environment() {
-    Hashtable<String, String> environment = new Hashtable<>();
-    environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-    environment.put(Context.PROVIDER_URL, provider);
-    environment.put("com.sun.jndi.dns.timeout.initial", TIMEOUT_MILLIS);
-    environment.put("com.sun.jndi.dns.timeout.retries", RETRIES);
-    return environment;
   }
 
   /**

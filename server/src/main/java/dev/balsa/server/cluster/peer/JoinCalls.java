@@ -4,6 +4,7 @@ import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.server.cluster.join.JoinNetwork;
 import dev.balsa.server.config.UrlList;
+import dev.balsa.server.platform.dns.ReverseNames;
 import dev.balsa.server.platform.tls.HandshakeErrors;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -247,12 +248,13 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
       }
     }
 
-    /** The last name to try is that of the reverse lookup, which may block. */
+    /** The last names to try are those of the reverse lookup, which may block. */
     private void retry() {
       if (++attempt == names.size() && serverNames.containsKey(url.toString())) {
-        String name = reverseName();
-        if (!names.contains(name) && !name.contains(":")) {
-          names.add(name);
+        for (String name : reverseNames()) {
+          if (!names.contains(name)) {
+            names.add(name);
+          }
         }
       }
       if (attempt < names.size()) {
@@ -262,9 +264,9 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
       }
     }
 
-    private String reverseName() {
+    private List<String> reverseNames() {
       try {
-        return InetAddress.getByName(UrlList.hostOf(url)).getCanonicalHostName();
+        return ReverseNames.ofSystem().of(InetAddress.getByName(UrlList.hostOf(url)));
       } catch (UnknownHostException e) {
         throw new IllegalStateException("not an IP address: " + url, e);
       }

@@ -11,6 +11,8 @@ import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpClientCodec;
@@ -20,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Opens HTTP/1.1 connections to the peer URLs of etcd members. */
@@ -33,11 +36,20 @@ final class PeerDialer {
   private final PeerEventLoops loops;
   private final Environment environment;
   private final int connectMillis;
+  private final String serverName;
 
   /**
    * @param connectMillis connect timeout
    */
   PeerDialer(PeerEventLoops loops, Environment environment, int connectMillis) {
+    this(loops, environment, connectMillis, "");
+  }
+
+  /**
+   * @param serverName the name that a server's certificate must contain; empty for its host
+   */
+  PeerDialer(PeerEventLoops loops, Environment environment, int connectMillis, String serverName) {
+    this.serverName = serverName;
     this.loops = loops;
     this.environment = environment;
     this.connectMillis = connectMillis;
@@ -75,15 +87,25 @@ final class PeerDialer {
 
   /** Resolves the host name in the background, because DNS may be slow. */
   private void resolve(URI url, String host, ChannelHandler handler, Consumer<Throwable> failed) {
-    InetAddress found;
+    List<InetAddress> found;
     try {
-      found = names.addresses(host)[0];
+      found = List.of(names.addresses(host));
     } catch (IOException e) {
       loops.messages().execute(() -> failed.accept(e));
       return;
     }
-    InetSocketAddress address = new InetSocketAddress(found, port(url));
-    loops.messages().execute(() -> connect(url, address, handler, failed));
+    loops.messages().execute(() -> connectToAny(url, found, handler, failed));
+  }
+
+  /** As Go does, tries the addresses in turn: a member may listen on only one of them. */
+  void connectToAny(
+      URI url, List<InetAddress> found, ChannelHandler handler, Consumer<Throwable> failed) {
+    List<InetAddress> rest = found.subList(1, found.size());
+    connect(
+        url,
+        new InetSocketAddress(found.get(0), port(url)),
+        handler,
+        rest.isEmpty() ? failed : cause -> connectToAny(url, rest, handler, failed));
   }
 
   private static int port(URI url) {
@@ -104,14 +126,13 @@ final class PeerDialer {
                   @Override
                   protected void initChannel(Channel channel) {
                     if (UrlList.isSecure(url)) {
+                      String name = serverName.isEmpty() ? HostPort.of(url).host() : serverName;
                       channel
                           .pipeline()
                           .addLast(
-                              loops
-                                  .outgoingHttp1()
-                                  .newHandler(channel.alloc(), HostPort.of(url).host(), port(url)));
+                              loops.outgoingHttp1().newHandler(channel.alloc(), name, port(url)));
                     }
-                    channel.pipeline().addLast(new HttpClientCodec(), handler);
+                    channel.pipeline().addLast(new HttpClientCodec(), new WhenConnected(handler));
                   }
                 });
     if (!ChannelTypes.isFile(address)) {
@@ -124,5 +145,20 @@ final class PeerDialer {
             failed.accept(done.cause());
           }
         });
+  }
+
+  /** Adds a handler only to the attempt that succeeds, because it can join only one pipeline. */
+  private static final class WhenConnected extends ChannelInboundHandlerAdapter {
+    private final ChannelHandler handler;
+
+    WhenConnected(ChannelHandler handler) {
+      this.handler = handler;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+      ctx.pipeline().replace(this, null, handler);
+      ctx.fireChannelActive();
+    }
   }
 }
