@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.pem.PemFile;
 import dev.balsa.client.tls.Authorities;
 import dev.balsa.client.tls.CallingContext;
 import dev.balsa.client.tls.ContextRecipe;
@@ -26,6 +27,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -100,7 +102,17 @@ public final class Tls {
 
   /** Trusts the certificate authorities in a PEM file. */
   public static Tls trusting(Path authorities) {
-    return trusting(() -> Authorities.read(authorities), true);
+    if (authorities == null) {
+      return trusting(() -> Authorities.read(null), true);
+    }
+    PemFile file = new PemFile(authorities);
+    return trusting(
+        () -> {
+          X509ExtendedTrustManager read = Authorities.read(authorities);
+          file.warnOfSkippedParts();
+          return read;
+        },
+        true);
   }
 
   /** Trusts the certificate authorities in a key store. */
@@ -135,10 +147,15 @@ public final class Tls {
 
   /** Authenticates with a client certificate from PEM files. */
   public Tls identity(Path certificateChain, Path privateKey) {
+    List<PemFile> files =
+        Stream.of(certificateChain, privateKey).distinct().map(PemFile::new).toList();
     return withIdentity(
         () -> {
           requirePlain(privateKey);
           KeyPairFiles own = KeyPairFiles.read(certificateChain, privateKey);
+          for (PemFile file : files) {
+            file.warnOfSkippedParts();
+          }
           return new OwnKeys(() -> own);
         });
   }

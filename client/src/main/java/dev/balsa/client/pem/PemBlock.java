@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 @SuppressWarnings("ArrayRecordComponent")
 public record PemBlock(String label, byte[] content) {
 
-  private static final Pattern BLOCK =
+  static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]*)-----END \\1-----");
 
   /**
@@ -34,7 +34,7 @@ public record PemBlock(String label, byte[] content) {
   }
 
   /** Decodes the text. Some Windows shells write files in UTF-16, with a byte order mark. */
-  private static String decoded(byte[] text) {
+  static String decoded(byte[] text) {
     int mark = text.length < 2 ? 0 : (text[0] & 0xff) << 8 | (text[1] & 0xff);
     boolean wide = mark == 0xfeff || mark == 0xfffe;
     return new String(text, wide ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1);

@@ -1,5 +1,6 @@
 package dev.balsa.client.pem;
 
+import dev.balsa.client.x509.DerReader;
 import dev.balsa.client.x509.ParsedCertificate;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 /**
@@ -23,6 +26,7 @@ import java.util.stream.Collectors;
 public final class PemFile {
 
   private final Path path;
+  private final AtomicReference<String> reported = new AtomicReference<>("");
 
   /** Does not read the file yet. */
   public PemFile(Path path) {
@@ -34,7 +38,7 @@ public final class PemFile {
     List<X509Certificate> found = new ArrayList<>();
     try {
       for (PemBlock block : blocks()) {
-        if (block.label().equals("CERTIFICATE") || block.label().equals("X509 CERTIFICATE")) {
+        if (isCertificate(block)) {
           found.add(ParsedCertificate.decode(block.content()));
         }
       }
@@ -78,6 +82,54 @@ public final class PemFile {
     } catch (GeneralSecurityException e) {
       throw unreadable("certificate revocation list", e);
     }
+  }
+
+  /**
+   * Logs a warning if {@link #certificates} and {@link #privateKey} skip anything but comments,
+   * unless this instance has just logged the same. It is no error, because etcd uses such files.
+   */
+  public void warnOfSkippedParts() throws IOException {
+    String skipped = skippedPart(PemText.of(bytes()));
+    if (!reported.getAndSet(skipped).equals(skipped) && !skipped.isEmpty()) {
+      System.getLogger(PemFile.class.getName())
+          .log(System.Logger.Level.WARNING, "skipped a part of " + path + ": " + skipped);
+    }
+  }
+
+  private static String skippedPart(PemText text) {
+    if (text.hasStrayData()) {
+      return "it is damaged, or not PEM in the encoding of the rest";
+    }
+    for (PemBlock block : text.blocks()) {
+      if (!isCertificateOrKey(block)) {
+        return "a block with the label " + block.label() + " has no effect there";
+      } else if ((isCertificate(block) || PrivateKeys.isOne(block)) && !isOneValue(block)) {
+        return "a block with the label " + block.label() + " does not hold exactly one value";
+      }
+    }
+    boolean twoKeys = text.blocks().stream().filter(PrivateKeys::isOne).count() > 1;
+    return twoKeys ? "only the first private key is used" : "";
+  }
+
+  private static boolean isOneValue(PemBlock block) {
+    DerReader content = new DerReader(block.content());
+    try {
+      content.next(DerReader.SEQUENCE);
+      return !content.hasMore();
+    } catch (CertificateParsingException damaged) {
+      return false;
+    }
+  }
+
+  private static boolean isCertificate(PemBlock block) {
+    return block.label().equals("CERTIFICATE") || block.label().equals("X509 CERTIFICATE");
+  }
+
+  /** One file may serve several flags, and tools write the parameters of a key next to it. */
+  static boolean isCertificateOrKey(PemBlock block) {
+    return isCertificate(block)
+        || block.label().endsWith(" KEY")
+        || block.label().endsWith(" PARAMETERS");
   }
 
   private List<PemBlock> blocks() throws IOException {

@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.s3;
 
+import dev.balsa.client.pem.PemFile;
 import dev.balsa.client.tls.Authorities;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.tls.FileStamp;
@@ -41,6 +42,7 @@ final class AbortableTlsSockets extends SSLSocketFactory {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {Authorities.read(bundle.get())}, null);
         factory = context.getSocketFactory();
+        new PemFile(bundle.get()).warnOfSkippedParts();
       }
       bundleStamp = stamp;
     } catch (IOException | GeneralSecurityException e) {

@@ -318,24 +318,22 @@ class ChangingCertificatesTest {
   }
 
   @Test
-  void aListInDerCountsBeforeOneInPemAndIsReportedAfterIt() throws Exception {
-    SslContext ann = client(authority, "ann");
-    byte[] der =
-        PemBlock.of(Files.readAllBytes(authority.revoke(authority.lastSerial()))).get(0).content();
-    SslContext bob = client(authority, "bob");
-    byte[] pem = Files.readAllBytes(authority.revoke(authority.lastSerial()));
-    Files.write(Files.write(lists, der), pem, APPEND);
-    try (LogTap log = new LogTap(Revocations.class.getName());
-        TlsGreeter port = new TlsGreeter(open())) {
-      assertEquals(REJECTED, port.greets(ann));
-      assertEquals(REJECTED, port.greets(bob));
-      assertEquals(List.of(), log.lines);
+  void listsInDerCountWithANewlineBetweenThem() throws Exception {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    List<SslContext> revoked = new ArrayList<>();
+    for (String name : List.of("ann", "bob")) {
+      revoked.add(client(authority, name));
+      byte[] pem = Files.readAllBytes(authority.revoke(authority.lastSerial()));
+      all.write(PemBlock.of(pem).get(0).content());
+      all.write('\n');
     }
-    Files.write(Files.write(lists, pem), der, APPEND);
+    Files.write(lists, all.toByteArray());
     try (LogTap log = new LogTap(Revocations.class.getName());
         TlsGreeter port = new TlsGreeter(open())) {
-      assertEquals(REJECTED, port.greets(bob));
-      assertEquals(1, log.lines.size(), log.lines::toString);
+      for (SslContext each : revoked) {
+        assertEquals(REJECTED, port.greets(each));
+      }
+      assertEquals(List.of(), log.lines);
     }
   }
 
