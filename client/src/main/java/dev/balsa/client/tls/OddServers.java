@@ -6,9 +6,10 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -37,7 +38,18 @@ public final class OddServers {
     }
   }
 
-  private final Map<String, Attempt> last = new ConcurrentHashMap<>();
+  /** Servers that have gone for good leave their last attempt behind. */
+  private static final int MAX_SERVERS = 256;
+
+  /** The servers that were called most recently. */
+  private final Map<String, Attempt> last =
+      Collections.synchronizedMap(
+          new LinkedHashMap<>(16, 0.75f, true) {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<String, Attempt> eldest) {
+              return size() > MAX_SERVERS;
+            }
+          });
 
   /** Returns the library for the next connection. */
   TlsLibrary libraryFor(String host, int port, TlsLibrary preferred) {

@@ -10,8 +10,10 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.etcdcompat.peer.EtcdLink;
 import dev.balsa.server.etcdcompat.peer.EtcdPort;
 import dev.balsa.server.etcdcompat.peer.SwitchingLink;
+import dev.balsa.server.etcdcompat.peer.VersionProbe;
 import dev.balsa.server.member.NodeConfig;
 import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.health.HandshakeProbe;
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
@@ -70,6 +72,10 @@ final class PeerPortOpener implements AutoCloseable {
 
   PeerTls tls() {
     return tls;
+  }
+
+  HandshakeProbe handshakeProbe() {
+    return new VersionProbe(transport::loops, environment, tls.serverName());
   }
 
   /**

@@ -14,7 +14,6 @@ import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.transport.HttpPort;
 import dev.balsa.server.api.transport.ListenSettings;
 import dev.balsa.server.api.transport.Listener;
-import dev.balsa.server.cluster.peer.PeerTls;
 import dev.balsa.server.config.AuditSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
@@ -343,8 +342,7 @@ public final class ServerComponents implements AutoCloseable {
               memberConfig.membership().joined().map(JoinedCluster::members).orElse(List.of()));
     }
 
-    var certificates =
-        TlsConfigFactory.expiring(config, tls, peerPort == null ? PeerTls.NONE : peerPort.tls());
+    var certificates = TlsConfigFactory.monitored(config, tls, peerPort);
     member =
         Member.start(
             memberConfig,

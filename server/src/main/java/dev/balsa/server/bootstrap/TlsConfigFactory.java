@@ -14,14 +14,15 @@ import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.config.TlsSettings;
 import dev.balsa.server.config.UrlList;
+import dev.balsa.server.member.maintenance.MonitoredTls;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.tls.PortCertificates;
 import dev.balsa.server.platform.tls.SelfSigned;
 import dev.balsa.server.platform.tls.TlsClient;
 import dev.balsa.server.platform.tls.TlsConfig;
 import dev.balsa.server.platform.tls.TlsServer;
-import dev.balsa.server.platform.tls.Validity;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import java.io.IOException;
 import java.net.URI;
@@ -30,8 +31,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Derives the TLS configuration of the ports from the settings. */
@@ -92,24 +93,26 @@ public final class TlsConfigFactory {
   }
 
   /**
-   * The certificates whose expiry matters, by port: not those that the member has signed itself,
-   * nor those of a peer port without a secure URL.
+   * The certificates that need monitoring: not those that the member has signed itself, nor those
+   * of a peer port without a secure URL.
    *
    * @param clients null for none
+   * @param peerPort null for none
    */
-  static Map<String, Supplier<Validity>> expiring(
-      BalsaConfig config, TlsServer clients, PeerTls peers) {
-    Map<String, Supplier<Validity>> byPort = new TreeMap<>();
+  static MonitoredTls monitored(BalsaConfig config, TlsServer clients, PeerPortOpener peerPort) {
+    Map<String, PortCertificates> byPort = new TreeMap<>();
     if (clients != null && !clients.config().selfSigned()) {
-      byPort.put("client", () -> clients.validity(null));
+      byPort.put("client", new PortCertificates(clients, null));
     }
+    PeerTls peers = peerPort == null ? PeerTls.NONE : peerPort.tls();
     boolean secure =
         Stream.concat(config.listenPeerUrls().stream(), config.initialAdvertisePeerUrls().stream())
             .anyMatch(UrlList::isSecure);
-    if (secure && peers.server() != null && !peers.server().config().selfSigned()) {
-      byPort.put("peer", () -> peers.server().validity(peers.client()));
+    if (!secure || peers.server() == null || peers.server().config().selfSigned()) {
+      return new MonitoredTls(byPort, Optional.empty());
     }
-    return byPort;
+    byPort.put("peer", new PortCertificates(peers.server(), peers.client()));
+    return new MonitoredTls(byPort, Optional.of(peerPort.handshakeProbe()));
   }
 
   private TlsConfig client(List<URI> urls, List<String> suites) throws IOException {

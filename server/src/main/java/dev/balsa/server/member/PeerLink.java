@@ -63,6 +63,11 @@ public interface PeerLink extends Transport, TransportHooks, LeaseForwarder, Aut
     return isConnected(memberId);
   }
 
+  /** Whether there is a connection to that member that this one has opened itself. Any thread. */
+  default boolean isDialled(long memberId) {
+    return isConnected(memberId);
+  }
+
   /**
    * Also dials a member at URLs that the member list does not have yet. Any thread.
    *

@@ -195,6 +195,7 @@ final class RunningPhase implements Phase {
       addresses.found(report.getSelf());
       if (proof == Proof.VALID) {
         proven.add(id);
+        proven.retainAll(cluster.members().stream().map(MemberInfo::id).toList());
       } else {
         proven.remove(id);
       }

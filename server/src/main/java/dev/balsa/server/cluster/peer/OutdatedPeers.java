@@ -69,6 +69,10 @@ final class OutdatedPeers {
     }
   }
 
+  void forget(long memberId) {
+    outdated.remove(memberId);
+  }
+
   boolean contains(long memberId) {
     return !outdated.isEmpty() && outdated.contains(memberId);
   }

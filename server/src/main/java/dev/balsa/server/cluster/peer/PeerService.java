@@ -162,7 +162,7 @@ record PeerService(PeerTransport transport) {
           return other.refuseDuplicate(call, caller);
         }
       }
-      Receiver receiver = new Receiver(call, caller, transport);
+      Receiver receiver = new Receiver(call, caller, transport, newest);
       Receiver older = newest.put(caller.from(), receiver);
       if (older != null) {
         older.supersede();
@@ -193,6 +193,7 @@ record PeerService(PeerTransport transport) {
     private boolean ended;
     private ClusterSnapshot lastCluster;
     private boolean removed;
+    private final ConcurrentHashMap<Long, Receiver> newest;
     private final InboundStreams streams;
     private final Clock clock;
     private final long timeoutNanos;
@@ -208,7 +209,11 @@ record PeerService(PeerTransport transport) {
     private final boolean dialled;
 
     private Receiver(
-        ServerCall<Message, Pong> call, PeerHandshake caller, PeerTransport transport) {
+        ServerCall<Message, Pong> call,
+        PeerHandshake caller,
+        PeerTransport transport,
+        ConcurrentHashMap<Long, Receiver> newest) {
+      this.newest = newest;
       this.streams = transport.inboundStreams();
       this.clock = transport.environment().clock();
       this.timeoutNanos = transport.timeoutNanos();
@@ -326,11 +331,12 @@ record PeerService(PeerTransport transport) {
     @Override
     public synchronized void onCancel() {
       ended = true;
-      streams.ended(caller.from(), dialled);
+      onComplete();
     }
 
     @Override
     public void onComplete() {
+      newest.remove(caller.from(), this);
       streams.ended(caller.from(), dialled);
     }
   }

@@ -295,7 +295,17 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
       if ((same || host.cluster().removed().contains(caller.id()))
           && learned.remove(caller.id(), caller)) {
         caller.close();
+        forgetIfGone(caller.id());
       }
+    }
+  }
+
+  /** Drops what belongs to a member that has left; again when a snapshot ends after that. */
+  private void forgetIfGone(long memberId) {
+    if (remote(memberId) == null) {
+      metrics.forgetPeer(Long.toHexString(host.memberId()), Long.toHexString(memberId));
+      outdated.forget(memberId);
+      host.health().forget(memberId);
     }
   }
 
@@ -305,7 +315,9 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     OutgoingSnapshot sending = null;
     synchronized (this) {
       if (remote != null && !closed) {
-        sending = remote.prepare(message, snapshot, environment, outgoingSnapshots::remove);
+        Consumer<OutgoingSnapshot> onDone = outgoingSnapshots::remove;
+        onDone = onDone.andThen(ended -> forgetIfGone(message.to()));
+        sending = remote.prepare(message, snapshot, environment, onDone);
         outgoingSnapshots.add(sending);
       }
     }
@@ -320,9 +332,12 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   /** Starts to receive a store snapshot from another member. */
   IncomingSnapshot receive(ServerCall<PeerMethods.SnapshotPart, Pong> call, PeerHandshake caller) {
     IncomingSnapshot[] self = new IncomingSnapshot[1];
-    IncomingSnapshot receiving =
-        new IncomingSnapshot(
-            call, caller, host, metrics, environment, () -> incomingSnapshots.remove(self[0]));
+    Runnable onDone =
+        () -> {
+          incomingSnapshots.remove(self[0]);
+          forgetIfGone(caller.from());
+        };
+    var receiving = new IncomingSnapshot(call, caller, host, metrics, environment, onDone);
     self[0] = receiving;
     incomingSnapshots.add(receiving);
     receiving.start();
@@ -343,7 +358,6 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
           known != null && known.urls().equals(member.peerUrls()) ? known : adopt(member));
     }
     remotes = next;
-    before.keySet().forEach(id -> countKnown(id, next.containsKey(id)));
     next.keySet().forEach(id -> countKnown(id, true));
     if (before.isEmpty() && !next.isEmpty()) {
       portOpener.accept(reachable -> {});
@@ -354,6 +368,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
       }
     }
     forgetLearned(next);
+    before.keySet().forEach(this::forgetIfGone);
   }
 
   private void countKnown(long memberId, boolean known) {
@@ -405,6 +420,12 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   public boolean isConnected(long memberId) {
     RemoteMember remote = remote(memberId);
     return remote != null && remote.isConnected() && !outdated.contains(memberId);
+  }
+
+  @Override
+  public boolean isDialled(long memberId) {
+    RemoteMember remote = remote(memberId);
+    return remote != null && remote.isDialled();
   }
 
   @Override

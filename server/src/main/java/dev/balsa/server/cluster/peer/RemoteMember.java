@@ -134,6 +134,11 @@ final class RemoteMember {
     return connectedStreams.get() == STREAMS;
   }
 
+  /** Whether it is connected without the help of a reverse connection. */
+  boolean isDialled() {
+    return isConnected() && !urgent.isReverse();
+  }
+
   /** Why the member rejected this one at the last contact; empty if it did not. */
   String refusal() {
     return refusal;

@@ -179,6 +179,11 @@ public final class SwitchingLink implements PeerLink {
   }
 
   @Override
+  public boolean isDialled(long memberId) {
+    return linkTo(memberId).isDialled(memberId);
+  }
+
+  @Override
   public boolean reachesEtcd() {
     return current().reachesEtcd();
   }

@@ -28,6 +28,7 @@ public final class ClusterHealth {
   private final Map<Long, HealthReport> reports;
   private final Map<Long, MemberHealth> members = new TreeMap<>();
   private final Set<Long> acknowledging = new TreeSet<>();
+  private final Set<Long> cannotReconnect;
 
   /**
    * @param reports by the ID of the member that made them
@@ -56,6 +57,33 @@ public final class ClusterHealth {
         acknowledging.add(id);
       }
     }
+    cannotReconnect = blameRefusals();
+  }
+
+  /**
+   * Of two members that cannot open a new connection, blames the one that has this problem with
+   * more voters, or else both. The voters that remain can all connect to each other.
+   */
+  private Set<Long> blameRefusals() {
+    Map<Long, Set<Long>> refusals = new TreeMap<>();
+    reports.forEach(
+        (id, report) -> {
+          for (long peer : report.getRefusedPeersList()) {
+            refusals.computeIfAbsent(id, none -> new TreeSet<>()).add(peer);
+            refusals.computeIfAbsent(peer, none -> new TreeSet<>()).add(id);
+          }
+        });
+    List<Long> voters =
+        cluster.members().stream().filter(each -> !each.learner()).map(MemberInfo::id).toList();
+    refusals.values().forEach(peers -> peers.retainAll(voters));
+    Set<Long> blamed = new TreeSet<>();
+    refusals.forEach(
+        (id, peers) -> {
+          if (peers.stream().anyMatch(peer -> refusals.get(peer).size() <= peers.size())) {
+            blamed.add(id);
+          }
+        });
+    return blamed;
   }
 
   /** Damage hides every other condition, but does not itself keep a member from acknowledging. */
@@ -89,17 +117,21 @@ public final class ClusterHealth {
     return port + "-certificate";
   }
 
+  /** Whether a member reports that its peer certificate has expired. */
+  public static boolean hasExpired(HealthReport report) {
+    return report.getNoticesList().stream()
+        .anyMatch(each -> each.getAlarm() && each.getKind().equals(certificateKind("peer")));
+  }
+
   /**
-   * Whether the cluster cannot count on a member when another one fails. An expired certificate is
-   * no {@link Condition}, because replacing or restarting its member would only do harm.
+   * Whether the cluster cannot count on a member when another one fails. An expired or refused
+   * certificate is no {@link Condition}, because replacing or restarting its member would only do
+   * harm.
    */
   public boolean isLost(long memberId) {
     return of(memberId).condition().isLost()
-        || reports
-            .getOrDefault(memberId, HealthReport.getDefaultInstance())
-            .getNoticesList()
-            .stream()
-            .anyMatch(each -> each.getAlarm() && each.getKind().equals(certificateKind("peer")));
+        || cannotReconnect.contains(memberId)
+        || hasExpired(reports.getOrDefault(memberId, HealthReport.getDefaultInstance()));
   }
 
   /**

@@ -3,7 +3,9 @@ package dev.balsa.server.member.health;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus.Notice;
 import dev.balsa.server.state.command.HealthProto.HealthReport;
 import dev.balsa.server.state.command.HealthProto.HealthReport.Finding;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
@@ -25,6 +27,8 @@ public final class HealthBoard {
   private HealthReport.Heap heap;
 
   private HealthReport.Space space;
+  private int tlsReloads;
+  private List<Long> refusedPeers = List.of();
 
   /**
    * Records that a member is in a condition. The leader acts only on what it finds itself, and on
@@ -39,6 +43,11 @@ public final class HealthBoard {
   /** Withdraws a {@link #report}, if there is one. */
   public synchronized void clear(long memberId, Condition condition) {
     findings.remove(new Key(memberId, condition));
+  }
+
+  /** Withdraws all reports about a member that has left. */
+  public synchronized void forget(long memberId) {
+    findings.keySet().removeIf(key -> key.memberId() == memberId);
   }
 
   /**
@@ -67,9 +76,20 @@ public final class HealthBoard {
     space = newSpace;
   }
 
+  /** Sets how often this member has reloaded the TLS files of its peer port. */
+  public synchronized void setTlsReloads(int count) {
+    tlsReloads = count;
+  }
+
+  /** Sets the members to which this one cannot open a new TLS connection. */
+  public synchronized void setRefusedPeers(Collection<Long> memberIds) {
+    refusedPeers = List.copyOf(memberIds);
+  }
+
   /** The notices, and the findings about the given members. */
   public synchronized HealthReport.Builder toReport(LongPredicate isMember) {
     HealthReport.Builder report = HealthReport.newBuilder().addAllNotices(notices.values());
+    report.setTlsReloads(tlsReloads).addAllRefusedPeers(refusedPeers);
     if (heap != null) {
       report.setHeap(heap).setSpace(space);
     }

@@ -27,7 +27,6 @@ import dev.balsa.server.member.upgrade.FormatMonitor;
 import dev.balsa.server.member.upgrade.UpgradeFinisher;
 import dev.balsa.server.member.upgrade.VersionMonitor;
 import dev.balsa.server.platform.env.Clock;
-import dev.balsa.server.platform.tls.Validity;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.store.DirectoryIdentity;
 import dev.balsa.server.storage.store.StoreDirectory;
@@ -37,7 +36,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * The list of a member's periodic tasks, with their intervals and conditions. A new task needs a
@@ -66,17 +64,15 @@ public final class MemberTasks {
 
   /** The tasks of a member without TLS that leaves the end of an upgrade to the operator. */
   public static TaskRunner of(MemberParts member) {
-    return of(member, false, Map.of());
+    return of(member, false, MonitoredTls.NONE);
   }
 
   /**
    * The tasks of a member.
    *
    * @param finishesUpgrade {@code --balsa-finish-upgrade}
-   * @param certificates by the name of their port
    */
-  public static TaskRunner of(
-      MemberParts member, boolean finishesUpgrade, Map<String, Supplier<Validity>> certificates) {
+  public static TaskRunner of(MemberParts member, boolean finishesUpgrade, MonitoredTls tls) {
     MemberTasks list = new MemberTasks(member);
     list.start();
     list.upgrade(finishesUpgrade);
@@ -84,9 +80,7 @@ public final class MemberTasks {
     list.membership();
     list.damage();
     list.hashes();
-    certificates.forEach(
-        (port, validity) ->
-            list.tasks.every(SECOND, new CertificateMonitor(member, port, validity)));
+    list.certificates(tls);
     return list.tasks;
   }
 
@@ -187,6 +181,12 @@ public final class MemberTasks {
     if (member.location() instanceof StoreDirectory store) {
       tasks.every(SECOND, new DirectoryMonitor(member.config(), store, api));
     }
+  }
+
+  private void certificates(MonitoredTls tls) {
+    tls.certificates()
+        .forEach((port, files) -> tasks.every(SECOND, new CertificateMonitor(member, port, files)));
+    tls.peers().ifPresent(probe -> tasks.every(SECOND, new HandshakeMonitor(member, probe)));
   }
 
   private void hashes() {

@@ -11,6 +11,7 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -43,7 +44,9 @@ final class ObserverRemoval implements PeriodicTask {
       goneSinceNanos.clear();
       return;
     }
-    for (MemberInfo member : memberApi.cluster().members()) {
+    List<MemberInfo> members = memberApi.cluster().members();
+    goneSinceNanos.keySet().retainAll(members.stream().map(MemberInfo::id).toList());
+    for (MemberInfo member : members) {
       if (!member.learner() || !MemberIds.isObserver(member.id())) {
         continue;
       }

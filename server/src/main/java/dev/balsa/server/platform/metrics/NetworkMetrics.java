@@ -4,6 +4,7 @@ import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
 import io.prometheus.client.Histogram;
+import java.util.stream.Stream;
 
 /**
  * {@code etcd_network_*}: bytes to and from clients and peers. Peer labels hold member ids in
@@ -101,5 +102,26 @@ public final class NetworkMetrics extends Series {
 
   NetworkMetrics(CollectorRegistry registry) {
     super(registry);
+  }
+
+  /** Removes the series about a peer that has left. */
+  public void forgetPeer(String local, String remote) {
+    Stream.of(activePeers, knownPeers, disconnectedPeers)
+        .forEach(each -> each.remove(local, remote));
+    Stream.of(
+            peerReceivedBytes,
+            peerSentBytes,
+            peerReceivedFailures,
+            peerSentFailures,
+            peerRoundTripSeconds,
+            snapshotSendSuccess,
+            snapshotSendFailures,
+            snapshotSendInflights,
+            snapshotSendSeconds,
+            snapshotReceiveSuccess,
+            snapshotReceiveFailures,
+            snapshotReceiveInflights,
+            snapshotReceiveSeconds)
+        .forEach(each -> each.remove(remote));
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.server.platform.tls;
 
+import dev.balsa.client.pem.PemFile;
 import dev.balsa.client.tls.Authorities;
 import dev.balsa.client.tls.CertificateAlerts;
 import dev.balsa.client.tls.Distrust;
@@ -33,12 +34,25 @@ final class CallerChecks extends Distrust {
         ReloadingValue.of(
             "the authorities of the " + port,
             Collections.singletonList(trusted),
-            () -> asks ? Authorities.read(trusted) : new Distrust("no certificate was requested"));
+            () -> asks ? readAuthorities(trusted) : new Distrust("no certificate was requested"));
     this.revocations =
         ReloadingValue.of(
             "the revocation lists of the " + port,
             Collections.singletonList(revoked),
             () -> revoked == null ? Revocations.NONE : readRevocations(revoked));
+  }
+
+  /**
+   * Reads authorities, and warns of parts that it skips.
+   *
+   * @param file null for those of the JVM
+   */
+  static X509ExtendedTrustManager readAuthorities(Path file) throws IOException {
+    X509ExtendedTrustManager read = Authorities.read(file);
+    if (file != null) {
+      new PemFile(file).warnOfSkippedParts();
+    }
+    return read;
   }
 
   private Revocations readRevocations(Path file) throws IOException {
@@ -50,6 +64,10 @@ final class CallerChecks extends Distrust {
   /** The authorities; a context has a copy of their names, which it sends to clients. */
   ReloadingValue<?> authorities() {
     return authorities;
+  }
+
+  ReloadingValue<?> revocations() {
+    return revocations;
   }
 
   @Override

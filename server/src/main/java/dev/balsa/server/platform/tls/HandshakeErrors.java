@@ -1,6 +1,7 @@
 package dev.balsa.server.platform.tls;
 
 import dev.balsa.client.tls.TlsLibrary;
+import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +33,7 @@ public final class HandshakeErrors {
           "decrypt error", "error decrypting message",
           "decode error", "error decoding message");
 
+  private static final String REMOTE = "remote error: tls: ";
   private static final String NOT_TRUSTED = "tls: failed to verify certificate: ";
 
   private static final String RETRY = "; the next connection from this address uses ";
@@ -86,6 +88,16 @@ public final class HandshakeErrors {
     return false;
   }
 
+  /** Whether this side has rejected a certificate, or the other side has sent an alert. */
+  public static boolean isRejection(Throwable failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof CertificateException) {
+        return true;
+      }
+    }
+    return textOf(failure).startsWith(REMOTE);
+  }
+
   /** The message for the root cause of a failure. */
   public static String textOf(Throwable failure) {
     Throwable root = failure;
@@ -98,9 +110,7 @@ public final class HandshakeErrors {
   /** etcd's message for an alert that the peer has sent. */
   static String textOfAlert(String alert) {
     String name = alert.toLowerCase(Locale.ROOT).replace('_', ' ');
-    return CLOSING.contains(name)
-        ? CLOSED
-        : "remote error: tls: " + ALERT_TEXTS.getOrDefault(name, name);
+    return CLOSING.contains(name) ? CLOSED : REMOTE + ALERT_TEXTS.getOrDefault(name, name);
   }
 
   /** Whether a message of this class only says that the peer went away. */

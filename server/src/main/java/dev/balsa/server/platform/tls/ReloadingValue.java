@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +44,7 @@ final class ReloadingValue<T> {
   private final List<Path> files;
   private final Supplier<?> stamps;
   private final Maker<T> loader;
+  private final AtomicInteger reloads = new AtomicInteger();
   private volatile State<T> state;
 
   private ReloadingValue(String description, List<Path> files, Supplier<?> stamps, Maker<T> loader)
@@ -84,6 +87,16 @@ final class ReloadingValue<T> {
     return seen.isCurrent(stamp) ? seen.value() : reload(stamp);
   }
 
+  /** How often the value has been replaced. */
+  int reloads() {
+    return reloads.get();
+  }
+
+  /** Why the last attempt to load the value failed. */
+  Optional<String> error() {
+    return Optional.ofNullable(state.error());
+  }
+
   private synchronized T reload(Object stamp) {
     State<T> old = state;
     if (old.isCurrent(stamp)) {
@@ -91,6 +104,7 @@ final class ReloadingValue<T> {
     }
     try {
       state = new State<>(stamp, loader.load(), null);
+      reloads.incrementAndGet();
       LOG.info("reloaded certificate files", "for", description, "files", names());
     } catch (IOException | RuntimeException e) {
       state = new State<>(stamp, old.value(), String.valueOf(e.getMessage()));

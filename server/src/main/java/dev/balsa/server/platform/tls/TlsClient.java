@@ -19,7 +19,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -31,14 +30,18 @@ public final class TlsClient {
   private final OddServers ofGrpc = new OddServers();
   private final SslContext context;
   private final SslContext http1;
-  private final Supplier<KeyPairFiles> keys;
+
+  /** Null if the files are read only once. */
+  private final ReloadingValue<KeyPairFiles> keys;
 
   /**
    * Each context remembers its own servers: an etcd aborts every handshake that asks for HTTP/2,
    * which says nothing about its certificate.
    */
   private TlsClient(
-      Function<OddServers, ContextRecipe> recipe, TlsLibrary library, Supplier<KeyPairFiles> keys)
+      Function<OddServers, ContextRecipe> recipe,
+      TlsLibrary library,
+      ReloadingValue<KeyPairFiles> keys)
       throws IOException {
     this.keys = keys;
     OddServers ofHttp1 = new OddServers();
@@ -62,8 +65,9 @@ public final class TlsClient {
    */
   public static TlsClient forCalls(
       Path authorities, TlsConfig.KeyFiles keys, boolean skipsVerification) throws IOException {
-    KeyPairFiles own = keys == null ? null : KeyPairFiles.read(keys.certificate(), keys.key());
-    X509ExtendedTrustManager trust = skipsVerification ? null : Authorities.read(authorities);
+    KeyPairFiles own = keys == null ? null : keys.read();
+    X509ExtendedTrustManager trust =
+        skipsVerification ? null : CallerChecks.readAuthorities(authorities);
     return new TlsClient(
         odd ->
             recipe(
@@ -72,7 +76,7 @@ public final class TlsClient {
                 ContextRecipe.ALL_VERSIONS,
                 List.of()),
         firstLibrary(own == null ? List.of() : own.chain(), authorities),
-        () -> own);
+        null);
   }
 
   /**
@@ -94,11 +98,13 @@ public final class TlsClient {
     String what = "calls to " + config.endpoint() + "s";
     TlsConfig.KeyFiles files = config.outgoing();
     if (!config.server().equals(files)) {
-      readForPeers(config.server());
+      readForPeers(config.server(), config);
     }
     ReloadingValue<KeyPairFiles> keys =
         ReloadingValue.of(
-            what, Arrays.asList(files.certificate(), files.key()), () -> readForPeers(files));
+            what,
+            Arrays.asList(files.certificate(), files.key()),
+            () -> readForPeers(files, config));
     ReloadingValue<X509ExtendedTrustManager> trust =
         ReloadingValue.of(
             what,
@@ -112,7 +118,7 @@ public final class TlsClient {
                 config.protocols(),
                 config.cipherSuites()),
         firstLibrary(keys.current().chain(), config.authorities()),
-        keys::current);
+        keys);
   }
 
   private static ContextRecipe recipe(
@@ -128,8 +134,13 @@ public final class TlsClient {
   }
 
   /** Reads a certificate, and refuses it if no other member could accept it. */
-  private static KeyPairFiles readForPeers(TlsConfig.KeyFiles files) throws IOException {
-    KeyPairFiles read = KeyPairFiles.read(files.certificate(), files.key());
+  private static KeyPairFiles readForPeers(TlsConfig.KeyFiles files, TlsConfig config)
+      throws IOException {
+    // The port warns of skipped parts in its own files.
+    KeyPairFiles read =
+        files.equals(config.server())
+            ? KeyPairFiles.read(files.certificate(), files.key())
+            : files.read();
     if (TlsLibrary.accepting(read.chain()).isEmpty()) {
       throw new IOException(
           "other members cannot accept the certificate in "
@@ -148,9 +159,14 @@ public final class TlsClient {
         own, authorities == null ? List.of() : new PemFile(authorities).certificates());
   }
 
-  /** The current certificate of a client that has one, with its chain. */
+  /** The current certificate of a client from {@link #open}, with its chain. */
   List<X509Certificate> chain() {
-    return keys.get().chain();
+    return keys.current().chain();
+  }
+
+  /** The values of such a client from files that its port does not read. */
+  List<ReloadingValue<?>> files() {
+    return List.of(keys);
   }
 
   /** The context for HTTP/1.1 connections, without ALPN. */

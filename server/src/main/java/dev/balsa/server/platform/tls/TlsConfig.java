@@ -1,5 +1,8 @@
 package dev.balsa.server.platform.tls;
 
+import dev.balsa.client.pem.PemFile;
+import dev.balsa.client.tls.KeyPairFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -42,7 +45,18 @@ public record TlsConfig(
    * @param certificate PEM, followed by its chain
    * @param key PEM, not encrypted
    */
-  public record KeyFiles(Path certificate, Path key) {}
+  public record KeyFiles(Path certificate, Path key) {
+
+    /** Reads both files, and warns of parts that it skips. */
+    KeyPairFiles read() throws IOException {
+      KeyPairFiles read = KeyPairFiles.read(certificate, key);
+      new PemFile(certificate).warnOfSkippedParts();
+      if (!key.equals(certificate)) {
+        new PemFile(key).warnOfSkippedParts();
+      }
+      return read;
+    }
+  }
 
   public TlsConfig {
     commonNames = List.copyOf(commonNames);

@@ -22,11 +22,19 @@ public final class TlsServer {
 
   private final TlsConfig config;
   private final ReloadingValue<ServerContexts> contexts;
+  private final ReloadingValue<?> own;
+  private final CallerChecks callers;
   private final ClientLibraries libraries = new ClientLibraries();
   private final RejectedConnections rejected;
 
-  private TlsServer(TlsConfig config, ReloadingValue<ServerContexts> contexts) {
+  private TlsServer(
+      TlsConfig config,
+      ReloadingValue<?> own,
+      CallerChecks callers,
+      ReloadingValue<ServerContexts> contexts) {
     this.config = config;
+    this.own = own;
+    this.callers = callers;
     this.contexts = contexts;
     this.rejected = new RejectedConnections(config.endpoint());
   }
@@ -44,10 +52,12 @@ public final class TlsServer {
         ReloadingValue.of(
             "the certificate of " + port,
             Arrays.asList(files.certificate(), files.key()),
-            () -> KeyPairFiles.read(files.certificate(), files.key()));
+            files::read);
     CallerChecks callers = new CallerChecks(config);
     return new TlsServer(
         config,
+        own,
+        callers,
         ReloadingValue.derived(
             port,
             List.of(own, callers.authorities()),
@@ -66,6 +76,12 @@ public final class TlsServer {
    */
   public Validity validity(TlsClient outgoing) {
     return contexts.current().validity(outgoing);
+  }
+
+  /** The values from files. Loads the revocation lists, for which {@link #validity} has no use. */
+  List<ReloadingValue<?>> files() {
+    callers.revocations().current();
+    return List.of(own, callers.authorities(), callers.revocations(), contexts);
   }
 
   /** The log of rejected connections. */
