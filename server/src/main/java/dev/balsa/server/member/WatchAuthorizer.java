@@ -65,13 +65,16 @@ final class WatchAuthorizer {
     streams.forEach(
         (stream, identity) -> {
           Caller owner = identity.ownerAt(checked);
-          if (!checked.permitsAsBefore(owner.user(), before)) {
+          if (owner == null || !checked.permitsAsBefore(owner.user(), before)) {
             stream.cancelDenied(range -> denial(owner, range));
           }
         });
   }
 
   private String denial(Caller owner, KeyRange range) {
+    if (owner == null) {
+      return EtcdError.PERMISSION_DENIED.printed();
+    }
     EtcdError error = new RequiredPermissions(checked, owner, AttachedKeys.NONE, true).read(range);
     return error == null ? null : error.printed();
   }

@@ -3,6 +3,7 @@ package dev.balsa.server.member;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +14,8 @@ import dev.balsa.api.AuthRoleDeleteRequest;
 import dev.balsa.api.AuthRoleGrantPermissionRequest;
 import dev.balsa.api.AuthRoleRevokePermissionRequest;
 import dev.balsa.api.AuthUserAddRequest;
+import dev.balsa.api.AuthUserChangePasswordRequest;
+import dev.balsa.api.AuthUserDeleteRequest;
 import dev.balsa.api.AuthUserGrantRoleRequest;
 import dev.balsa.api.AuthUserRevokeRoleRequest;
 import dev.balsa.api.Permission;
@@ -20,6 +23,7 @@ import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.auth.AuthConfig;
+import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.auth.Credentials;
@@ -52,8 +56,14 @@ class WatchAuthorizerTest {
     private boolean ready = true;
 
     Received(String commonName, String... keys) throws Exception {
+      this(
+          new CallIdentity(
+              cluster.replica(follower).authority(), new Credentials(null, commonName)),
+          keys);
+    }
+
+    Received(CallIdentity identity, String... keys) throws Exception {
       MemberApi member = cluster.replica(follower);
-      var identity = new CallIdentity(member.authority(), new Credentials(null, commonName));
       session = member.watches().openWatch(identity, this, () -> texts.add("overloaded"));
       for (String key : keys) {
         assertTrue(session.create(WatchRequest.of(key.getBytes(UTF_8), new byte[0])));
@@ -91,9 +101,7 @@ class WatchAuthorizerTest {
     leader = cluster.leader();
     follower = (leader + 1) % cluster.size();
     for (String user : List.of("root", "ann")) {
-      propose(
-          CommandKind.AUTH_USER_ADD,
-          AuthUserAddRequest.newBuilder().setName(user).setHashedPassword("b2xk"));
+      addUser(user, "b2xk");
     }
     grant("root", "root");
     for (String role : List.of("a", "b")) {
@@ -201,7 +209,7 @@ class WatchAuthorizerTest {
 
   @Test
   void enablingAuthenticationEndsTheWatchesOfStrangers() throws Exception {
-    Received stranger = new Received(null, "a");
+    Received stranger = new Received((String) null, "a");
     Received ann = new Received("ann", "a");
     enable();
     put("a", "secret");
@@ -213,17 +221,97 @@ class WatchAuthorizerTest {
   void aChangeThatArrivesInASnapshotCountsToo() throws Exception {
     enable();
     Received ann = new Received("ann", "a", "b");
-    cluster.network.cut(cluster.ids.get(leader), cluster.ids.get(follower));
-    cluster.network.snapshots.clear();
+    cutOff();
     revokeRoleA();
     put("a", "secret");
     put("b", "other");
+    catchUpBySnapshot();
+    ann.expect(DENIED, "other");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"b2xk", ""})
+  void aDeletedUsersWatchEndsAlthoughASnapshotHasANewUserOfThatName(String hash) throws Exception {
+    changeAnnsPassword(hash);
+    enable();
+    Received ann = new Received(annLogsIn(), "a");
+    cutOff();
+    createAnnAgain(hash.isEmpty() ? "" : "bmV3");
+    put("a", "secret");
+    catchUpBySnapshot();
+    ann.expect(DENIED);
+  }
+
+  @Test
+  void aDeletedUsersLateRequestIsDeniedAlthoughThereIsANewUserOfThatName() throws Exception {
+    enable();
+    CallIdentity deleted = annLogsIn();
+    createAnnAgain("bmV3");
+    settle();
+    Received late = new Received(deleted, "a");
+    Received successor = new Received(annLogsIn(), "a");
+    put("a", "secret");
+    late.expect(DENIED);
+    successor.expect("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"her password", "other users"})
+  void aWatchOutlastsASnapshotThatShowsItsUserToBeTheSame(String changed) throws Exception {
+    enable();
+    Received ann = new Received(annLogsIn(), "a");
+    cutOff();
+    if (changed.equals("her password")) {
+      changeAnnsPassword("bmV3");
+    } else {
+      for (int i = 0; i < 10; i++) {
+        addUser("user" + i, "b2xk");
+      }
+    }
+    put("a", "after");
+    catchUpBySnapshot();
+    ann.expect("after");
+  }
+
+  private CallIdentity annLogsIn() {
+    Authority authority = cluster.replica(follower).authority();
+    String token = authority.tokens().newPrefix() + ".1";
+    authority.assignToken("ann", token);
+    var identity = new CallIdentity(authority, new Credentials(token, null));
+    assertNull(identity.check((now, caller) -> now.mustBeKnown(caller)));
+    return identity;
+  }
+
+  private void addUser(String name, String hash) {
+    propose(
+        CommandKind.AUTH_USER_ADD,
+        AuthUserAddRequest.newBuilder().setName(name).setHashedPassword(hash));
+  }
+
+  private void changeAnnsPassword(String hash) {
+    propose(
+        CommandKind.AUTH_USER_CHANGE_PASSWORD,
+        AuthUserChangePasswordRequest.newBuilder().setName("ann").setHashedPassword(hash));
+  }
+
+  private void createAnnAgain(String hash) {
+    propose(CommandKind.AUTH_USER_DELETE, AuthUserDeleteRequest.newBuilder().setName("ann"));
+    addUser("ann", hash);
+    grant("ann", "a");
+  }
+
+  private void cutOff() {
+    cluster.network.cut(cluster.ids.get(leader), cluster.ids.get(follower));
+    cluster.network.snapshots.clear();
+  }
+
+  private void catchUpBySnapshot() throws Exception {
     for (int i = 0; i < 60; i++) { // refused puts, which make the log larger than the store
       propose(CommandKind.PUT, SimulatedMember.put("c", "v".repeat(4_000)).toBuilder().setLease(1));
       awaitAnswers();
     }
     cluster.network.heal();
-    ann.expect(DENIED, "other");
+    settle();
     assertFalse(cluster.network.snapshots.isEmpty(), "seed " + SEED);
   }
 }

@@ -33,6 +33,7 @@ public final class AuthState {
   private final TokenProvider tokens;
   private final TokenTable storedTokens;
   private final Revocations revocations = new Revocations();
+  private final UserLifetimes lifetimes = new UserLifetimes();
   private volatile AuthSnapshot snapshot;
 
   private AuthState(Store store, TokenProvider tokens) {
@@ -61,6 +62,7 @@ public final class AuthState {
       tokens.clear(); // the skipped entries may have revoked any of them
       revocations.revokeAll(tables.users().keySet(), loaded.revision());
     }
+    lifetimes.skipped(snapshot, loaded);
     snapshot = loaded;
   }
 
@@ -180,6 +182,11 @@ public final class AuthState {
     return revocations.isUnrevoked(caller);
   }
 
+  /** See {@link UserLifetimes#stillExists}. Any thread. */
+  boolean stillExists(Caller caller) {
+    return lifetimes.stillExists(caller);
+  }
+
   /**
    * Adds a user.
    *
@@ -206,6 +213,7 @@ public final class AuthState {
             .setOptions(options)
             .build());
     revocations.revoke(r.getName(), nextRevision()); // those of an earlier user with this name
+    lifetimes.added(r.getName(), nextRevision());
     return changed();
   }
 
@@ -219,6 +227,7 @@ public final class AuthState {
     tables.deleteUser(name);
     revokeTokens(name);
     revocations.remove(name);
+    lifetimes.deleted(name);
     return changed();
   }
 
@@ -292,7 +301,11 @@ public final class AuthState {
     return changed();
   }
 
-  /** Removes a role, also from all users who have it, and revokes their tokens. */
+  /**
+   * Removes a role, also from all users who have it. Their tokens stay valid, as in etcd. They do
+   * leave the {@link TokenTable}, because every release must store the same for this entry; the
+   * next report of their use stores them again.
+   */
   public synchronized EtcdError deleteRole(String name) {
     if (tables.isEnabled() && name.equals(ROOT)) {
       return EtcdError.INVALID_AUTH_MGMT;
@@ -303,7 +316,7 @@ public final class AuthState {
     for (User user : List.copyOf(tables.users().values())) {
       if (user.getRolesList().contains(name)) {
         tables.put(without(user, name));
-        revokeTokens(user.getName().toStringUtf8());
+        storedTokens.revoke(user.getName().toStringUtf8());
       }
     }
     return changed();

@@ -73,6 +73,11 @@ public final class Authority {
     return state.isUnrevoked(caller);
   }
 
+  /** See {@link UserLifetimes#stillExists}. */
+  boolean stillExists(Caller caller) {
+    return state.stillExists(caller);
+  }
+
   /** The current users and roles. */
   public AuthSnapshot snapshot() {
     return state.snapshot();

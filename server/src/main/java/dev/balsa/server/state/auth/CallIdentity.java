@@ -15,11 +15,14 @@ public final class CallIdentity {
   private final Authority authority;
   private final Credentials credentials;
 
-  /** The user as of the last time the credentials were found valid; null until then. */
-  private volatile User recognized;
+  /** A caller, and their user's record at the caller's revision. */
+  private record Recognized(Caller caller, User user) {}
 
-  /** The user who last passed a {@link #check}; null until then. */
-  private volatile String admitted;
+  /** As of the last time the credentials were found valid; null until then. */
+  private volatile Recognized recognized;
+
+  /** The caller who last passed a {@link #check}; null until then. */
+  private volatile Caller admitted;
 
   public CallIdentity(Authority authority, Credentials credentials) {
     this.authority = authority;
@@ -32,19 +35,22 @@ public final class CallIdentity {
     if (!now.isEnabled()) {
       return caller;
     } else if (caller != null && caller.revision() == now.revision()) {
-      recognized = now.user(caller.user());
+      recognized = new Recognized(caller, now.user(caller.user()));
       return caller;
     }
     // The token has expired or been revoked, or this member cannot tell whether it was.
-    User before = recognized;
+    Recognized before = recognized;
     return before != null && isUnchanged(before, now)
-        ? new Caller(before.getName().toStringUtf8(), now.revision())
+        ? new Caller(before.caller().user(), now.revision())
         : caller;
   }
 
-  private static boolean isUnchanged(User before, AuthSnapshot now) {
-    User present = now.user(before.getName().toStringUtf8());
-    return present != null && present.getPassword().equals(before.getPassword());
+  private boolean isUnchanged(Recognized before, AuthSnapshot now) {
+    User present = now.user(before.caller().user());
+    return present != null
+        && before.user() != null
+        && present.getPassword().equals(before.user().getPassword())
+        && authority.stillExists(before.caller());
   }
 
   /** Runs a permission check for the call: null if it is allowed, else the error. */
@@ -56,7 +62,7 @@ public final class CallIdentity {
     Caller caller = callerAt(now);
     EtcdError error = caller == null ? EtcdError.INVALID_AUTH_TOKEN : rule.refusal(now, caller);
     if (error == null) {
-      admitted = caller.user();
+      admitted = caller;
     }
     return error;
   }
@@ -64,9 +70,18 @@ public final class CallIdentity {
   /**
    * The caller to whom the call's work in progress belongs, whatever has become of their token. If
    * it began before authentication was enabled, only a certificate names one.
+   *
+   * @return null if the token's user may have been deleted: a new user with that name is another
    */
   public Caller ownerAt(AuthSnapshot now) {
-    String user = credentials.token() == null ? credentials.commonName() : admitted;
-    return user == null ? Caller.ANONYMOUS : new Caller(user, now.revision());
+    if (credentials.token() == null) {
+      String name = credentials.commonName();
+      return name == null ? Caller.ANONYMOUS : new Caller(name, now.revision());
+    }
+    Caller owner = admitted;
+    if (owner == null || !now.isEnabled()) {
+      return Caller.ANONYMOUS;
+    }
+    return authority.stillExists(owner) ? new Caller(owner.user(), now.revision()) : null;
   }
 }

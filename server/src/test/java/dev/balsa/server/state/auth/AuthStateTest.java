@@ -46,7 +46,7 @@ class AuthStateTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"password", "user", "role", "disable"})
+  @ValueSource(strings = {"password", "user", "disable"})
   void aLogInWhoseTokenEscapesARevocationSeesTheChange(String change) throws Exception {
     try (Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT)) {
       OvertakenTokens tokens = new OvertakenTokens();
@@ -73,7 +73,6 @@ class AuthStateTest {
           switch (change) {
             case "password" -> auth.changePassword(password.build(), 2);
             case "user" -> auth.deleteUser("alice");
-            case "role" -> auth.deleteRole("alice");
             default -> auth.disable();
           });
       store.commitBatch(1, 1);

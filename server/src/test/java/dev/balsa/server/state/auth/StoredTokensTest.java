@@ -137,7 +137,7 @@ class StoredTokensTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"password", "user", "role", "disable"})
+  @ValueSource(strings = {"password", "user", "disable"})
   void noRestartSnapshotOrLateReportUndoesARevocation(String change) {
     seconds = 100;
     Started lagging = new Started();
@@ -153,7 +153,6 @@ class StoredTokensTest {
         switch (change) {
           case "password" -> first.auth.changePassword(password.build(), 2);
           case "user" -> first.auth.deleteUser("alice");
-          case "role" -> first.auth.deleteRole("alice");
           default -> first.auth.disable();
         });
     assertNull(first.auth.enable());
@@ -164,6 +163,20 @@ class StoredTokensTest {
       assertFalse(member.accepts(TOKEN));
       assertFalse(member.auth.isUnrevoked(signed));
     }
+  }
+
+  @Test
+  void tokensOutliveARoleOfTheirUserWhileTheStoreChangesAsInEarlierReleases() {
+    Caller signed = new Caller("alice", first.auth.snapshot().revision());
+    assertNull(first.auth.deleteRole("alice"));
+    assertTrue(first.accepts(TOKEN));
+    assertTrue(first.auth.isUnrevoked(signed));
+    assertFalse(new Started().accepts(TOKEN));
+
+    seconds = 31;
+    assertTrue(first.accepts(TOKEN));
+    first.auth.recordUses(report(first.auth.takeUses()));
+    assertTrue(new Started().accepts(TOKEN));
   }
 
   @Test
