@@ -114,6 +114,26 @@ class RootPasswordTest {
   }
 
   @Test
+  void aMemberSaysThatAnEditedOrDeletedFileDoesNotChangeThePassword() throws Exception {
+    Path file = Files.writeString(directory.resolve("password"), "first\n");
+    BalsaConfig config = config("one", Map.of("ETCD_ROOT_PASSWORD_FILE", file.toString()));
+    BalsaServer.start(config).close();
+
+    Files.writeString(file, "second\n");
+    try (LogTap log = new LogTap("dev.balsa.server.bootstrap.RootUserSetup");
+        BalsaServer server = BalsaServer.start(config);
+        BalsaClient client = root(server, "first")) {
+      assertEquals(List.of("root"), client.auth().rolesOf("root").await());
+      assertTrue(log.lines.toString().contains("balsactl user passwd root"), log.lines::toString);
+    }
+
+    Files.delete(file);
+    String error =
+        assertThrows(ConfigException.class, () -> BalsaServer.start(config)).getMessage();
+    assertTrue(error.contains("remove this setting"), error);
+  }
+
+  @Test
   void anInterruptedSetupIsFinished() throws Exception {
     withoutPassword(client -> client.auth().addRole("root").await());
     assertTrue(startsWithAuthentication());

@@ -86,14 +86,20 @@ final class RootUserSetup {
               + ": cannot read "
               + file
               + ": "
-              + (e instanceof NoSuchFileException ? "no such file" : FileErrors.say(e)));
+              + (e instanceof NoSuchFileException ? "no such file" : FileErrors.say(e))
+              + "; only a new cluster needs it, so if yours has its user root, remove this setting");
     }
   }
 
   /** Returns when authentication is on, or if the cluster is not new. The member must be ready. */
   void run(Member member, CompletableFuture<?> cancelled) throws StartException {
     MemberApi api = member.api();
-    if (password.isEmpty() || api.authority().isEnabled()) {
+    if (password.isEmpty()) {
+      return;
+    } else if (api.authority().isEnabled()) {
+      LOG.info(
+          "ignoring the configured root password, because the cluster has one; to change that,"
+              + " run balsactl user passwd root");
       return;
     }
     CompletableFuture<?> ended = CompletableFuture.anyOf(member.failure(), cancelled);
