@@ -29,7 +29,6 @@ import dev.balsa.wal.WalConfig;
 import dev.balsa.watch.WatchConfig;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -204,19 +203,15 @@ final class MemberConfigFactory {
     try {
       return AuthConfig.TokenKind.jwt(
           token.signMethod(),
-          content("pub-key", token.publicKeyFile()),
-          content("priv-key", token.privateKeyFile()),
+          fileOrNull(token.publicKeyFile()),
+          fileOrNull(token.privateKeyFile()),
           token.ttl().toSeconds());
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | IOException e) {
       throw new ConfigException("--auth-token: " + e.getMessage());
     }
   }
 
-  private static byte[] content(String option, String file) {
-    try {
-      return file.isEmpty() ? new byte[0] : Files.readAllBytes(Path.of(file));
-    } catch (IOException e) {
-      throw new ConfigException("--auth-token: " + option + "=" + file + " cannot be read: " + e);
-    }
+  private static Path fileOrNull(String file) {
+    return file.isEmpty() ? null : Path.of(file);
   }
 }

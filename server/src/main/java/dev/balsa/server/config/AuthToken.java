@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param kind {@code simple}, {@code jwt}, or empty for no tokens
  * @param signMethod for jwt: the algorithm, such as {@code RS256}
- * @param publicKeyFile for jwt: file with the key that verifies tokens; empty for none
+ * @param publicKeyFile for jwt: file with the keys that verify tokens; empty for none
  * @param privateKeyFile for jwt: file with the key that signs tokens; empty for none
  * @param ttl for jwt: how long a token is valid
  */

@@ -15,13 +15,13 @@ import java.util.function.Supplier;
  *
  * @param <T> immutable
  */
-final class ReloadingValue<T> {
+public final class ReloadingValue<T> {
 
   private static final Log LOG = Log.of(ReloadingValue.class);
 
   /** Loads the value. */
   @FunctionalInterface
-  interface Maker<T> {
+  public interface Maker<T> {
     /**
      * Reads the files.
      *
@@ -40,6 +40,9 @@ final class ReloadingValue<T> {
     }
   }
 
+  private static final String CERTIFICATE = "certificate";
+
+  private final String kind;
   private final String description;
   private final List<Path> files;
   private final Supplier<?> stamps;
@@ -47,8 +50,10 @@ final class ReloadingValue<T> {
   private final AtomicInteger reloads = new AtomicInteger();
   private volatile State<T> state;
 
-  private ReloadingValue(String description, List<Path> files, Supplier<?> stamps, Maker<T> loader)
+  private ReloadingValue(
+      String kind, String description, List<Path> files, Supplier<?> stamps, Maker<T> loader)
       throws IOException {
+    this.kind = kind;
     this.description = description;
     this.files = files;
     this.stamps = stamps;
@@ -65,15 +70,22 @@ final class ReloadingValue<T> {
    */
   static <T> ReloadingValue<T> of(String description, List<Path> files, Maker<T> loader)
       throws IOException {
+    return of(CERTIFICATE, description, files, loader);
+  }
+
+  /** The same for files that hold another kind of thing than certificates, such as "key". */
+  public static <T> ReloadingValue<T> of(
+      String kind, String description, List<Path> files, Maker<T> loader) throws IOException {
     List<Path> given = files.stream().filter(Objects::nonNull).toList();
     return new ReloadingValue<>(
-        description, given, () -> given.stream().map(FileStamp::of).toList(), loader);
+        kind, description, given, () -> given.stream().map(FileStamp::of).toList(), loader);
   }
 
   /** The same for a value that is made from others, and again when one of them has changed. */
   static <T> ReloadingValue<T> derived(
       String description, List<ReloadingValue<?>> sources, Maker<T> loader) throws IOException {
     return new ReloadingValue<>(
+        CERTIFICATE,
         description,
         sources.stream().flatMap(source -> source.files.stream()).toList(),
         () -> sources.stream().map(ReloadingValue::current).toList(),
@@ -81,7 +93,7 @@ final class ReloadingValue<T> {
   }
 
   /** The current value; the previous one if the files are invalid now. */
-  T current() {
+  public T current() {
     Object stamp = stamps.get();
     State<T> seen = state;
     return seen.isCurrent(stamp) ? seen.value() : reload(stamp);
@@ -105,12 +117,12 @@ final class ReloadingValue<T> {
     try {
       state = new State<>(stamp, loader.load(), null);
       reloads.incrementAndGet();
-      LOG.info("reloaded certificate files", "for", description, "files", names());
+      LOG.info("reloaded " + kind + " files", "for", description, "files", names());
     } catch (IOException | RuntimeException e) {
       state = new State<>(stamp, old.value(), String.valueOf(e.getMessage()));
       if (!state.equals(old)) {
         LOG.warn(
-            "failed to reload certificate files; keeping the previous certificates",
+            "failed to reload " + kind + " files; keeping the previous " + kind + "s",
             "for",
             description,
             "files",

@@ -1,6 +1,9 @@
 package dev.balsa.server.state.auth;
 
 import dev.balsa.server.platform.env.Clock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,19 +44,20 @@ public record AuthConfig(
     }
 
     /**
-     * JSON Web Tokens.
+     * JSON Web Tokens, with keys from files that may change.
      *
      * @param signMethod such as {@code RS256}
-     * @param publicPem content of the public key file, used to verify tokens; empty for no file
-     * @param privatePem content of the private key file, used to sign tokens; empty for no file
+     * @param publicFile has the keys that verify tokens; null for none
+     * @param privateFile has the key that signs tokens; null for none
      * @param ttlSeconds the TTL of a token
      * @throws IllegalArgumentException if the method is unknown, a key is invalid, or the
      *     application has excluded the library
      */
-    static TokenKind jwt(String signMethod, byte[] publicPem, byte[] privatePem, long ttlSeconds) {
+    static TokenKind jwt(String signMethod, Path publicFile, Path privateFile, long ttlSeconds)
+        throws IOException {
       try {
         JwtAlgorithm algorithm = new JwtAlgorithm(signMethod);
-        JwtKeys keys = JwtKeys.of(algorithm, publicPem, privatePem);
+        Supplier<JwtKeys> keys = JwtKeyFiles.open(algorithm, publicFile, privateFile);
         return (clock, secrets) -> new JwtTokens(algorithm, keys, ttlSeconds, clock);
       } catch (NoClassDefFoundError e) {
         throw new IllegalArgumentException(

@@ -2,8 +2,12 @@ package dev.balsa.server.state.auth;
 
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.logging.Log;
+import java.security.Key;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jose4j.json.JsonUtil;
 import org.jose4j.jwt.JwtClaims;
@@ -32,6 +36,9 @@ final class JwtTokens implements TokenProvider {
   /** jose4j skips other characters, so one token could fill the cache with its spellings. */
   private static final Pattern SYNTAX = Pattern.compile("[\\w-]+={0,2}(\\.[\\w-]+={0,2}){2}");
 
+  /** A look at the key files costs more than a request, too. */
+  private static final long RELOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private static final Log LOG = Log.of(JwtTokens.class);
 
   private record Claims(
@@ -39,33 +46,70 @@ final class JwtTokens implements TokenProvider {
 
   private record Signed(String claims, String token) {}
 
+  /** Keys and the results of their use, which must not outlive them. */
+  private static final class KeysInUse {
+    final JwtKeys keys;
+    final Map<String, Claims> cache = new ConcurrentHashMap<>();
+
+    /** When many clients return, the log-ins of one user follow each other with equal claims. */
+    volatile Signed lastSigned = new Signed("", "");
+
+    KeysInUse(JwtKeys keys) {
+      this.keys = keys;
+    }
+  }
+
   private final JwtAlgorithm algorithm;
-  private final JwtKeys keys;
+  private final Supplier<JwtKeys> source;
   private final long ttlSeconds;
   private final Clock clock;
   private final long startSeconds;
-  private final Map<String, Claims> cache = new ConcurrentHashMap<>();
+  private volatile KeysInUse inUse;
+  private volatile long nextReloadNanos;
 
-  /** When many clients return, the log-ins of one user follow each other and have equal claims. */
-  private volatile Signed lastSigned = new Signed("", "");
-
-  JwtTokens(JwtAlgorithm algorithm, JwtKeys keys, long ttlSeconds, Clock clock) {
-    this.algorithm = algorithm.forKey(keys.verifying());
-    if (!this.algorithm.equals(algorithm)) {
-      LOG.warn(
-          "the sign-method of --auth-token does not match the key's curve; using the one that does",
-          "sign-method",
-          this.algorithm.name());
-    }
-    this.keys = keys;
+  /**
+   * @param source returns the current keys
+   */
+  JwtTokens(JwtAlgorithm algorithm, Supplier<JwtKeys> source, long ttlSeconds, Clock clock) {
+    this.algorithm = algorithm;
+    this.source = source;
     this.ttlSeconds = ttlSeconds;
     this.clock = clock;
     this.startSeconds = nowSeconds();
+    this.nextReloadNanos = clock.nanoTime();
+    this.inUse = new KeysInUse(source.get());
+    JwtAlgorithm fitting = algorithm.forKey(inUse.keys.verifying().get(0));
+    if (!fitting.equals(algorithm)) {
+      LOG.warn(
+          "the sign-method of --auth-token does not match the key's curve; using the one that does",
+          "sign-method",
+          fitting.name());
+    }
+  }
+
+  private KeysInUse current() {
+    if (clock.nanoTime() - nextReloadNanos >= 0) {
+      reloadIfDue();
+    }
+    return inUse;
+  }
+
+  /** Other threads wait, because after an idle time the keys in use may be long outdated. */
+  private synchronized void reloadIfDue() {
+    if (clock.nanoTime() - nextReloadNanos >= 0) {
+      JwtKeys keys = source.get();
+      if (!keys.equals(inUse.keys)) {
+        inUse = new KeysInUse(keys);
+      }
+      nextReloadNanos = clock.nanoTime() + RELOAD_NANOS;
+    }
   }
 
   @Override
   public String issue(String user, long authRevision, String kept) {
-    if (keys.signing() == null) {
+    KeysInUse current = current();
+    Key key = current.keys.signing();
+    if (key == null) {
       throw new TokenException("auth: token signing attempted with verify-only key", null);
     }
     JwtClaims claims = new JwtClaims();
@@ -73,11 +117,11 @@ final class JwtTokens implements TokenProvider {
     claims.setClaim("revision", authRevision);
     claims.setClaim("username", user);
     String json = claims.toJson();
-    Signed signed = lastSigned;
+    Signed signed = current.lastSigned;
     try {
       if (!signed.claims().equals(json)) {
-        signed = new Signed(json, algorithm.sign(keys.signing(), json));
-        lastSigned = signed;
+        signed = new Signed(json, algorithm.forKey(key).sign(key, json));
+        current.lastSigned = signed;
       }
       return signed.token();
     } catch (JoseException e) {
@@ -108,9 +152,11 @@ final class JwtTokens implements TokenProvider {
 
   /** Null if the token is not valid now. */
   private Claims validClaims(String token) {
+    KeysInUse current = current();
+    Map<String, Claims> cache = current.cache;
     Claims claims = cache.get(token);
     if (claims == null) {
-      claims = verify(token);
+      claims = verify(current.keys, token);
       if (claims == null) {
         return null;
       }
@@ -128,11 +174,16 @@ final class JwtTokens implements TokenProvider {
   }
 
   /** The claims of a token with a valid signature; null for all others. */
-  private Claims verify(String token) {
+  private Claims verify(JwtKeys keys, String token) {
     if (token.length() > MAX_TOKEN_CHARS || !SYNTAX.matcher(token).matches()) {
       return null;
     }
-    String json = algorithm.verify(keys.verifying(), token);
+    String json =
+        keys.verifying().stream()
+            .map(key -> algorithm.forKey(key).verify(key, token))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
     try {
       return json == null ? null : claims(JsonUtil.parseJson(json));
     } catch (JoseException e) {

@@ -31,6 +31,7 @@ import dev.balsa.server.state.auth.AuthConfig;
 import dev.balsa.server.state.auth.AuthState;
 import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.Caller;
+import dev.balsa.server.state.auth.FixedJwtKeys;
 import dev.balsa.server.state.auth.Passwords;
 import dev.balsa.server.state.auth.TokenProvider;
 import io.grpc.ManagedChannel;
@@ -76,7 +77,7 @@ final class SteppedLogIns extends DirectReplica implements Clock {
     AuthConfig.TokenKind tokenKind =
         kind == Tokens.SIMPLE
             ? AuthConfig.DEFAULT.tokens()
-            : AuthConfig.TokenKind.jwt("HS256", new byte[0], bytes("secret").toByteArray(), 300);
+            : FixedJwtKeys.tokens("HS256", new byte[0], bytes("secret").toByteArray(), 300);
     TokenProvider tokens = tokenKind.create(this, new Random(1));
     users = AuthState.load(store, tokens);
     authority = new Authority(users, tokens, Passwords.MIN_COST, cachesPasswords, new Random(2));

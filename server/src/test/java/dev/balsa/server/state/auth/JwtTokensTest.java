@@ -9,7 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.tls.RsaKeys;
+import dev.balsa.server.platform.tls.TestAuthority;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -22,7 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,7 +56,7 @@ class JwtTokensTest {
   private final HandClock clock = new HandClock();
 
   private TokenProvider tokens(String method, byte[] publicPem, byte[] privatePem) {
-    return AuthConfig.TokenKind.jwt(method, publicPem, privatePem, TTL_SECONDS)
+    return FixedJwtKeys.tokens(method, publicPem, privatePem, TTL_SECONDS)
         .create(clock, new Random(1));
   }
 
@@ -252,6 +258,26 @@ class JwtTokensTest {
     assertNull(tokens.callerOf("a.b.c", 7));
     assertNull(tokens.callerOf("x".repeat(100_000), 7));
     assertEquals(new Caller("alice", 7), tokens.callerOf(token, 7));
+  }
+
+  @Test
+  void everyCertificateInTheFileVerifiesTokensExceptTheirAuthority(@TempDir Path directory)
+      throws Exception {
+    TestAuthority authority = TestAuthority.in(directory, "ca");
+    var first = authority.issue("first", TestAuthority.Wish.of("jwt"));
+    var second = authority.issue("second", TestAuthority.Wish.of("jwt"));
+    ByteArrayOutputStream chains = new ByteArrayOutputStream();
+    for (Path file : List.of(first.certificate(), authority.certificate(), second.certificate())) {
+      chains.write(Files.readAllBytes(file));
+    }
+    JwtKeys keys =
+        JwtKeys.of(new JwtAlgorithm("ES256"), chains.toByteArray(), NONE, Assertions::fail);
+    assertEquals(2, keys.verifying().size());
+    for (Path key : List.of(first.key(), second.key())) {
+      String token = tokens("ES256", NONE, Files.readAllBytes(key)).issue("alice", 7, "");
+      assertEquals(
+          new Caller("alice", 7), tokens("ES256", chains.toByteArray(), NONE).callerOf(token, 7));
+    }
   }
 
   @Test

@@ -57,7 +57,7 @@ class RestoredUsersTest implements Clock {
   private void start(int ttlSeconds) {
     seconds += 10;
     TokenProvider tokens =
-        AuthConfig.TokenKind.jwt("HS256", new byte[0], new byte[] {'k'}, ttlSeconds)
+        FixedJwtKeys.tokens("HS256", new byte[0], new byte[] {'k'}, ttlSeconds)
             .create(this, new Random(1));
     users = AuthState.load(store, tokens);
     authority = new Authority(users, tokens, Passwords.MIN_COST, new Random(1));
