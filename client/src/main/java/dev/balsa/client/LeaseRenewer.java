@@ -239,7 +239,7 @@ final class LeaseRenewer extends StreamOpener {
     failedOn(ended.connection());
     lastFailure = Failures.toException(decision.failure());
     if (decision.advice() == Advice.LOG_IN && engine.tokens().canLogIn()) {
-      engine.tokens().refused(ended.token());
+      dropToken(ended.token());
     } else if (lastFailure instanceof NotAllowedException && offender != null) {
       offender.lose("permission to renew it was denied", lastFailure);
     } else {

@@ -346,7 +346,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       boolean inUse = ids.areClients() && watchers.containsKey(response.getWatchId());
       if (response.getCanceled() && inUse) {
         // So etcd before 3.4.22 and 3.5.6 refuses an expired token. It then mutes that watch.
-        streams.engine.tokens().refused(token);
+        streams.dropToken(token);
         giveUp("the auth token is no longer valid", null);
       } else if (!response.getCanceled() && !inUse) {
         sendCancel(response.getWatchId()); // a throwaway, or the id had just become free

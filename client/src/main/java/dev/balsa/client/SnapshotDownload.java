@@ -84,7 +84,8 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
       fail(new ClientClosedException("the client is closed", null));
       return;
     }
-    connection = engine.endpoints().pick(null);
+    Connection issuer = loggedInAgain ? engine.tokens().issuerOf(token) : null;
+    connection = issuer != null ? issuer : engine.endpoints().pick(null);
     if (connection == null) {
       long maxNanos = engine.settings().requestTimeout().toNanos();
       Runnable late =

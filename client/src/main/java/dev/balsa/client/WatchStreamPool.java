@@ -253,7 +253,7 @@ final class WatchStreamPool extends StreamOpener {
     failedOn(stream.connection());
     BalsaException failure = Failures.toException(decision.failure());
     if (decision.advice() == Advice.LOG_IN && engine.tokens().canLogIn()) {
-      engine.tokens().refused(stream.token());
+      dropToken(stream.token());
     } else if (decision.advice() == Advice.FINAL && !isTemporary(decision)) {
       stream.watchers().forEach(each -> each.end(failure));
       return;

@@ -155,7 +155,8 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
   }
 
   private void answer(Q request) {
-    if (tokenIndex > 0 && tokenIndex <= cluster.expiredToken) {
+    boolean foreign = cluster.separateKeys && !member.equals(cluster.issuers.get(tokenIndex));
+    if (tokenIndex > 0 && (tokenIndex <= cluster.expiredToken || foreign)) {
       end(Status.UNAUTHENTICATED.withDescription(ServerError.INVALID_AUTH_TOKEN.text()));
     } else if (is("Authenticate") && cluster.loginRefusal != null) {
       end(cluster.loginRefusal);
@@ -207,7 +208,8 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
     if (is("Ticket")) {
       return BytesValue.of(new WriteId(cluster.epoch, cluster.revision, 0, 0).encode());
     } else if (request instanceof AuthenticateRequest) {
-      return AuthenticateResponse.newBuilder().setToken("token." + ++cluster.lastToken).build();
+      cluster.issuers.put(++cluster.lastToken, member);
+      return AuthenticateResponse.newBuilder().setToken("token." + cluster.lastToken).build();
     } else if (request instanceof LeaseGrantRequest) {
       return LeaseGrantResponse.newBuilder().setID(++cluster.lastLease).setTTL(TTL_SECONDS).build();
     } else if (request instanceof LeaseKeepAliveRequest renewal) {

@@ -4,8 +4,10 @@ import dev.balsa.api.ResponseHeader;
 import dev.balsa.api.WriteId;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -104,6 +106,12 @@ final class FakeCluster {
   long lastToken;
 
   long expiredToken;
+
+  /** Whether each member has its own signing key, and so refuses the tokens of the others. */
+  boolean separateKeys;
+
+  /** The member that has issued each token, by the token's index. */
+  final Map<Long, Member> issuers = new HashMap<>();
 
   /** How logins end; null if they succeed. */
   Status loginRefusal;

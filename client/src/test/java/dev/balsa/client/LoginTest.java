@@ -80,6 +80,38 @@ class LoginTest {
     assertWrites();
   }
 
+  @Test
+  void noRequestFailsWhileMembersRefuseEachOthersTokens() {
+    cluster.epoch = 7;
+    cluster.separateKeys = true;
+    cluster.quorumMillis = 3;
+    try (BalsaClient all = cluster.client(FakeCluster.URLS).user("ada", "secret").build()) {
+      List<Reply<?>> replies = new ArrayList<>();
+      for (int i = 0; i < 200; i++) {
+        replies.add(i % 3 == 0 ? all.kv().get("k") : all.kv().put("k", "v" + i));
+        time.pass(i % 10);
+      }
+      time.pass(1_000);
+      replies.forEach(reply -> assertNotNull(reply.getNow(null)));
+      assertEquals(133, cluster.stored.size());
+    }
+  }
+
+  @Test
+  void aWatchMovesToTheMemberThatHasIssuedItsToken() {
+    cluster.separateKeys = true;
+    try (BalsaClient all = cluster.client(FakeCluster.URLS).user("ada", "secret").build()) {
+      time.pass(1_000);
+      List<Object> events = new ArrayList<>();
+      var unused = all.watches().listen(Watch.key("k"), events::add);
+      time.pass(1_000);
+      cluster.publishEvent();
+      time.pass(50);
+      assertEquals(1, events.size());
+      assertTrue(logins() <= 2, () -> logins() + " logins");
+    }
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"AUTH_FAILED", "REQUEST_TOO_MANY_REQUESTS"})
   void failedLoginsAreRepeatedRarelyAndAtRandomTimes(ServerError error) {

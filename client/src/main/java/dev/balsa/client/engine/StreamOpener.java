@@ -39,6 +39,9 @@ public abstract class StreamOpener implements WaitingWork {
   /** The server whose stream was lost last; null for none. */
   private Connection failed;
 
+  /** Whether a member has refused a token since the last stream was opened. */
+  private boolean tokenRefused;
+
   private record Deferred(Thread thread, Runnable callback) {
     boolean isOfThisThread() {
       return thread.equals(Thread.currentThread());
@@ -150,8 +153,9 @@ public abstract class StreamOpener implements WaitingWork {
 
   private void openNext() {
     opening = true;
-    Connection connection = select(failed);
     String token = token();
+    Connection issuer = tokenRefused ? engine.tokens().issuerOf(token) : null;
+    Connection connection = issuer != null ? issuer : select(failed);
     if (connection == null) {
       if (!engine.endpoints().whenReady(CONNECTION_WAIT_NANOS, this::retry, this::retry)) {
         retryLater();
@@ -160,6 +164,7 @@ public abstract class StreamOpener implements WaitingWork {
       engine.tokens().logIn((fresh, refused) -> loggedIn(refused), restart);
     } else {
       opening = false;
+      tokenRefused = false;
       Context caller = Context.ROOT.attach(); // the stream outlasts the call that needs it first
       try {
         open(connection, token);
@@ -195,6 +200,15 @@ public abstract class StreamOpener implements WaitingWork {
             retryLater();
           }
         });
+  }
+
+  /**
+   * Drops a token that a member has refused. The next stream goes to the member that issues the new
+   * one. The caller holds the monitor.
+   */
+  public final void dropToken(String refused) {
+    engine.tokens().refused(refused);
+    tokenRefused = true;
   }
 
   /** Whether a stream is being opened. The caller holds the monitor. */

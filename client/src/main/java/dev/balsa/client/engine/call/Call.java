@@ -46,6 +46,9 @@ final class Call<Q, A> extends Entry implements Cancellable {
   Connection failedOn;
   Failure failure;
 
+  /** Whether a member has refused the token of that attempt. */
+  boolean tokenRefused;
+
   int failures;
   int logins;
 

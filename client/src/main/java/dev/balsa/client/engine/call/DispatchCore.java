@@ -134,6 +134,7 @@ final class DispatchCore {
     Call<?, ?> call = attempt.call;
     if (!call.ended) {
       call.attempts.cancel(attempt, Attempt.GIVEN_UP, step);
+      retries.answered(attempt);
       step.add(new Effect.Succeed(attempt));
       if (call.identity != null) {
         call.identity.succeeded();

@@ -1,5 +1,6 @@
 package dev.balsa.client.engine.call;
 
+import dev.balsa.api.AuthenticateResponse;
 import dev.balsa.api.GrpcError;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.NoEffectTrailer;
@@ -43,6 +44,14 @@ final class Retries {
     this.environment = environment;
   }
 
+  /** Notes where a login was answered, for the calls that are repeated with its token. */
+  void answered(Attempt<?, ?> attempt) {
+    if (!attempt.call.request.withToken()
+        && attempt.response() instanceof AuthenticateResponse login) {
+      tokens.issued(login.getToken(), attempt.connection);
+    }
+  }
+
   /** Removes a failed attempt from its call. */
   Verdict settle(Attempt<?, ?> attempt, Step step) {
     Call<?, ?> call = attempt.call;
@@ -67,6 +76,7 @@ final class Retries {
     }
     call.failure = decision.failure();
     call.failedOn = attempt.connection;
+    call.tokenRefused = logsIn;
     if (logsIn && ++call.logins <= MAX_LOGINS) {
       return Verdict.LOG_IN;
     } else if (advice == Advice.FINAL || advice == Advice.LOG_IN) {

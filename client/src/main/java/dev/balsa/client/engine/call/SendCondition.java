@@ -60,7 +60,10 @@ final class SendCondition {
       return null; // for earlier writes to be sent
     }
     Connection connection =
-        connection(request, ordered && endpoints.size() == 1 ? null : call.failedOn);
+        call.tokenRefused && request.target() == null ? tokens.issuerOf(token) : null;
+    if (connection == null) {
+      connection = connection(request, ordered && endpoints.size() == 1 ? null : call.failedOn);
+    }
     if (connection == null || (!connection.isHealthy() && waitsForHealth(call, step))) {
       return null; // for a healthy connection
     }

@@ -8,6 +8,7 @@ import dev.balsa.api.AuthenticateRequest;
 import dev.balsa.api.AuthenticateResponse;
 import dev.balsa.api.ServerError;
 import dev.balsa.api.WriteMethods;
+import dev.balsa.client.engine.connection.Connection;
 import dev.balsa.client.engine.failure.Failure;
 import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
@@ -44,12 +45,17 @@ public final class TokenCache {
   /** A token that is probably still valid, until it is confirmed or replaced; else null. */
   private volatile String suspectToken;
 
+  /** Where the last login was answered; null before the first. */
+  private volatile Issued issued;
+
   /** How many logins in a row have failed. */
   @GuardedBy("this")
   private int failures;
 
   @GuardedBy("this")
   private long pauseEndNanos;
+
+  private record Issued(String token, Connection connection) {}
 
   /** Sends the cache's own requests. */
   public interface Sender {
@@ -103,6 +109,24 @@ public final class TokenCache {
       suspectToken = token;
       token = null;
     }
+  }
+
+  /** Notes the connection on which a login was answered. */
+  void issued(String fresh, Connection connection) {
+    issued = new Issued(fresh, connection);
+  }
+
+  /**
+   * The connection for work whose previous token was refused. While a signing key is replaced, only
+   * the member that has issued a token is sure to accept it.
+   *
+   * @return null if the issuer is unknown or not healthy
+   */
+  public Connection issuerOf(String fresh) {
+    Issued last = issued;
+    return last != null && last.token().equals(fresh) && last.connection().isHealthy()
+        ? last.connection()
+        : null;
   }
 
   /** Drops a token that a server rejected. */
