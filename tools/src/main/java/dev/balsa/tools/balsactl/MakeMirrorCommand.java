@@ -149,7 +149,14 @@ final class MakeMirrorCommand extends CtlCommand {
             revision);
     try (BalsaClient destination = destination()) {
       Reporter reporter = new Reporter();
-      new Mirror(client(), destination, config, reporter).run();
+      Mirror mirror = new Mirror(client(), destination, config, reporter);
+      new SecondServer(destination, arguments.get(0), "check --dest-user and its password")
+          .run(
+              ctl().flags(),
+              () -> {
+                mirror.run();
+                return 0;
+              });
       reporter.atEnd();
       return 0;
     } catch (MirrorException | IllegalArgumentException e) {

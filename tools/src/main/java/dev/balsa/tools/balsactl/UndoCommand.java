@@ -98,8 +98,16 @@ final class UndoCommand extends CtlCommand {
     }
     List<String> endpoints = new SourceEndpoints(ctl().flags()).urls(source);
     try (BalsaClient other = ctl().flags().connect(endpoints, terminal(), SOURCE_TIMEOUT)) {
-      return undoFrom(other, selection);
+      return new SecondServer(other, source, loginAdvice(endpoints.get(0)))
+          .run(ctl().flags(), () -> undoFrom(other, selection));
     }
+  }
+
+  private String loginAdvice(String url) {
+    String user = ctl().flags().login(terminal()).map(GlobalFlags.Login::name).orElse("USER");
+    return ("undo uses one login for both servers, and a restored server has the passwords of its"
+            + " backup. Give it the current one: balsactl --endpoints %s --user root user passwd %s")
+        .formatted(url, user);
   }
 
   private int undoFrom(BalsaClient past, KeySelection selection) {
