@@ -411,7 +411,7 @@ class RunbooksTest {
     try {
       site.follow("encryption.md", "Enable");
       assertTrue(isEncrypted(3));
-      site.follow("encryption.md", "Replace the key");
+      site.follow("credentials.md", "The encryption key");
       site.follow("encryption.md", "Disable");
       assertFalse(isEncrypted(3));
       for (int machine = 1; machine <= 3; machine++) {
