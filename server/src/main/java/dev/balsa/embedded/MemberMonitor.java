@@ -30,6 +30,9 @@ public final class MemberMonitor {
    */
   private static final String HAS_LEADER = "etcd_server_has_leader";
 
+  private static final String PAGE_WHILE_DOWN =
+      "# TYPE " + HAS_LEADER + " gauge\n" + HAS_LEADER + " 0\n";
+
   private static final long QUERY_TIMEOUT_SECONDS = 10;
 
   private final Supplier<Optional<BalsaServer>> serving;
@@ -94,9 +97,16 @@ public final class MemberMonitor {
 
   /** Writes the {@link #metrics} in Prometheus' text format 0.0.4. */
   public void writeMetrics(Writer out) throws IOException {
-    out.write(
-        read(MemberMonitor::page)
-            .orElse("# TYPE " + HAS_LEADER + " gauge\n" + HAS_LEADER + " 0\n"));
+    out.write(read(server -> page(server, true)).orElse(PAGE_WHILE_DOWN));
+  }
+
+  /**
+   * Returns the {@link #metrics} in Prometheus' text format 0.0.4, without {@code jvm_*}, {@code
+   * process_*} and {@code go_*}. Append it to the page of a registry that describes the JVM itself:
+   * Prometheus drops or rejects a series that occurs twice.
+   */
+  public String scrapeWithoutJvm() {
+    return read(server -> page(server, false)).orElse(PAGE_WHILE_DOWN);
   }
 
   /** Returns empty if the member is not running, or closes its store during the call. */
@@ -116,10 +126,14 @@ public final class MemberMonitor {
     return Collections.list(server.metrics().registry().metricFamilySamples());
   }
 
-  private static String page(BalsaServer server) {
+  private static String page(BalsaServer server, boolean withJvm) {
     StringWriter page = new StringWriter();
     try {
-      server.metrics().write(page);
+      if (withJvm) {
+        server.metrics().write(page);
+      } else {
+        server.metrics().writeWithoutJvm(page);
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

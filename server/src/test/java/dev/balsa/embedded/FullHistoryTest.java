@@ -36,7 +36,9 @@ class FullHistoryTest {
 
   private static final int VALUE_BYTES = 50_000;
   private static final int VALUES_PER_QUOTA = 40;
-  private static final String FULL = "etcdserver: mvcc: database space exceeded";
+  private static final String FULL =
+      "etcdserver: mvcc: database space exceeded; this member's quota is 1.9 MiB: delete keys or"
+          + " compact the history, or raise the flag quota-backend-bytes on every member";
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final int[] ports = Ports.free(3);

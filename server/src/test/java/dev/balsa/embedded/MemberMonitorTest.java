@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.BalsaClient;
 import dev.balsa.client.RetryLaterException;
 import dev.balsa.programs.Eventually;
 import dev.balsa.server.BalsaServer;
+import io.grpc.Status;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -42,6 +44,44 @@ class MemberMonitorTest {
       assertEquals(
           "# TYPE etcd_server_has_leader gauge\netcd_server_has_leader 0\n", page.toString());
     }
+  }
+
+  @Test
+  void aFullStoreNamesItsLimitAndItsFlagAndKeepsEtcdsWordingOnTheWire() {
+    try (EmbeddedBalsa balsa =
+            EmbeddedBalsa.builder().listen().flag("quota-backend-bytes", "1024").start();
+        BalsaClient remote = BalsaClient.connect(balsa.endpoints().get(0))) {
+      for (BalsaClient client : List.of(balsa.client(), remote)) {
+        RetryLaterException full =
+            assertThrows(RetryLaterException.class, client.kv().put("a", "1".repeat(2_000))::await);
+        assertTrue(full.getMessage().contains("quota is 1 KiB"), full::getMessage);
+        assertTrue(full.getMessage().contains("quota-backend-bytes"), full::getMessage);
+        assertEquals(
+            "etcdserver: mvcc: database space exceeded",
+            Status.fromThrowable(full).getDescription());
+      }
+    }
+  }
+
+  @Test
+  void oneCallGivesTheMetricsOfTheMemberWithoutThoseOfTheJvm() throws Exception {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.start()) {
+      MemberMonitor monitor = balsa.member(0).monitor();
+      StringWriter all = new StringWriter();
+      monitor.writeMetrics(all);
+      List<String> own = typeLines(monitor.scrapeWithoutJvm());
+
+      assertTrue(own.contains("# TYPE etcd_server_has_leader gauge"), own::toString);
+      assertEquals(
+          typeLines(all.toString()).stream()
+              .filter(line -> line.matches("# TYPE (etcd|balsa|grpc_server|os_fd|promhttp)_.*"))
+              .toList(),
+          own);
+    }
+  }
+
+  private static List<String> typeLines(String page) {
+    return page.lines().filter(line -> line.startsWith("# TYPE")).toList();
   }
 
   @Test

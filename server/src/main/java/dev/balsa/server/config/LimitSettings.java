@@ -14,7 +14,8 @@ public final class LimitSettings {
           "quota-backend-bytes",
           ValueTypes.number("BYTES", Long.MIN_VALUE, Long.MAX_VALUE),
           "0",
-          "Store size at which writes are rejected; 0 means 2 GiB, negative unlimited.");
+          "Store size at which writes are rejected; 0 means 2 GiB, negative unlimited."
+              + " Embedded members may default to less.");
 
   /** Not in etcd, which leaves the alarm to the operator. */
   public static final Setting<Boolean> AUTO_DISARM =

@@ -95,6 +95,9 @@ final class Retries {
     Call<?, ?> call = attempt.call;
     boolean sent = attempt.mayHaveArrived(status);
     RetryDecision decision = RetryDecision.of(status, sent, attempt.connection.name());
+    if (ServerError.NO_SPACE.is(status)) {
+      return decision.withQuota(NoEffectTrailer.quotaBytes(attempt.trailers()));
+    }
     boolean unrouted =
         RetryDecision.isMissingRoute(status)
             || (call.request.isForTicket() && WriteTickets.mayBeUnrouted(status));

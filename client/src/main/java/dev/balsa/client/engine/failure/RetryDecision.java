@@ -4,7 +4,10 @@ import dev.balsa.api.GrpcError;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.engine.failure.Failure.Kind;
 import io.grpc.Status;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Classifies a failed attempt and decides whether to retry.
@@ -107,6 +110,26 @@ public record RetryDecision(Advice advice, Failure failure) {
 
   private static RetryDecision decide(Advice advice, Kind kind, String message, Status status) {
     return new RetryDecision(advice, new Failure(kind, message, status.asRuntimeException()));
+  }
+
+  /** Adds the limit of a full store to etcd's message, if the member has named it. */
+  public RetryDecision withQuota(OptionalLong quotaBytes) {
+    if (quotaBytes.isEmpty()) {
+      return this;
+    }
+    String message =
+        failure.getMessage()
+            + "; this member's quota is "
+            + sizeText(quotaBytes.getAsLong())
+            + ": delete keys or compact the history, or raise the flag quota-backend-bytes on"
+            + " every member";
+    return new RetryDecision(advice, new Failure(failure.kind(), message, failure.getCause()));
+  }
+
+  private static String sizeText(long bytes) {
+    int power = Math.min(3, (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
+    String number = String.format(Locale.ROOT, "%.1f", bytes / (double) (1L << (10 * power)));
+    return number.replace(".0", "") + " " + List.of("bytes", "KiB", "MiB", "GiB").get(power);
   }
 
   /** Whether the cause lies with the server or the way to it, and not with the request. */

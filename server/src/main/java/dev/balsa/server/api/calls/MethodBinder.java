@@ -100,6 +100,7 @@ public final class MethodBinder {
               context.authorizer(),
               meter(descriptor),
               context.settings().maxReceiveBytes(),
+              context.settings().quotaBytes(),
               servedByLearner,
               method));
       return this;

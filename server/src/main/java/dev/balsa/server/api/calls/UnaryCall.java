@@ -37,6 +37,7 @@ public final class UnaryCall implements OpenCall {
   private volatile Credentials credentials;
 
   private final CallMeter meter;
+  private final long quotaBytes;
   private final long startedNanos;
   private final CallStages stages = new CallStages();
 
@@ -75,7 +76,9 @@ public final class UnaryCall implements OpenCall {
   /** What a write holds until its response is read. */
   private record Executed(WireMessage outline, ResultReader reader, AtomicBoolean over) {}
 
-  UnaryCall(ServerCall<byte[], WireMessage> call, Metadata headers, CallMeter meter) {
+  UnaryCall(
+      ServerCall<byte[], WireMessage> call, Metadata headers, CallMeter meter, long quotaBytes) {
+    this.quotaBytes = quotaBytes;
     this.call = call;
     this.headers = headers;
     this.meter = meter;
@@ -377,7 +380,7 @@ public final class UnaryCall implements OpenCall {
   }
 
   void close(Status status) {
-    pass(() -> call.close(status, NoEffectTrailer.trailersFor(status)));
+    pass(() -> call.close(status, NoEffectTrailer.trailersFor(status, quotaBytes)));
     room.closed(call);
   }
 

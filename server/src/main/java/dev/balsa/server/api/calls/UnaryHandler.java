@@ -22,6 +22,7 @@ record UnaryHandler(
     CallAuthorizer gate,
     CallMeter meter,
     int maxReceiveBytes,
+    long quotaBytes,
     boolean servedByLearner,
     UnaryMethod method)
     implements ServerCallHandler<byte[], WireMessage>, RefusalListener {
@@ -29,7 +30,7 @@ record UnaryHandler(
   /** The same handler, with the same metrics and audit log, around a wrapped method. */
   UnaryHandler wrapped(UnaryOperator<UnaryMethod> wrapper) {
     return new UnaryHandler(
-        policy, gate, meter, maxReceiveBytes, servedByLearner, wrapper.apply(method));
+        policy, gate, meter, maxReceiveBytes, quotaBytes, servedByLearner, wrapper.apply(method));
   }
 
   @Override
@@ -37,7 +38,7 @@ record UnaryHandler(
       ServerCall<byte[], WireMessage> call, Metadata headers) {
     // A second message is a client error, which is only seen if it is requested.
     call.request(2);
-    return new Listener(new UnaryCall(call, headers, meter), headers);
+    return new Listener(new UnaryCall(call, headers, meter, quotaBytes), headers);
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.balsa.server.api.transport;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import dev.balsa.api.NoEffectTrailer;
 import dev.balsa.api.WriteId;
 import dev.balsa.server.api.calls.ParsedRequest;
 import dev.balsa.server.api.wire.WireMessage;
@@ -201,6 +200,10 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> implements WriteId.Carrier
    * @return false if the call had ended before
    */
   private boolean end(Status status, WireMessage response) {
+    return end(status, response, new Metadata());
+  }
+
+  private boolean end(Status status, WireMessage response, Metadata trailers) {
     int before = STATE.getAndSet(this, ENDED);
     if (before == ENDED) {
       return false;
@@ -215,7 +218,7 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> implements WriteId.Carrier
         tracers.get(i).streamClosed(result);
       }
       if (client != null) {
-        client.onClose(result, NoEffectTrailer.trailersFor(result));
+        client.onClose(result, trailers);
       }
     } finally {
       if (before == PENDING) {
@@ -273,7 +276,7 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> implements WriteId.Carrier
       if (calls.isAborted()) {
         end(DirectCalls.STOPPED, null);
       } else {
-        end(status, status.isOk() ? response : null);
+        end(status, status.isOk() ? response : null, trailers);
       }
     }
 

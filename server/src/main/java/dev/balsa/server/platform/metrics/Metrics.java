@@ -1,14 +1,19 @@
 package dev.balsa.server.platform.metrics;
 
+import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.io.Writer;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * All metrics of one server. Thread-safe. Nothing here is static, so servers in one JVM have
  * separate metrics.
  */
 public final class Metrics {
+
+  private static final List<String> OF_THE_JVM = List.of("jvm", "process_", "go_");
 
   private final CollectorRegistry registry = new CollectorRegistry();
 
@@ -79,6 +84,13 @@ public final class Metrics {
    */
   public void write(Writer out) throws IOException {
     new TextWriter(out, false).write(registry.metricFamilySamples());
+  }
+
+  /** Like {@link #write}, without the metrics that describe the JVM and its process. */
+  public void writeWithoutJvm(Writer out) throws IOException {
+    List<MetricFamilySamples> own = Collections.list(registry.metricFamilySamples());
+    own.removeIf(family -> OF_THE_JVM.stream().anyMatch(family.name::startsWith));
+    new TextWriter(out, false).write(Collections.enumeration(own));
   }
 
   /** Writes all metrics as OpenMetrics 1.0.0. Takes milliseconds: not for an event loop. */
