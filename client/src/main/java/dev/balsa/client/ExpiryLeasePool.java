@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import dev.balsa.client.engine.connection.GrpcCalls;
+import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.Recovery;
 import dev.balsa.client.env.ScheduleOffset;
 import java.time.Duration;
@@ -106,7 +107,8 @@ final class ExpiryLeasePool {
    */
   static long seconds(Duration ttl) {
     if (ttl.isNegative() || ttl.isZero()) {
-      throw new IllegalArgumentException("the time to live must be positive: " + ttl);
+      throw new IllegalArgumentException(
+          "the time to live must be positive: " + DurationText.of(ttl));
     }
     return ttl.toSeconds() > MAX_TTL_SECONDS ? ttl.toSeconds() : Leases.seconds(ttl);
   }

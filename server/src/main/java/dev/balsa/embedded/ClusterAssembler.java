@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import dev.balsa.api.GrpcThreads;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.config.BalsaConfig;
@@ -50,7 +51,8 @@ final class ClusterAssembler {
         settings.breakable()
             ? Optional.of(new Faults(settings, members, network, clock))
             : Optional.empty();
-    return new MemberGroup(settings, members, states, faults);
+    return new MemberGroup(
+        settings, members, states, faults, GrpcThreads.timer("balsa-channel-timer"));
   }
 
   /** Lets each running member use the room for bursts that the others leave. */

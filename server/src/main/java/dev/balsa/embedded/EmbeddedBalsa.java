@@ -3,6 +3,7 @@ package dev.balsa.embedded;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.platform.env.HeapProbe;
+import dev.balsa.server.platform.logging.LogText;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -352,7 +353,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
      */
     public Builder startTimeout(Duration limit) {
       if (limit.isNegative() || limit.isZero()) {
-        throw new IllegalArgumentException("startTimeout must be positive, not " + limit);
+        throw new IllegalArgumentException(
+            "startTimeout must be positive, not " + LogText.of(limit));
       }
       draft.startTimeout = Optional.of(limit);
       return this;

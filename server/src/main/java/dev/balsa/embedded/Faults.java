@@ -7,6 +7,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.env.ScheduleOffset;
 import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.LogText;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.auth.Caller;
@@ -120,7 +121,7 @@ public final class Faults {
    */
   public void advanceClock(Duration by) {
     if (by.isNegative()) {
-      throw new IllegalArgumentException("the clock cannot be moved backwards: " + by);
+      throw new IllegalArgumentException("the clock cannot be moved backwards: " + LogText.of(by));
     }
     ClockBarrier barrier = new ClockBarrier(settings, members, network);
     barrier.await(); // a lease's time starts only when a leader has applied its grant

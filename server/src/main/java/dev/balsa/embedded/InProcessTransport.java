@@ -6,6 +6,7 @@ import io.grpc.inprocess.AnonymousInProcessSocketAddress;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.net.SocketAddress;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Checks whether gRPC's in-process transport can be used. If an application pins some gRPC modules
@@ -40,6 +41,14 @@ final class InProcessTransport {
   /** Returns a new in-process address for one member; null if the transport is not available. */
   static SocketAddress newAddress() {
     return USABLE ? new InProcessAddress() : null;
+  }
+
+  /** Makes an in-process channel use this timer instead of the one that gRPC shares. */
+  static ManagedChannelBuilder<?> withTimer(
+      ManagedChannelBuilder<?> channel, ScheduledExecutorService timer) {
+    return USABLE && channel instanceof InProcessChannelBuilder inProcess
+        ? inProcess.scheduledExecutorService(timer)
+        : channel;
   }
 
   /** Returns a builder for channels to such an address. */

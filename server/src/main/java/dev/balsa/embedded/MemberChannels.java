@@ -4,19 +4,27 @@ import dev.balsa.client.LocalChannelFactory;
 import io.grpc.ManagedChannelBuilder;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** Connects clients to the members in this JVM, and reports when none of them is running. */
-record MemberChannels(EmbeddedSettings settings, List<EmbeddedMember> members, MemberStates states)
+record MemberChannels(
+    EmbeddedSettings settings,
+    List<EmbeddedMember> members,
+    MemberStates states,
+    ScheduledExecutorService timer)
     implements LocalChannelFactory {
 
   @Override
   public ManagedChannelBuilder<?> builderFor(String endpoint) {
+    return InProcessTransport.withTimer(memberFor(endpoint).channelBuilder(), timer);
+  }
+
+  private EmbeddedMember memberFor(String endpoint) {
     if (settings.hasRemoteMembers()) {
-      return members.get(0).channelBuilder(); // also after a sync with the cluster's member list
+      return members.get(0); // also after a sync with the cluster's member list
     }
     return named(endpoint)
-        .orElseThrow(() -> new IllegalArgumentException("no member has this address: " + endpoint))
-        .channelBuilder();
+        .orElseThrow(() -> new IllegalArgumentException("no member has this address: " + endpoint));
   }
 
   private Optional<EmbeddedMember> named(String endpoint) {

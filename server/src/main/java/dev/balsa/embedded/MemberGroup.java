@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import dev.balsa.api.GrpcThreads;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.logging.Log;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /** The members of an {@link EmbeddedBalsa}, which start and stop together. Thread-safe. */
@@ -14,7 +16,8 @@ record MemberGroup(
     EmbeddedSettings settings,
     List<EmbeddedMember> members,
     MemberStates states,
-    Optional<Faults> faults) {
+    Optional<Faults> faults,
+    ScheduledExecutorService channelTimer) {
 
   MemberGroup {
     members = List.copyOf(members);
@@ -75,7 +78,7 @@ record MemberGroup(
       if (settings.joins()) {
         builder.tls(EmbeddedTls.forOtherMembers(members.get(0).config()));
       }
-      return builder.channels(new MemberChannels(settings, members, states));
+      return builder.channels(new MemberChannels(settings, members, states, channelTimer));
     }
     return settings.clientScheme().equals("https") ? builder.tls(EmbeddedTls.of(members)) : builder;
   }
@@ -92,6 +95,7 @@ record MemberGroup(
           .observed()
           .ifPresent(cluster -> settings.run("leave", () -> members.get(0).leave(cluster)));
     } finally {
+      GrpcThreads.end(channelTimer);
       settings.heapFiles().delete();
     }
   }

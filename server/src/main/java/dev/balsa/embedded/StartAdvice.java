@@ -15,8 +15,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class StartAdvice {
 
-  private static final long DELAY_SECONDS = 10;
-
   private StartAdvice() {}
 
   /** Starts a member that joins, and adds advice to the log and to a start timeout. */
@@ -38,7 +36,7 @@ final class StartAdvice {
   private static void logUnless(
       CountDownLatch ended, System.Logger log, EmbeddedMember member, boolean async) {
     try {
-      if (!ended.await(DELAY_SECONDS, TimeUnit.SECONDS)) {
+      if (!ended.await(Log.START_PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
         Log.write(
             log,
             System.Logger.Level.WARNING,

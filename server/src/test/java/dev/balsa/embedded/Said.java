@@ -9,9 +9,22 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class Said implements System.Logger {
 
   private final List<String> lines = new CopyOnWriteArrayList<>();
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
 
   List<String> lines() {
     return lines;
+  }
+
+  /** The warnings and errors. */
+  List<String> warnings() {
+    return warnings;
+  }
+
+  private void add(Level level, String line) {
+    lines.add(line);
+    if (level.compareTo(Level.WARNING) >= 0) {
+      warnings.add(line);
+    }
   }
 
   @Override
@@ -26,12 +39,12 @@ final class Said implements System.Logger {
 
   @Override
   public void log(Level level, ResourceBundle bundle, String message, Throwable thrown) {
-    lines.add(message);
+    add(level, message);
   }
 
   @Override
   public void log(Level level, ResourceBundle bundle, String format, Object... params) {
-    lines.add(MessageFormat.format(format, params));
+    add(level, MessageFormat.format(format, params));
   }
 
   @Override

@@ -155,11 +155,11 @@ class SecretsTest {
   /** Checks that slow requests are logged with their kind and the duration of each stage. */
   private void slowRequestsWereLogged() {
     String put = received("request stats", "/etcdserverpb.KV/Put");
-    assertTrue(put.matches("(?s).* queued=PT\\S+ replicated=PT\\S+ applied=PT\\S+.*"), put);
+    assertTrue(put.matches("(?s).* queued=[0-9.]+m?s replicated=[0-9.]+m?s applied=[0-9.]+m?s.*"), put);
     String range = received("request stats", "/etcdserverpb.KV/Range");
-    assertTrue(range.matches("(?s).* confirmed=PT\\S+ read=PT\\S+.*"), range);
+    assertTrue(range.matches("(?s).* confirmed=[0-9.]+m?s read=[0-9.]+m?s.*"), range);
     String applied = received("apply request took too long", "key:");
-    assertTrue(applied.contains("took=PT"), applied);
+    assertTrue(applied.matches("(?s).* took=[0-9.]+m?s.*"), applied);
   }
 
   private String received(String what, String about) {

@@ -1,6 +1,7 @@
 package dev.balsa.spring;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
 import dev.balsa.client.Leadership;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Reply;
@@ -214,7 +215,12 @@ public final class LeaderElection implements SmartLifecycle {
    */
   private boolean log(System.Logger.Level level, String message, Throwable thrown) {
     try {
-      LOG.log(level, "election " + settings.election() + ": " + message, thrown);
+      String line = "election " + settings.election() + ": " + message;
+      if (level == System.Logger.Level.WARNING && thrown instanceof BalsaException) {
+        LOG.log(level, line + ": " + thrown.getMessage()); // an outage needs no stack trace
+      } else {
+        LOG.log(level, line, thrown);
+      }
       return true;
     } catch (RuntimeException | Error noWayToReport) {
       return false;

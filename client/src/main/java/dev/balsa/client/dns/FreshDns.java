@@ -50,6 +50,7 @@ public final class FreshDns extends NameResolverProvider {
   private final Set<String> lost;
 
   private final int firstAddress;
+  private final boolean warns;
 
   /** Creates a resolver that uses the operating system's. */
   public FreshDns() {
@@ -60,10 +61,12 @@ public final class FreshDns extends NameResolverProvider {
     this(
         bypassCache ? new DnsCacheBypass(system, nanoTime)::addresses : system,
         ConcurrentHashMap.newKeySet(),
-        0);
+        0,
+        true);
   }
 
-  private FreshDns(Lookup lookup, Set<String> lost, int firstAddress) {
+  private FreshDns(Lookup lookup, Set<String> lost, int firstAddress, boolean warns) {
+    this.warns = warns;
     this.lookup = lookup;
     this.lost = lost;
     this.firstAddress = firstAddress;
@@ -74,7 +77,15 @@ public final class FreshDns extends NameResolverProvider {
    * first address that accepts it, even if the server there is of no use.
    */
   public FreshDns startingAt(int address) {
-    return new FreshDns(lookup, lost, address);
+    return new FreshDns(lookup, lost, address, warns);
+  }
+
+  /**
+   * Returns a resolver whose channels do not log a failed lookup. They try to connect to the
+   * unresolved address instead, and the caller reports that failure.
+   */
+  public FreshDns withoutWarnings() {
+    return new FreshDns(lookup, lost, firstAddress, false);
   }
 
   /**
@@ -196,7 +207,7 @@ public final class FreshDns extends NameResolverProvider {
         return () -> listener.onResult(result);
       } catch (UnknownHostException | RuntimeException e) {
         lost.add(authority);
-        if (wasLost) {
+        if (wasLost || !warns) {
           // A channel logs a resolver error with its stack trace, as the previous channel has
           // already done. An unresolved address fails without a log entry.
           InetSocketAddress nowhere = InetSocketAddress.createUnresolved(host, port);

@@ -80,7 +80,8 @@ final class ActiveRun implements JobRun {
         cutShort();
       }
     } else if (lost || !completed) {
-      reporter.log(Level.WARNING, "was cut short in its " + this, thread.failure());
+      Throwable trace = RecipeReporter.isExpected(thread.failure()) ? null : thread.failure();
+      reporter.log(Level.WARNING, "was cut short in its " + this, trace);
       return false;
     } else if (!hasOutcome) {
       hasOutcome = true;

@@ -24,7 +24,9 @@ public interface JobSchedule {
     long millis = period.toMillis();
     if (millis <= 0 || !period.equals(Duration.ofMillis(millis))) {
       throw new IllegalArgumentException(
-          "the period must be a positive number of whole milliseconds, not " + period);
+          "the period must be a positive number of whole milliseconds, not "
+              + (period.toSeconds() * 1e3 + period.toNanosPart() / 1e6)
+              + "ms");
     }
     return after ->
         Instant.ofEpochMilli((Math.floorDiv(after.toEpochMilli(), millis) + 1) * millis);

@@ -105,9 +105,7 @@ public final class LeaderWork implements AutoCloseable {
    */
   public static LeaderWork start(
       BalsaClient client, String election, String proposal, Duration ttl, Work work) {
-    if (ttl.isNegative() || ttl.isZero()) {
-      throw new IllegalArgumentException("the time to live must be positive, not " + ttl);
-    }
+    RecipeRules.checkTtl(ttl);
     LeaderWork started = new LeaderWork(client, election, proposal, ttl, work);
     started.thread.start();
     return started;
@@ -187,8 +185,12 @@ public final class LeaderWork implements AutoCloseable {
   private void warn(Throwable reason) {
     if (!isClosed() && (won || !warned)) {
       String message = won ? "lost leadership: " : "cannot campaign, and keeps trying: ";
-      System.getLogger(LeaderWork.class.getName())
-          .log(System.Logger.Level.WARNING, message + election, reason);
+      System.Logger log = System.getLogger(LeaderWork.class.getName());
+      if (RecipeReporter.isExpected(reason)) {
+        log.log(System.Logger.Level.WARNING, message + election + ": " + reason.getMessage());
+      } else {
+        log.log(System.Logger.Level.WARNING, message + election, reason);
+      }
       warned = !won;
     }
   }
@@ -221,6 +223,14 @@ public final class LeaderWork implements AutoCloseable {
     } catch (Error e) {
       taskError = e;
       throw e;
+    } catch (Exception e) {
+      // After a loss, its reason says more than the interrupt that it has caused.
+      if (leadership.isHeld()
+          || leadership.lost().isCancelled()
+          || !leadership.lost().isDone()
+          || !RecipeReporter.isExpected(e)) {
+        throw e;
+      }
     } finally {
       synchronized (this) {
         working = null;

@@ -128,10 +128,7 @@ final class RecipeReporter {
     notReady(reason);
     long now = environment.nanoTime();
     if (reason.getClass() != loggedFailure || now - loggedNanos > LOG_INTERVAL_NANOS) {
-      boolean temporary =
-          reason instanceof BalsaException
-              && !(reason instanceof NotAllowedException
-                  || reason instanceof InvalidRequestException);
+      boolean temporary = isTemporary(reason);
       log(
           temporary ? Level.WARNING : Level.ERROR,
           "cannot proceed and keeps trying: " + reason,
@@ -139,6 +136,22 @@ final class RecipeReporter {
       loggedFailure = reason.getClass();
       loggedNanos = now;
     }
+  }
+
+  private static boolean isTemporary(Throwable reason) {
+    return reason instanceof BalsaException
+        && !(reason instanceof NotAllowedException || reason instanceof InvalidRequestException);
+  }
+
+  /**
+   * Whether an outage or a lost lease explains what a task has thrown, so that its stack trace
+   * would tell nothing. False for null.
+   */
+  static boolean isExpected(Throwable thrown) {
+    return thrown != null
+        && (thrown instanceof InterruptedException
+            || thrown.getCause() instanceof InterruptedException
+            || isTemporary(thrown));
   }
 
   /** Fails {@link #ready} for good. */

@@ -20,7 +20,8 @@ final class RecipeRules {
 
   static Duration checkTtl(Duration ttl) {
     if (ttl.isNegative() || ttl.isZero()) {
-      throw new IllegalArgumentException("the time to live must be positive, not " + ttl);
+      throw new IllegalArgumentException(
+          "the time to live must be positive, not " + ttl.toMillis() + "ms");
     }
     return ttl;
   }

@@ -125,7 +125,7 @@ public final class Lifecycle implements AutoCloseable {
     found = DataDirectories.read(files, cipher);
     StartPolicy.Decision decision = StartPolicy.decide(found, flags);
     if (decision.action() == Action.FINISH_MOVE) {
-      new DataMoves(files).finish();
+      new DataMoves(files).finish(flags.ephemeral());
       return prepare(cipher);
     } else if (decision.problem().isPresent()) {
       StartException refusal = decision.problem().get().refusal(files, found);

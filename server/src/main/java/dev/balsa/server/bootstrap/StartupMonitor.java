@@ -59,13 +59,13 @@ final class StartupMonitor {
   void untilReady(WaitingProbes probes) throws IOException {
     boolean addressesChecked = false;
     try {
-      while (!awaitOutcome()) {
+      for (long seconds = LOG_INTERVAL_SECONDS; !awaitOutcome(); seconds += LOG_INTERVAL_SECONDS) {
         if (!addressesChecked && !member.api().cluster().status().hasLeader()) {
           addresses.withoutLeader();
           addressesChecked = true;
         }
         probes.answer(this::reason);
-        LOG.warn(reason());
+        LOG.warnUnless(seconds < Log.START_PATIENCE.toSeconds(), reason());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -80,7 +80,7 @@ class EtcdStartupLogTest {
         """
         configuring socket options reuse-address=false reuse-port=true
         setting backend batch limit batch limit=7
-        setting backend batch interval batch interval=PT0.01S
+        setting backend batch interval batch interval=10ms
         raft-read-timeout increased to minimum value: 5s\
         """,
         said(() -> EtcdStartupLog.withoutEffect(line.config())));

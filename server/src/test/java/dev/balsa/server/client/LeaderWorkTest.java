@@ -3,10 +3,12 @@ package dev.balsa.server.client;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Get;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.recipes.LeaderWork;
 import dev.balsa.embedded.EmbeddedBalsa;
@@ -21,9 +23,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,6 +101,35 @@ class LeaderWorkTest {
       log.setFilter(null);
     }
     assertEquals(List.of("cannot campaign, and keeps trying: boss"), lines);
+  }
+
+  @Test
+  void aLostLeaseTakesOneLineWithoutAStackTrace(BalsaClient client) throws Exception {
+    CompletableFuture<LogRecord> line = new CompletableFuture<>();
+    CountDownLatch leading = new CountDownLatch(1);
+    Logger log = Logger.getLogger(LeaderWork.class.getName());
+    log.setFilter(each -> !line.complete(each));
+    LeaderWork work =
+        LeaderWork.start(
+            client,
+            "boss",
+            "me",
+            any -> {
+              leading.countDown();
+              new CountDownLatch(1).await();
+            });
+    try {
+      leading.await();
+      long lease = client.kv().get(Get.prefix("boss")).await().kvs().get(0).lease();
+      client.leases().revoke(lease).await();
+
+      assertNull(line.get().getThrown());
+      assertTrue(line.get().getMessage().startsWith("lost leadership: boss: "));
+      assertFalse(line.get().getMessage().endsWith("null"), line.get().getMessage());
+    } finally {
+      work.close();
+      log.setFilter(null);
+    }
   }
 
   @Test

@@ -61,8 +61,10 @@ final class EarlyLog implements System.Logger {
     deferred.removeIf(EarlyLog::isWarning);
   }
 
+  /** What a start waits for counts as one, because nothing else would explain the silence. */
   private static boolean isWarning(Line line) {
-    return line.level().compareTo(Level.WARNING) >= 0;
+    return line.level().compareTo(Level.WARNING) >= 0
+        || String.valueOf(line.text()).startsWith("clients are not served yet");
   }
 
   private void print(Line line) {

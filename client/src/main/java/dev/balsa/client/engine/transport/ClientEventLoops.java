@@ -1,5 +1,6 @@
 package dev.balsa.client.engine.transport;
 
+import dev.balsa.api.GrpcThreads;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
@@ -11,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -29,6 +31,7 @@ final class ClientEventLoops implements AutoCloseable {
 
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final EventLoopGroup group = group(factory(threads));
+  private final ExecutorService offloaded = GrpcThreads.offload("balsa-client-offload");
 
   private static ThreadFactory factory(List<Thread> created) {
     ThreadFactory named = new DefaultThreadFactory("balsa-client-io", true);
@@ -57,7 +60,7 @@ final class ClientEventLoops implements AutoCloseable {
 
   /** Makes a channel to a Unix domain socket use these event loops. */
   NettyChannelBuilder configureDomainSocket(NettyChannelBuilder channel) {
-    return channel.eventLoopGroup(group).intercept(new LateCallGuard());
+    return channel.eventLoopGroup(group).offloadExecutor(offloaded).intercept(new LateCallGuard());
   }
 
   /** Whether a loop has ended. Netty ends one when an {@link Error} reaches it. */
@@ -73,6 +76,7 @@ final class ClientEventLoops implements AutoCloseable {
   /** Ends the threads without waiting. */
   void abandon() {
     var unused = group.shutdownGracefully(0, SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
+    offloaded.shutdown();
   }
 
   /** Ends the threads and waits for that, unless a callback on one of them closes the client. */
@@ -82,6 +86,7 @@ final class ClientEventLoops implements AutoCloseable {
     if (!threads.contains(Thread.currentThread()) && ended.awaitUninterruptibly(WAIT_MILLIS)) {
       joinThreads();
     }
+    GrpcThreads.end(offloaded);
   }
 
   /** Netty reports the end of a loop while its thread still runs, and may still load classes. */

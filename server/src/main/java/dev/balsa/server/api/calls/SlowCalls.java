@@ -2,6 +2,7 @@ package dev.balsa.server.api.calls;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.balsa.server.api.top.UsageMeter;
 import dev.balsa.server.api.wire.MethodCatalog;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.logging.Sampling;
@@ -9,6 +10,7 @@ import dev.balsa.server.state.apply.RequestText;
 import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -98,8 +100,8 @@ final class SlowCalls {
 
   /** The client's address; calls of the gateway have no gRPC connection of their own. */
   private static String remoteOf(ServerCall<?, ?> call) {
-    Object address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-    return address == null ? "gateway" : address.toString();
+    SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+    return address == null ? "gateway" : UsageMeter.textOf(address);
   }
 
   private String contentOf(byte[] request) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.api.GrpcThreads;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.api.calls.ReplyLoop;
 import dev.balsa.server.api.services.ApiServices;
@@ -11,6 +12,7 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** Serves clients of the same JVM without a port. Thread-safe. */
@@ -24,13 +26,16 @@ public final class InProcessPort implements AutoCloseable {
   private final SocketAddress address;
   private final InProcessCalls calls;
   private final DirectCalls direct;
+  private final ScheduledExecutorService timer;
 
   private InProcessPort(
       Server server,
       ApiServices api,
       SocketAddress address,
       InProcessCalls calls,
-      InProcessAdmission admission) {
+      InProcessAdmission admission,
+      ScheduledExecutorService timer) {
+    this.timer = timer;
     this.address = address;
     this.direct = new DirectCalls(api, calls, admission);
     this.server = server;
@@ -49,18 +54,20 @@ public final class InProcessPort implements AutoCloseable {
       throws IOException {
     InProcessCalls calls = new InProcessCalls(api, environment, ticks);
     InProcessAdmission admission = new InProcessAdmission(api.memory(), calls);
+    ScheduledExecutorService timer = GrpcThreads.timer("balsa-in-process-deadlines");
     try {
       Server server =
           InProcessServerBuilder.forAddress(
                   address instanceof InProcessAddress own ? own.transport() : address)
               .executor(calls)
+              .scheduledExecutorService(timer)
               .addServices(api.services().stream().map(admission::guard).toList())
               .fallbackHandlerRegistry(api.unknownMethods())
               .addTransportFilter(new Connections(calls))
               .build()
               .start();
       api.serving(true);
-      return new InProcessPort(server, api, address, calls, admission);
+      return new InProcessPort(server, api, address, calls, admission, timer);
     } catch (IOException | RuntimeException | Error e) {
       calls.close();
       throw e;
@@ -135,7 +142,12 @@ public final class InProcessPort implements AutoCloseable {
 
   @Override
   public void close() {
-    CloseSteps.runAll(this::drain, this::endRemainingCalls, direct::abort, calls::close);
+    CloseSteps.runAll(
+        this::drain,
+        this::endRemainingCalls,
+        direct::abort,
+        calls::close,
+        () -> GrpcThreads.end(timer));
   }
 
   private void endRemainingCalls() {

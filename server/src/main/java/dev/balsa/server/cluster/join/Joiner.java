@@ -50,6 +50,7 @@ public final class Joiner implements AutoCloseable {
   private final AtomicInteger queuedRequests = new AtomicInteger();
   private final Loop loop = new Loop();
   private final JoinContext context;
+  private final long startNanos;
   private volatile AgentHandle handle;
 
   /** The member whose removal has yet to be noted, or null. Agent only. */
@@ -60,6 +61,7 @@ public final class Joiner implements AutoCloseable {
   private Joiner(JoinConfig config, Environment environment, JoinNetwork network, JoinFile file) {
     long process = environment.secrets("join-process").nextLong();
     this.context = new JoinContext(config, environment, network, file, process, loop);
+    this.startNanos = context.now();
   }
 
   /** Starts to look for the cluster. A member with a log usually gets its outcome at once. */
@@ -254,6 +256,7 @@ public final class Joiner implements AutoCloseable {
     private long nextTickNanos;
     private String logged = "";
     private long loggedNanos;
+    private boolean warned;
     private volatile boolean closing;
 
     void enter(Phase next) {
@@ -314,11 +317,14 @@ public final class Joiner implements AutoCloseable {
     }
 
     private void logWait(long nowNanos) {
-      long delay = waitingFor.equals(logged) ? LOG_REPEAT_NANOS : LOG_DELAY_NANOS;
+      boolean early = nowNanos - startNanos < Log.START_PATIENCE.toNanos();
+      boolean repeats = waitingFor.equals(logged) && (early || warned);
+      long delay = repeats ? LOG_REPEAT_NANOS : LOG_DELAY_NANOS;
       if (!outcome.isDone() && nowNanos - loggedNanos >= delay) {
         logged = waitingFor;
         loggedNanos = nowNanos;
-        LOG.warn("clients are not served yet: " + logged);
+        warned = !early;
+        LOG.warnUnless(early, "clients are not served yet: " + logged);
       }
     }
 

@@ -58,7 +58,8 @@ record RemovedPhase(JoinContext context) implements Phase {
   /** Makes the next start set the data aside. */
   static void orderRejoin(JoinContext context) throws IOException {
     long memberId = context.file().content().getMemberId();
-    LOG.warn(
+    LOG.warnUnless(
+        context.config().ephemeral(),
         "this member will set its data aside and join anew: it was removed automatically",
         "member-id",
         Long.toHexString(memberId));

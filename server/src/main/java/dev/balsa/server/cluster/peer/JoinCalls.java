@@ -282,12 +282,7 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
     return switch (status.getCode()) {
       case UNIMPLEMENTED -> "it runs without --balsa-join";
       case DEADLINE_EXCEEDED -> "timed out";
-      default ->
-          status.getCause() == null
-              ? String.valueOf(status.getDescription())
-              : HandshakeErrors.textOf(status.getCause())
-                  .replaceFirst(
-                      "^\\w+\\(\\.\\.\\) failed[^:]*: ", ""); // Netty's name of the system call
+      default -> OutageLog.reasonOf(status);
     };
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
+import dev.balsa.api.GrpcThreads;
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.raft.node.Agent;
@@ -30,6 +31,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,6 +66,7 @@ public final class PeerEventLoops implements AutoCloseable {
   /** Created first, because it holds no descriptors that a failure would leave open. */
   private final EventLoopGroup inProcess = NettyEventLoops.inProcess("balsa-peer-reverse");
 
+  private final ExecutorService offloaded = GrpcThreads.offload("balsa-peer-offload");
   private final PortSockets sockets = new PortSockets();
   private final List<PortSockets> ports = new CopyOnWriteArrayList<>();
   private final PeerTls tls;
@@ -148,26 +151,30 @@ public final class PeerEventLoops implements AutoCloseable {
     boolean file = SocketFiles.isSocketUrl(url);
     SocketAddress socketAddress = file ? SocketFiles.of(url) : INTERNET;
     NettyChannelBuilder builder = file ? toFile(url, socketAddress) : toHost(url);
-    ChannelFactory<Channel> plain = calling(socketAddress);
+    ConnectGate gate = new ConnectGate(threads);
+    ChannelFactory<Channel> unobserved = calling(socketAddress);
+    ChannelFactory<Channel> plain =
+        () -> unobserved.newChannel().pipeline().addFirst(gate.observer()).channel();
     builder
         .eventLoopGroup(threads)
         .directExecutor()
+        .offloadExecutor(offloaded)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
         .proxyDetector(address -> null)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (url.getScheme().equals("http") || url.getScheme().equals("unix")) {
-      return builder.channelFactory(plain).usePlaintext().build();
+      return gate.build(builder.channelFactory(plain).usePlaintext());
     }
     String name = serverName.isEmpty() ? tls.serverName() : serverName;
     if (!name.isEmpty()) {
       builder.overrideAuthority(name);
     }
     TlsClient secure = outgoing();
-    return builder
-        .channelFactory(() -> secure.observe(plain.newChannel()))
-        .sslContext(secure.context())
-        .build();
+    return gate.build(
+        builder
+            .channelFactory(() -> secure.observe(plain.newChannel()))
+            .sslContext(secure.context()));
   }
 
   /** Creates a channel to an address inside this JVM; it connects on first use. */
@@ -187,7 +194,9 @@ public final class PeerEventLoops implements AutoCloseable {
   }
 
   private static NettyChannelBuilder toHost(URI url) {
-    return FreshDns.in(NettyChannelBuilder.forTarget(HostPort.of(url).target()));
+    return new FreshDns()
+        .withoutWarnings()
+        .into(NettyChannelBuilder.forTarget(HostPort.of(url).target()));
   }
 
   /** As in etcd, the server's certificate must match the host in the URL, if there is one. */
@@ -220,6 +229,7 @@ public final class PeerEventLoops implements AutoCloseable {
     for (Future<?> ended : List.of(first, second, third)) {
       NettyEventLoops.awaitEnd(ended, this::closeLeftovers);
     }
+    GrpcThreads.end(offloaded);
   }
 
   private void closeLeftovers() {

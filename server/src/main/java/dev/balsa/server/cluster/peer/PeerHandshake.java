@@ -241,7 +241,9 @@ record PeerHandshake(
       }
       PeerHost host = transport.host();
       if (host == null) {
-        return refuse(call, Status.UNAVAILABLE.withDescription("this member is starting"));
+        // Message streams are opened again and again, and the caller's traces would show errors.
+        Status early = isMessageStream(call) ? Status.OK : Status.UNAVAILABLE;
+        return refuse(call, early.withDescription("this member is starting"));
       }
       if (isOpenToAll(call)) {
         return next.startCall(call, headers);
@@ -266,7 +268,11 @@ record PeerHandshake(
       if (rejection != null) {
         String from = handshake == null ? "unknown" : Long.toHexString(handshake.from());
         if (refused.size() < MAX_REMEMBERED && refused.add(from + rejection)) {
-          LOG.warn("rejected peer connection: " + rejection, "from", from);
+          boolean hasLeft =
+              handshake != null
+                  && handshake.isRemoved(host)
+                  && host.cluster().autopilot().wasRemovedAutomatically(handshake.from());
+          LOG.warnUnless(hasLeft, "rejected peer connection: " + rejection, "from", from);
         }
         String description =
             forCaller(rejection)
@@ -282,6 +288,12 @@ record PeerHandshake(
       }
       return Contexts.interceptCall(
           Context.current().withValue(CALLER, handshake), call, headers, next);
+    }
+
+    private static boolean isMessageStream(ServerCall<?, ?> call) {
+      String method = call.getMethodDescriptor().getFullMethodName();
+      return method.equals(PeerMethods.MESSAGES.getFullMethodName())
+          || method.equals(PeerMethods.ENTRIES.getFullMethodName());
     }
 
     /** Rewords a reason for the caller's log, where "it" would read as the refusing member. */

@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.local.LocalAddress;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -41,6 +43,9 @@ public final class PeerPort implements AutoCloseable {
 
   /** Complete before the port is published to other threads. */
   private final List<Server> servers;
+
+  /** For each server, what ends its message streams on their event loop. */
+  private final List<Runnable> streamEnds = new ArrayList<>();
 
   private final List<SocketAddress> requested;
   private final PortSockets sockets;
@@ -94,7 +99,10 @@ public final class PeerPort implements AutoCloseable {
       List<? extends SocketAddress> addresses, PeerTransport transport, TlsServer tls) {
     PeerEventLoops loops = transport.loops();
     boolean inProcess = addresses.get(0) instanceof LocalAddress;
-    return GrpcPorts.listen(addresses, inProcess ? loops.inProcess() : loops.messages(), sockets)
+    EventLoopGroup loop = inProcess ? loops.inProcess() : loops.messages();
+    PeerService service = new PeerService(transport);
+    streamEnds.add(() -> loop.execute(service::endStreams));
+    return GrpcPorts.listen(addresses, loop, sockets)
         .protocolNegotiator(new Negotiator(transport, tls))
         .directExecutor()
         .maxInboundMessageSize(MAX_MESSAGE_BYTES)
@@ -104,8 +112,7 @@ public final class PeerPort implements AutoCloseable {
         .permitKeepAliveWithoutCalls(true)
         .addService(
             ServerInterceptors.intercept(
-                new PeerService(transport).definition(),
-                new PeerHandshake.PeerAuthInterceptor(transport)));
+                service.definition(), new PeerHandshake.PeerAuthInterceptor(transport)));
   }
 
   /** The bound TCP addresses, with the ports that the system chose; without Unix domain sockets. */
@@ -117,10 +124,27 @@ public final class PeerPort implements AutoCloseable {
         .toList();
   }
 
-  /** Ends all streams of other members at once; they keep trying to reconnect. */
+  /** Ends all streams of other members; they keep trying to reconnect. */
   @Override
   public void close() {
-    sockets.close(() -> servers.forEach(Server::shutdownNow));
+    sockets.close(
+        () -> CloseSteps.runAll(this::endStreams, () -> servers.forEach(Server::shutdownNow)));
+    awaitServers();
+    SocketFiles.remove(requested);
+  }
+
+  /** Stops listening first, so that no stream is opened again only to be cut off. */
+  private void endStreams() {
+    servers.forEach(Server::shutdown);
+    try {
+      streamEnds.forEach(Runnable::run);
+    } catch (RejectedExecutionException loopHasEnded) {
+      return; // its sockets are closed
+    }
+    awaitServers();
+  }
+
+  private void awaitServers() {
     try {
       for (Server server : servers) {
         server.awaitTermination(FORCE_MILLIS, TimeUnit.MILLISECONDS);
@@ -128,7 +152,6 @@ public final class PeerPort implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    SocketFiles.remove(requested);
   }
 
   /**

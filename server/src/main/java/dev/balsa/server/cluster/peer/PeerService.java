@@ -23,6 +23,7 @@ import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.logging.LogText;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -41,7 +42,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Implements the gRPC service that other members call. */
-record PeerService(PeerTransport transport) {
+final class PeerService {
 
   private static final Log LOG = Log.of(PeerService.class);
 
@@ -49,14 +50,28 @@ record PeerService(PeerTransport transport) {
   private static final Metadata.Key<String> DUPLICATE_KEY =
       Metadata.Key.of("balsa-duplicate", Metadata.ASCII_STRING_MARSHALLER);
 
+  private final PeerTransport transport;
+
+  // The newest stream of each kind from each member.
+  private final ConcurrentHashMap<Long, Receiver> messages = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Long, Receiver> entries = new ConcurrentHashMap<>();
+
+  PeerService(PeerTransport transport) {
+    this.transport = transport;
+  }
+
+  /** Ends the message streams without an error, by which their callers know an orderly stop. */
+  void endStreams() {
+    Status stopping = Status.OK.withDescription("it has stopped");
+    messages.values().forEach(stream -> stream.end(stopping));
+    entries.values().forEach(stream -> stream.end(stopping));
+  }
+
   static boolean indicatesDuplicate(Metadata trailers) {
     return trailers != null && trailers.containsKey(DUPLICATE_KEY);
   }
 
   ServerServiceDefinition definition() {
-    // The newest stream of each kind from each member.
-    ConcurrentHashMap<Long, Receiver> messages = new ConcurrentHashMap<>();
-    ConcurrentHashMap<Long, Receiver> entries = new ConcurrentHashMap<>();
     List<ConcurrentHashMap<Long, Receiver>> kinds = List.of(messages, entries);
     return ServerServiceDefinition.builder(PeerMethods.SERVICE)
         .addMethod(PeerMethods.MESSAGES, receiver(messages, kinds))
@@ -165,7 +180,7 @@ record PeerService(PeerTransport transport) {
       Receiver receiver = new Receiver(call, caller, transport, newest);
       Receiver older = newest.put(caller.from(), receiver);
       if (older != null) {
-        older.supersede();
+        older.end(Status.ABORTED.withDescription("a newer stream is open"));
       }
       transport.outdated().accepted(transport.host(), caller.from());
       transport.learn(caller);
@@ -269,13 +284,13 @@ record PeerService(PeerTransport transport) {
     }
 
     private static String addressOf(ServerCall<?, ?> from) {
-      return String.valueOf(from.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+      return LogText.of(from.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
-    private synchronized void supersede() {
+    private synchronized void end(Status status) {
       if (!ended) {
         ended = true;
-        call.close(Status.ABORTED.withDescription("a newer stream is open"), new Metadata());
+        call.close(status, new Metadata());
       }
     }
 

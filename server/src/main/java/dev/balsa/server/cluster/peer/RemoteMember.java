@@ -8,7 +8,6 @@ import dev.balsa.server.member.PeerQueryService;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.NetworkMetrics;
-import dev.balsa.server.platform.tls.HandshakeErrors;
 import dev.balsa.server.storage.store.StoreLocation;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -68,8 +67,7 @@ final class RemoteMember {
   /** Number of store snapshots sent to the member; each uses the next address. */
   private final AtomicInteger copies = new AtomicInteger();
 
-  /** The last log message about this member, so that it is not repeated. */
-  private String lastLogged = "";
+  private final OutageLog log;
 
   /**
    * @param urls its peer URLs; each connection attempt uses the next one
@@ -82,6 +80,7 @@ final class RemoteMember {
     this.host = host;
     this.transport = transport;
     this.timing = timing;
+    this.log = new OutageLog(id, urls, transport.environment().clock()::nanoTime);
     this.reverse = new ReverseConnections(transport.loops(), timing.connectMillis());
     this.offers = new ReverseOffers(id, transport, timing.timeoutTicks());
     NetworkMetrics metrics = transport.metrics();
@@ -261,40 +260,6 @@ final class RemoteMember {
     countedActive = up;
   }
 
-  private static String reasonOf(Status status) {
-    return status.getCause() == null
-        ? String.valueOf(status.getDescription())
-        : HandshakeErrors.textOf(status.getCause());
-  }
-
-  private void logOnce(String message) {
-    logOnce(message, "");
-  }
-
-  /**
-   * Logs a message for the operator, unless it is the same as the last one; the error does not
-   * count.
-   */
-  private synchronized void logOnce(String message, String error) {
-    if (!message.equals(lastLogged)) {
-      lastLogged = message;
-      String at = String.join(",", urls);
-      LOG.warn(message, "peer-id", Long.toHexString(id), "peer-urls", at, "error", error);
-    }
-  }
-
-  private synchronized void logConnected() {
-    lastLogged = "";
-    LOG.info(
-        urgent.isReverse()
-            ? "connected to peer over a reverse connection; it cannot be dialled directly"
-            : "connected to peer",
-        "peer-id",
-        Long.toHexString(id),
-        "peer-urls",
-        String.join(",", urls));
-  }
-
   /** Whether an attempt ended like one to a port on which no process listens. */
   private static boolean isConnectionRefused(Status status) {
     return status.getCode() == Status.Code.UNAVAILABLE && !status.equals(PeerStream.SILENT);
@@ -319,7 +284,7 @@ final class RemoteMember {
       refusal = "";
       if (up.compareAndSet(false, true) && connectedStreams.incrementAndGet() == STREAMS) {
         countActive();
-        logConnected();
+        log.connected(urgent.isReverse());
       }
     }
 
@@ -347,13 +312,21 @@ final class RemoteMember {
         host.refusedAsDuplicate(id, refusal);
       }
       if (status.getCode() == Status.Code.ABORTED) {
-        logOnce(
+        log.refused(
             "another process took over this member's connection; check whether it runs on a"
-                + " copy of the data directory");
+                + " copy of the data directory",
+            false);
       } else if (refused) {
-        logOnce("peer rejected this member: " + status.getDescription());
+        // A member that has left is turned away until it stops, and logs its removal itself.
+        log.refused(
+            "peer rejected this member: " + status.getDescription(),
+            PeerHandshake.indicatesRemoval(trailers));
       } else if (!status.equals(PeerStream.MOVED)) {
-        logOnce("cannot reach peer", reasonOf(status));
+        if (wasUp) {
+          log.lost(status, host.cluster().autopilot().profile(id).isStopping());
+        } else {
+          log.notOpened(status);
+        }
         LOG.debug("peer stream failed", "peer-id", Long.toHexString(id), "status", status);
       }
     }

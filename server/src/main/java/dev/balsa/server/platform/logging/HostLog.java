@@ -1,10 +1,8 @@
 package dev.balsa.server.platform.logging;
 
 import java.text.MessageFormat;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.ResourceBundle;
 import java.util.Set;
@@ -25,8 +23,17 @@ public final class HostLog implements System.Logger {
   private static final Set<String> STEPS =
       Set.of("ready to serve other members", "starting pre-vote", "starting election");
 
+  /**
+   * What any pause of the host causes. These are information, until they have recurred for longer
+   * than a period.
+   */
+  private static final Set<String> SLOW_REQUESTS =
+      Set.of("request stats", "apply request took too long");
+
   /** The warnings with one sentence, until a period passes without any. */
   private static final class Burst {
+    private long firstNanos;
+    private boolean lasts;
     private long periodEndNanos;
     private int passedOn;
     private long counted;
@@ -71,8 +78,15 @@ public final class HostLog implements System.Logger {
         host.log(Level.DEBUG, bundle, format, params);
       }
     } else if (level != Level.WARNING || admits(sentence, line)) {
-      host.log(level, bundle, format, params);
+      host.log(level == Level.WARNING ? levelOf(sentence) : level, bundle, format, params);
     }
+  }
+
+  private synchronized Level levelOf(String sentence) {
+    Burst burst = bursts.get(sentence);
+    return SLOW_REQUESTS.contains(sentence) && (burst == null || !burst.lasts)
+        ? Level.INFO
+        : Level.WARNING;
   }
 
   private static Object lineOf(String format, Object[] params) {
@@ -86,9 +100,14 @@ public final class HostLog implements System.Logger {
     reportCounts();
     synchronized (this) {
       Burst burst = bursts.computeIfAbsent(sentence, any -> new Burst());
+      long now = nanoTime.getAsLong();
+      if (burst.passedOn == 0) {
+        burst.firstNanos = now;
+      }
+      burst.lasts = now - burst.firstNanos > PERIOD_NANOS;
       if (burst.passedOn < PASSED_ON) {
         burst.passedOn++;
-        burst.periodEndNanos = nanoTime.getAsLong() + PERIOD_NANOS;
+        burst.periodEndNanos = now + PERIOD_NANOS;
         return true;
       }
       burst.counted++;
@@ -99,21 +118,24 @@ public final class HostLog implements System.Logger {
 
   /** Reports the counts that are due. Call it regularly, or the last one waits for a warning. */
   public void reportCounts() {
-    dueCounts().forEach(line -> Log.write(host, Level.WARNING, line));
+    dueCounts().forEach((line, level) -> Log.write(host, level, line));
   }
 
-  private synchronized List<String> dueCounts() {
+  private synchronized Map<String, Level> dueCounts() {
     long now = nanoTime.getAsLong();
-    List<String> lines = new ArrayList<>();
-    for (Iterator<Burst> all = bursts.values().iterator(); all.hasNext(); ) {
-      Burst burst = all.next();
+    Map<String, Level> lines = new LinkedHashMap<>();
+    for (Iterator<Map.Entry<String, Burst>> all = bursts.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<String, Burst> each = all.next();
+      Burst burst = each.getValue();
       if (now - burst.periodEndNanos < 0) {
         continue;
       }
       if (burst.counted == 0) {
         all.remove();
       } else {
-        lines.add(burst.counted + " more in the last minute, the latest: " + burst.latest);
+        lines.put(
+            burst.counted + " more in the last minute, the latest: " + burst.latest,
+            levelOf(each.getKey()));
         burst.counted = 0;
         burst.periodEndNanos = now + PERIOD_NANOS;
       }

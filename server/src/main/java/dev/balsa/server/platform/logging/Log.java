@@ -3,6 +3,7 @@ package dev.balsa.server.platform.logging;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.Charset;
+import java.time.Duration;
 
 /**
  * Logger for structured messages: a fixed sentence, and fields with the details.
@@ -18,6 +19,9 @@ import java.nio.charset.Charset;
  * LoggedThread} go to the logger of that thread. Thread-safe.
  */
 public final class Log {
+
+  /** How long a start may wait before that is a warning. On a busy machine, healthy ones wait. */
+  public static final Duration START_PATIENCE = Duration.ofSeconds(30);
 
   private final Logger logger;
 
@@ -55,6 +59,11 @@ public final class Log {
   /** Logs a message that an operator should look into, with its cause. */
   public void warn(String message, Throwable cause, Object... fields) {
     log(Level.WARNING, message, cause, fields);
+  }
+
+  /** Logs a warning, or information if the event is part of ordinary operation. */
+  public void warnUnless(boolean expected, String message, Object... fields) {
+    log(expected ? Level.INFO : Level.WARNING, message, null, fields);
   }
 
   /** Logs a failure that keeps this member from working. */

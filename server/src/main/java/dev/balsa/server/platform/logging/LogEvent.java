@@ -42,7 +42,7 @@ final class LogEvent {
   public String toString() {
     StringBuilder text = new StringBuilder(message);
     for (int i = 0; i < fieldCount(); i++) {
-      text.append(' ').append(key(i)).append('=').append(value(i));
+      text.append(' ').append(key(i)).append('=').append(LogText.of(value(i)));
     }
     if (cause != null) {
       text.append(" error=").append(cause);

@@ -1,8 +1,5 @@
 package dev.balsa.server.platform.logging;
 
-import java.nio.file.Path;
-import java.time.Duration;
-
 /** Makes text safe for a terminal: it can neither move the cursor nor set colours. */
 final class TerminalText {
 
@@ -25,19 +22,10 @@ final class TerminalText {
 
   /** Appends a field value, shortened if it is long; the JSON log contains all of it. */
   static void appendValue(StringBuilder out, Object value) {
-    String text = textOf(value);
+    String text = LogText.of(value);
     if (text.length() > MAX_VALUE_CHARS) {
       text = text.substring(0, MAX_VALUE_CHARS) + "...";
     }
     append(out, text);
-  }
-
-  private static String textOf(Object value) {
-    if (value instanceof Duration || (value instanceof Iterable<?> && !(value instanceof Path))) {
-      StringBuilder json = new StringBuilder();
-      JsonText.value(json, value);
-      return json.toString().replace("\"", "");
-    }
-    return String.valueOf(value);
   }
 }

@@ -64,12 +64,21 @@ public final class DataMoves {
    * opened anything in them, and the disk does not encrypt.
    */
   public void finish() throws IOException {
+    finish(false);
+  }
+
+  /**
+   * Like {@link #finish()}.
+   *
+   * @param ephemeral whether the member leaves at every stop, so that its old data are no news
+   */
+  public void finish(boolean ephemeral) throws IOException {
     if (disk.exists(order(EMPTY)) && hasData()) {
       disk.rename(order(EMPTY), order("0")); // a volume with data was mounted since the order
       disk.syncDirectory(dataDir);
     }
     for (String id : SET_ASIDE_ORDER.marker(disk, dataDir).values()) {
-      setAside(id);
+      setAside(id, ephemeral);
     }
     if (disk.exists(RESTORED.in(dataDir))) {
       MemberFiles restored = MemberFiles.of(disk, RESTORED.in(dataDir));
@@ -119,7 +128,7 @@ public final class DataMoves {
     return dataDir.resolve(SET_ASIDE_ORDER.with(id));
   }
 
-  private void setAside(String id) throws IOException {
+  private void setAside(String id, boolean ephemeral) throws IOException {
     Path order = order(id);
     List<Path> forMember = List.of(MEMBER.in(order), own.memberDir().resolve(SET_ASIDE.with(id)));
     List<Path> forLog = new ArrayList<>();
@@ -141,7 +150,8 @@ public final class DataMoves {
     }
     disk.syncDirectory(dataDir);
     if (!id.equals(EMPTY)) {
-      LOG.warn(
+      LOG.warnUnless(
+          ephemeral && !id.equals(DAMAGED),
           id.equals(DAMAGED)
               ? "set aside the damaged data; the next rebuild replaces this copy"
               : "set aside the data of a removed member; they may have writes that the cluster lacks",

@@ -75,16 +75,22 @@ public final class StartPolicy {
    * @param force {@code --force-new-cluster}
    * @param initialCluster whether {@code --initial-cluster} is set
    */
-  public record Flags(boolean join, boolean force, boolean initialCluster) {
+  public record Flags(boolean join, boolean force, boolean initialCluster, boolean ephemeral) {
     /** For tools, which do not know the member's flags. */
     public static final Flags NONE = new Flags(false, false, false);
+
+    /** For a member whose storage lasts. */
+    public Flags(boolean join, boolean force, boolean initialCluster) {
+      this(join, force, initialCluster, false);
+    }
 
     public static Flags of(BalsaConfig config) {
       return new Flags(
           JoinSettings.isOn(config),
           config.get(UnsafeSettings.FORCE_NEW_CLUSTER),
           config.isGiven(ClusterSettings.INITIAL_CLUSTER)
-              && !config.get(ClusterSettings.INITIAL_CLUSTER).isEmpty());
+              && !config.get(ClusterSettings.INITIAL_CLUSTER).isEmpty(),
+          config.get(JoinSettings.EPHEMERAL));
     }
   }
 

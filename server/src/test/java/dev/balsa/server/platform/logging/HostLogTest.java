@@ -3,7 +3,10 @@ package dev.balsa.server.platform.logging;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.text.MessageFormat;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ResourceBundle;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class HostLogTest {
 
   private final List<String> lines = new ArrayList<>();
+  private final List<Level> levels = new ArrayList<>();
   private long seconds;
   private final HostLog log = new HostLog(new Recorder(), () -> TimeUnit.SECONDS.toNanos(seconds));
 
@@ -41,6 +45,25 @@ class HostLogTest {
     lines.clear();
     slowRequests(300, 301);
     assertEquals(List.of("request stats at=300"), lines);
+  }
+
+  @Test
+  void slowRequestsAreWarningsOnlyIfTheyRecurForOverAMinute() {
+    slowRequests(0, 10);
+    seconds = 70;
+    log.reportCounts();
+    assertEquals(List.of(Level.INFO, Level.INFO, Level.INFO, Level.INFO), levels);
+
+    slowRequests(70, 140);
+    assertEquals(List.of(Level.WARNING), levels.subList(4, levels.size()));
+  }
+
+  @Test
+  void durationsAndAddressesLookAsPeopleWriteThem() {
+    Duration took = Duration.ofNanos(3_151_712_989L);
+    InetSocketAddress from = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2380);
+    Log.write(log, Level.INFO, new LogEvent("slow", null, "took", took, "from", from));
+    assertEquals(List.of("slow took=3151.712ms from=127.0.0.1:2380"), lines);
   }
 
   @Test
@@ -72,6 +95,7 @@ class HostLogTest {
 
     @Override
     public void log(Level level, ResourceBundle bundle, String format, Object... params) {
+      levels.add(level);
       lines.add(MessageFormat.format(format, params));
     }
   }

@@ -1,0 +1,67 @@
+package dev.balsa.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Ports;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Members and clients use none of the threads that gRPC shares. Those outlast their last user by a
+ * second, so Tomcat warns of them when it undeploys the application.
+ */
+@Timeout(120)
+class SharedThreadsTest {
+
+  /** In a JVM of its own, because other tests do use these threads. */
+  @Test
+  void noThreadOfGrpcIsLeftAfterAClose() throws Exception {
+    int[] ports = Ports.free(2);
+    Process application =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Application.class.getName(),
+                String.valueOf(ports[0]),
+                String.valueOf(ports[1]))
+            .redirectErrorStream(true)
+            .start();
+    try {
+      String output =
+          new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertEquals(0, application.waitFor(), output);
+      assertTrue(output.contains("left: []"), output);
+    } finally {
+      application.destroyForcibly();
+    }
+  }
+
+  static final class Application {
+
+    public static void main(String[] ports) {
+      try (EmbeddedBalsa first = instance(ports[0], ports[0]).voters(1).start();
+          EmbeddedBalsa second = instance(ports[0], ports[1]).start();
+          BalsaClient remote = BalsaClient.connect(first.endpoints().get(0))) {
+        second.client().leases().grant(Duration.ofMinutes(1)).await().put("a", "1").await();
+        remote.kv().put("b", "2").await();
+      }
+      System.out.println(
+          "left: "
+              + Thread.getAllStackTraces().keySet().stream()
+                  .map(Thread::getName)
+                  .filter(name -> name.contains("grpc"))
+                  .toList());
+    }
+
+    private static EmbeddedBalsa.Builder instance(String listed, String own) {
+      return EmbeddedBalsa.builder().join("127.0.0.1:" + listed).port(Integer.parseInt(own));
+    }
+  }
+}
