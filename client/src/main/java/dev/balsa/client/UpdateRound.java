@@ -58,6 +58,9 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
     }
   }
 
+  /** Comparing a larger value would double the cost of each update, to guard a rare case. */
+  private static final int MAX_COMPARED_BYTES = 1 << 10;
+
   private final Services services;
   private final ClientContext context;
   private final Host host;
@@ -246,14 +249,20 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
   @Override
   public Op op() {
     Op write = value == null ? Delete.key(key) : Put.of(key, value);
-    return Txn.when(Compare.modRevision(KeyRange.key(key)).equalTo(base.revision()))
+    Txn unchanged = Txn.when(Compare.modRevision(KeyRange.key(key)).equalTo(base.revision()));
+    return (comparesValue() ? unchanged.and(Compare.value(key).equalTo(base.value())) : unchanged)
         .then(leased ? ((Put) write).keepingLease() : write)
         .orElse(Get.key(key));
   }
 
+  /** After a restore, the same revision may hold another value. */
+  private boolean comparesValue() {
+    return base.value() != null && Math.max(base.value().size(), size(value)) <= MAX_COMPARED_BYTES;
+  }
+
   @Override
   public int bytes() {
-    return 3 * key.size() + size(value);
+    return 3 * key.size() + size(value) + (comparesValue() ? key.size() + size(base.value()) : 0);
   }
 
   @Override

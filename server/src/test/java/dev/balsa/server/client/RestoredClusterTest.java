@@ -47,6 +47,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BinaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -158,6 +159,23 @@ class RestoredClusterTest {
     config.compute("limit", (id, old) -> old + " again").await();
     cache.awaitOwnWrites().await();
     assertEquals(Map.of("limit", "saved again"), cache.snapshot());
+  }
+
+  @Test
+  void anUpdateOfAMapLosesNoWriteThatHasTheRevisionOfTheValueThatItHasRead() {
+    SharedMap<String> config = connect().kv().map("config/", ValueCodec.text());
+    config.put("limit", "lost").await();
+    EmbeddedBalsa restored = fromBackup();
+    restored.client().kv().put("config/limit", "newer").await();
+    BinaryOperator<String> update =
+        (id, old) -> {
+          if (old.equals("lost")) {
+            switchTo(restored.member(0));
+          }
+          return old + " and updated";
+        };
+
+    assertEquals("newer and updated", config.compute("limit", update).await());
   }
 
   @Test
