@@ -1,23 +1,47 @@
-# Sourced by the launchers: finds Java 17 or newer and replaces the shell with the JVM. The launchers set
+# Finds Java 17 or newer, and prints the commands that replace a shell with the JVM. A launcher sources this in a subshell and evaluates
+# its output, because a shell passes on every assignment to a name that its caller has exported. It first sets all of these:
 #
-#   self           their own path, with symbolic links resolved
-#   home           the directory that holds lib/ (all jars) and archives/, and often native/ (unpacked libraries)
+#   self           its own path, with symbolic links resolved
+#   home           the directory that holds lib/ (all jars) and archives/
 #   user_options   the user's options for the JVM; they come last and take precedence
-#   classpath      the class path, if it is not all of lib/
+#   classpath      the class path; empty for all of lib/
 #   extra_lib      a directory of jars to append to the class path; may be empty
+#   native         the directory of unpacked libraries
+#   security       a file of security properties; may be empty
 #   defaults       a file of JVM flags that apply unless they are set anywhere else; may be empty
 #   fail           a function that reports an error and exits
 
+# Sets quoted to the words as a shell reads them, each after a space.
+quote() { # words...
+  quoted=
+  for word; do
+    case $word in
+      *\'*) word=$(printf '%s.' "$word" | LC_ALL=C sed "s/'/'\\\\''/g") && word=${word%.} ;;
+    esac
+    quoted="$quoted '$word'"
+  done
+}
+
+# Sets a variable for the JVM alone. A property holds the caller's value after an equals sign, or nothing if there was none, so that
+# UserEnvironment can restore it for the commands that the JVM starts.
+jvm_variables='' caller_properties=''
+set_for_jvm() { # name value
+  eval "quote \"-Dbalsa.caller.$1=\${$1+=\$$1}\""
+  caller_properties=$caller_properties$quoted
+  quote "$1=$2"
+  jvm_variables=$jvm_variables$quoted
+  export "$1=$2"
+}
+
 # The JVM decodes arguments, variables and file names with the locale's encoding, and replaces what it cannot decode. So it runs
-# with an installed UTF-8 locale; commands that it starts get the user's locale back.
-own_locale=${LC_ALL:-}
+# with an installed UTF-8 locale.
 choose_locale() {
   for found in "${LOCPATH:-/usr/lib/locale}"/C.utf8 "${LOCPATH:-/usr/lib/locale}"/C.UTF-8 /lib/ld-musl-*; do
-    [ -e "$found" ] && export LC_ALL=C.UTF-8 && return
+    [ -e "$found" ] && set_for_jvm LC_ALL C.UTF-8 && return
   done
   [ -d /proc/self ] || return 0 # macOS: file names are UTF-8 under any locale
   for each in "${LC_ALL:-${LC_CTYPE:-${LANG:-C.UTF-8}}}" C.UTF-8 en_US.UTF-8; do
-    [ "$(env LC_ALL="$each" locale charmap 2>/dev/null)" = UTF-8 ] && export LC_ALL="$each" && return
+    [ "$(env LC_ALL="$each" locale charmap 2>/dev/null)" = UTF-8 ] && set_for_jvm LC_ALL "$each" && return
   done
 }
 choose_locale
@@ -104,26 +128,25 @@ has_collector() {
   has_option -XX:+UseSerialGC -XX:+UseParallelGC -XX:+UseG1GC -XX:+UseZGC -XX:+UseShenandoahGC -XX:+UseEpsilonGC -XX:+AggressiveHeap
 }
 
-# Sets balsa_memory to the KiB that this process may use: the machine's memory, or the limit of its cgroup, which also becomes
-# balsa_limit. Inside a container, the cgroup may be listed under its path on the host. The prefix protects variables that the user
-# has exported, such as group, for the command of balsactl lock.
+# Sets memory to the KiB that this process may use: the machine's memory, or the limit of its cgroup, which also becomes limit.
+# Inside a container, the cgroup may be listed under its path on the host.
 find_memory() {
-  balsa_memory=0 balsa_limit=
+  memory=0 limit=
   [ -r /proc/meminfo ] && [ -r /proc/self/cgroup ] || return 0
-  while read -r balsa_key balsa_value _; do
-    [ "$balsa_key" = MemTotal: ] && balsa_memory=$balsa_value && break
+  while read -r key value _; do
+    [ "$key" = MemTotal: ] && memory=$value && break
   done </proc/meminfo
-  while IFS=: read -r _ balsa_controllers balsa_group; do
-    case ,$balsa_controllers, in
-      ,,) set -- "$balsa_group/memory.max" /memory.max ;;
-      *,memory,*) set -- "/memory$balsa_group/memory.limit_in_bytes" /memory/memory.limit_in_bytes ;;
+  while IFS=: read -r _ controllers group; do
+    case ,$controllers, in
+      ,,) set -- "$group/memory.max" /memory.max ;;
+      *,memory,*) set -- "/memory$group/memory.limit_in_bytes" /memory/memory.limit_in_bytes ;;
       *) continue ;;
     esac
-    for balsa_file; do
-      [ -r "/sys/fs/cgroup$balsa_file" ] && read -r balsa_bytes <"/sys/fs/cgroup$balsa_file" || continue
-      case $balsa_bytes in
+    for file; do
+      [ -r "/sys/fs/cgroup$file" ] && read -r bytes <"/sys/fs/cgroup$file" || continue
+      case $bytes in
         max | ????????????????*) ;;
-        *) [ $((balsa_bytes / 1024)) -ge "$balsa_memory" ] || balsa_memory=$((balsa_bytes / 1024)) balsa_limit=$((balsa_bytes / 1024)) ;;
+        *) [ $((bytes / 1024)) -ge "$memory" ] || memory=$((bytes / 1024)) limit=$((bytes / 1024)) ;;
       esac
     done
   done </proc/self/cgroup
@@ -136,9 +159,9 @@ temporary=
   [ -z "$temporary" ] && [ -d "$dir" ] && [ -w "$dir" ] && temporary=$dir
 done
 
-# Replaces the shell with a JVM that runs the main class. With the argument archive-classes, it runs the training class instead, and
-# writes the loaded classes to archives/NAME-BUILD.jsa (from Java 25 on, an ahead-of-time cache, .aot). The archive shortens later
-# starts and changes nothing else. It fits one build of the JVM and these jars, on Linux even if their directory is moved.
+# Prints the commands that run the main class with the launcher's arguments. With the argument archive-classes, it runs the training
+# class instead, and writes the loaded classes to archives/NAME-BUILD.jsa (from Java 25 on, an ahead-of-time cache, .aot). The archive
+# shortens later starts and changes nothing else. It fits one build of the JVM and these jars, on Linux even if their directory is moved.
 start_java() { # name training-class options main-class arguments...
   archive=$home/archives/$1-${build:-$version}$vendor
   training=$2
@@ -154,14 +177,10 @@ start_java() { # name training-class options main-class arguments...
   else
     archive=$archive.jsa use=-XX:SharedArchiveFile create=-XX:ArchiveClassesAtExit log='all=error,cds*=off'
   fi
-  # Before version 22, a JVM cannot tell a terminal from a file.
-  for stream in 0=in 1=out 2=err; do
-    [ ! -t "${stream%=*}" ] || options="$options -Dbalsa.terminal.${stream#*=}=true"
-  done
   [ "$version" -lt 24 ] || options="$options --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
   # Before version 25, a JVM may overlook the limit on Linux 6.12 and newer (JDK-8347811), and size its heap for the whole machine.
-  [ "$version" -ge 25 ] || [ -z "$balsa_limit" ] || has_option '-XX:MaxRAM=*' -XX:-UseContainerSupport ||
-    options="$options -XX:MaxRAM=${balsa_limit}k"
+  [ "$version" -ge 25 ] || [ -z "$limit" ] || has_option '-XX:MaxRAM=*' -XX:-UseContainerSupport ||
+    options="$options -XX:MaxRAM=${limit}k"
 
   jars=$home
   if [ "${1:-}" = archive-classes ]; then
@@ -171,7 +190,7 @@ start_java() { # name training-class options main-class arguments...
     [ -z "$(find "$work_dir" -prune -mmin +10 2>/dev/null)" ] || rm -rf "$work_dir"
     mkdir "$work_dir" 2>/dev/null || fail "$work_dir exists: another process is creating the archive"
     trap 'rm -rf "$work_dir"' EXIT
-    trap 'exit 1' HUP INT TERM
+    trap 'exit 1' HUP INT PIPE TERM
     if [ "$version" -lt 25 ] && [ -d /proc/self/fd ]; then
       # Copies often get new timestamps, and the JVM does not check those of jars that were archived with timestamp 0. Without /proc,
       # the archive would keep the path of this copy, so it is created from the jars in their place.
@@ -182,19 +201,21 @@ start_java() { # name training-class options main-class arguments...
     set -- "$training" "$work_dir"
   else
     work_dir=
-    set -- "$main" "$@"
+    set -- "$main"
   fi
 
   # Before version 25, the JVM compares the jars' paths with those in the archive. This path is the same wherever they are.
   if [ "$version" -lt 25 ] && exec 9<"$jars" && [ -d /proc/self/fd/9/lib ]; then
+    quote "$jars"
+    [ -n "$work_dir" ] || printf 'exec 9<%s\n' "$quoted"
     jars=/proc/self/fd/9
   fi
-  [ -n "${classpath:-}" ] || for jar in "$jars"/lib/*.jar; do
+  [ -n "$classpath" ] || for jar in "$jars"/lib/*.jar; do
     [ -f "$jar" ] || fail "$home/lib contains no jars: run mvn -q -DskipTests package first"
     classpath=${classpath:+$classpath:}$jar
   done
   # An archive also fits a longer class path, so it is created without these.
-  [ -z "${extra_lib:-}" ] || [ -n "$work_dir" ] || classpath=$classpath:$extra_lib/*
+  [ -z "$extra_lib" ] || [ -n "$work_dir" ] || classpath=$classpath:$extra_lib/*
 
   # The JVM accepts no second archive.
   has_archive=
@@ -203,21 +224,27 @@ start_java() { # name training-class options main-class arguments...
   set -f
   # shellcheck disable=SC2086
   set -- $user_options -cp "$classpath" "$@"
-  for property in "java.library.path=${native:-}" "java.security.properties=${security:-}" "java.io.tmpdir=$temporary"; do
+  for property in "java.library.path=$native" "java.security.properties=$security" "java.io.tmpdir=$temporary"; do
     case $all_user_options in
       *"-D${property%%=*}="*) ;;
       *) [ -z "${property#*=}" ] || set -- "-D$property" "$@" ;;
     esac
   done
-  [ -z "${defaults:-}" ] || set -- "-XX:Flags=$defaults" "$@"
+  [ -z "$defaults" ] || set -- "-XX:Flags=$defaults" "$@"
   # shellcheck disable=SC2086
-  set -- $options "-Dbalsa.locale=$own_locale" "-Dbalsa.launcher=$0" -Xlog:disable "-Xlog:$log:stderr" "$@"
+  set -- $options "-Dbalsa.launcher=$0" -Xlog:disable "-Xlog:$log:stderr" "$@"
   if [ -n "$work_dir" ]; then
     # The training run logs warnings that would only confuse, so the end of its log is shown only if it fails.
-    "$java" "$create=$work_dir/archive" "$@" >"$work_dir/log" 2>&1 && mv "$work_dir/archive" "$archive" && exit
+    "$java" "$create=$work_dir/archive" "$@" >"$work_dir/log" 2>&1 && mv "$work_dir/archive" "$archive" && echo exit 0 && exit
     tail -n 5 "$work_dir/log" >&2
-    exit 1
+    echo exit 1 && exit
   fi
   [ -n "$has_archive" ] || [ ! -r "$archive" ] || set -- "$use=$archive" "$@"
-  exec "$java" "$@"
+  quote "$@"
+  printf 'set --%s "$@"\n' "$caller_properties$quoted"
+  # Before version 22, a JVM cannot tell a terminal from a file.
+  printf '[ ! -t %s ] || set -- -Dbalsa.terminal.%s=true "$@"\n' 0 in 1 out 2 err
+  [ -z "$jvm_variables" ] || printf 'export%s\n' "$jvm_variables"
+  quote "$java"
+  printf 'exec%s "$@"\n' "$quoted"
 }

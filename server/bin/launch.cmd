@@ -24,5 +24,6 @@ if %VERSION% LEQ 25 if defined BALSA_COLLECTOR set "BALSA_COLLECTOR=%BALSA_COLLE
 
 rem java.exe replaces characters outside the system's code page in its arguments, and expands wildcards. Variables arrive unchanged.
 rem With jdk.console=java.base, versions 22 to 24 also have a console only at a terminal.
-"%JAVA%" %NEWER% %BALSA_COLLECTOR% -XX:MaxRAMPercentage=50 -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr -Dfile.encoding=UTF-8 -Djdk.console=java.base -Dbalsa.arguments.variable=BALSA_COMMAND_LINE -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled "-Djava.library.path=%BALSA_HOME%\native" %BALSA_JAVA_OPTS% -cp "%BALSA_HOME%\lib\*" %1
+rem The line is expanded before endlocal gives the caller's variables back; UserEnvironment removes the two that remain.
+endlocal & "%JAVA%" -Dbalsa.caller.BALSA_COMMAND_LINE= -Dbalsa.caller.BALSA_COLLECTOR= %NEWER% %BALSA_COLLECTOR% -XX:MaxRAMPercentage=50 -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr -Dfile.encoding=UTF-8 -Djdk.console=java.base -Dbalsa.arguments.variable=BALSA_COMMAND_LINE -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled "-Djava.library.path=%BALSA_HOME%\native" %BALSA_JAVA_OPTS% -cp "%BALSA_HOME%\lib\*" %1
 exit /b %ERRORLEVEL%

@@ -1,5 +1,9 @@
-# Sourced by the commands in this directory, which set self to their path and main to their class: runs that class.
-# Commands from tools/bench also set needs to bench (its main code) or bench-tests (its test code).
+# Sourced by the commands in this directory, in a subshell: prints the commands that run their class. They set all of these:
+#
+#   self, main   their path and their class
+#   needs        bench (the main code of tools/bench), bench-tests (its test code), or nothing
+#   compiler     options for the JIT compiler; empty for a short run
+#
 # "balsactl archive-classes" creates the class archive of the tools, which shortens every call.
 fail() {
   printf '%s: %s\n' "${self##*/}" "$1" >&2
@@ -19,12 +23,14 @@ if [ ! -d "$home/lib" ]; then
   bench_lib=$bench_home/lib
   home=$home/target
 fi
-export BALSA_SERVER="${BALSA_SERVER:-$server/balsa}" # for bench and local-cluster
 user_options=${BALSA_TOOLS_JAVA_OPTS:-}
+classpath='' extra_lib='' security='' defaults=''
 . "$server/java.sh"
+set_for_jvm BALSA_SERVER "${BALSA_SERVER:-$server/balsa}" # for bench and local-cluster
+set_for_jvm BALSA_UTL "${BALSA_UTL:-${self%/*}/balsautl}" # for bench
 
 name=tools
-case ${needs:-} in
+case $needs in
   bench)
     [ -d "$bench_lib" ] || fail "not built: run mvn -q -DskipTests package first"
     extra_lib=$bench_lib

@@ -151,7 +151,8 @@ class LauncherTest {
     String script =
         """
         mount -t tmpfs t /sys/fs/cgroup && cd /sys/fs/cgroup && echo "$1" >memory.max &&
-          echo 0::/ >own && mount --bind own /proc/$$/cgroup && echo mounted && exec "$0"
+          mkdir -p proc/self && cat /proc/meminfo >proc/meminfo && echo 0::/ >proc/self/cgroup &&
+          mount -n --bind proc /proc && echo mounted && exec "$0"
         """;
     ProcessBuilder launcher =
         new ProcessBuilder(
@@ -169,15 +170,6 @@ class LauncherTest {
     assumeTrue(output.startsWith("mounted"), "mounting is not permitted: " + output);
     assertEquals(0, process.waitFor(), output);
     return output.lines().filter(option -> option.startsWith("-XX:MaxRAM=")).toList();
-  }
-
-  /** Commands such as that of {@code balsactl lock} inherit the variables. */
-  @Test
-  void findingTheMemoryLimitLeavesTheUsersVariablesAlone() throws Exception {
-    Files.writeString(javaHome.resolve("bin/java"), "#!/bin/sh\nenv\n");
-    for (String variable : List.of("group", "limit", "memory", "memory_limit")) {
-      assertTrue(optionsWith(variable, "mine").contains(variable + "=mine"), variable);
-    }
   }
 
   @Test

@@ -22,7 +22,7 @@ public final class ClassArchive {
 
   /** Logs how to create an archive if the launcher started this JVM without a matching one. */
   public static void logIfUnused() throws IOException {
-    boolean launched = System.getProperty("balsa.locale") != null;
+    boolean launched = System.getProperty("balsa.launcher") != null;
     if (launched && Files.isReadable(MAPPINGS)) {
       logIfUnused(Files.readString(MAPPINGS, StandardCharsets.ISO_8859_1));
     }

@@ -1,5 +1,6 @@
 package dev.balsa.tools.localcluster;
 
+import dev.balsa.server.platform.env.UserEnvironment;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +63,10 @@ final class MemberRun {
     if (stopRequested || isAlive()) {
       return false;
     }
-    Process started = new ProcessBuilder(command.get()).redirectErrorStream(true).start();
+    Process started =
+        UserEnvironment.restore(new ProcessBuilder(command.get()))
+            .redirectErrorStream(true)
+            .start();
     process = started;
     started.getOutputStream().close();
     orphanKiller.began(started.pid());

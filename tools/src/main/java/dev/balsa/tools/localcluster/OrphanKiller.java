@@ -29,7 +29,7 @@ final class OrphanKiller implements AutoCloseable {
 
   OrphanKiller() throws IOException {
     shell =
-        new ProcessBuilder("sh", "-c", SCRIPT)
+        new ProcessBuilder("/bin/sh", "-c", SCRIPT)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();

@@ -1,37 +1,36 @@
 package dev.balsa.server.platform.env;
 
+import java.util.Properties;
+
 /**
- * The environment of the user who started this process. The launchers change it for the JVM: they
- * set another locale, and may preload an allocator.
+ * The environment of the user who started this process. The launchers set a few variables for the
+ * JVM alone, such as its locale and its allocator, and describe each in a system property.
  */
 public final class UserEnvironment {
 
-  private static final String VARIABLE = "LC_ALL";
-
-  /** Names the variables that a launcher has added, separated by spaces. */
-  private static final String ADDED = "BALSA_ADDED_VARIABLES";
+  /**
+   * Precedes a variable's name. The value is empty if the user had none, or else {@code =VALUE}.
+   */
+  private static final String PREFIX = "balsa.caller.";
 
   private UserEnvironment() {}
 
   /** Makes a command that the user configured run in the user's own environment. */
   public static ProcessBuilder restore(ProcessBuilder command) {
-    return restore(command, System.getProperty("balsa.locale"));
+    return restore(command, System.getProperties());
   }
 
-  /**
-   * @param own the user's value of {@code LC_ALL}; null if no launcher has changed it
-   */
-  static ProcessBuilder restore(ProcessBuilder command, String own) {
-    String added = command.environment().remove(ADDED);
-    if (added != null) {
-      for (String name : added.split(" ", -1)) {
-        command.environment().remove(name);
+  static ProcessBuilder restore(ProcessBuilder command, Properties properties) {
+    for (String property : properties.stringPropertyNames()) {
+      if (property.startsWith(PREFIX)) {
+        String variable = property.substring(PREFIX.length());
+        String own = properties.getProperty(property);
+        if (own.isEmpty()) {
+          command.environment().remove(variable);
+        } else {
+          command.environment().put(variable, own.substring(1));
+        }
       }
-    }
-    if (own != null && own.isEmpty()) {
-      command.environment().remove(VARIABLE);
-    } else if (own != null) {
-      command.environment().put(VARIABLE, own);
     }
     return command;
   }

@@ -2,6 +2,7 @@ package dev.balsa.tools.bench.compare;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
+import dev.balsa.server.platform.env.UserEnvironment;
 import dev.balsa.tools.bench.compare.ServerTurn.Reading;
 import dev.balsa.tools.bench.load.ProcessUsage;
 import java.io.IOException;
@@ -202,7 +203,8 @@ public final class BackupRestoreCommand implements Callable<Integer> {
     List<String> command = new ArrayList<>(ServerGroup.words(tool));
     command.addAll(arguments);
     long start = System.nanoTime();
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process process =
+        UserEnvironment.restore(new ProcessBuilder(command)).redirectErrorStream(true).start();
     try {
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (process.waitFor() != 0) {

@@ -6,6 +6,7 @@ import dev.balsa.client.MemberInfo;
 import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.Reply;
 import dev.balsa.client.RetryLaterException;
+import dev.balsa.server.platform.env.UserEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -200,7 +201,7 @@ public final class ServerGroup implements AutoCloseable {
             "--initial-advertise-peer-urls=" + peerUrl(member),
             "--initial-cluster-state=" + state,
             "--initial-cluster=" + cluster));
-    return new ProcessBuilder(command)
+    return UserEnvironment.restore(new ProcessBuilder(command))
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member).toFile()))
         .start();
