@@ -68,10 +68,11 @@ auth:
   extraDnsNames: []
 
 persistence:
-  # false: the data end with the pod, and a member that stops leaves the cluster.
+  # false: the data end with the pod, and a member that stops leaves the cluster. An upgrade cannot change it.
   enabled: true
   storageClass: ""
   accessModes: [ReadWriteOnce]
+  # If you change this or the two above, helm upgrade prints the steps for the existing volumes.
   size: 10Gi
 
 backup:
@@ -125,7 +126,7 @@ service:
     client: 2379
   annotations: {}
   headless:
-    # Default: NAME-peers.
+    # Default: NAME-peers. An upgrade cannot change it.
     nameOverride: ""
 
 serviceAccount:

@@ -5,6 +5,15 @@
 {{- .Values.fullnameOverride | default $name | trunc 48 | trimSuffix "-" -}}
 {{- end -}}
 
+{{/* What precedes the names of values in the parent chart, such as "etcd."; nothing if this chart is no dependency. */}}
+{{- define "balsa.valuesPrefix" -}}
+{{- range regexFindAll "/charts/[^/]+" .Template.BasePath -1 }}{{ base . }}.{{ end -}}
+{{- end -}}
+
+{{- define "balsa.storageClass" -}}
+{{- .Values.persistence.storageClass | default (.Values.global).defaultStorageClass | default (.Values.global).storageClass | default "" -}}
+{{- end -}}
+
 {{- define "balsa.headless" -}}
 {{- .Values.service.headless.nameOverride | default (printf "%s-peers" (include "balsa.name" .)) -}}
 {{- end -}}

@@ -18,10 +18,47 @@
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "balsa.name" .) -}}
 {{- $replicas := int $values.replicaCount -}}
 {{- if and $values.persistence.enabled (gt $replicas 0) (lt $replicas (min .spec.replicas $values.voters)) -}}
-{{- fail (printf "replicaCount=%d would stop voters that no member can replace: first run `balsactl cluster set-voters %d`, and set voters=%d" $replicas $replicas $replicas) -}}
+{{- fail (printf "replicaCount=%d would stop voters that no member can replace: first run `balsactl cluster set-voters %d`, and set %svoters=%d" $replicas $replicas (include "balsa.valuesPrefix" $) $replicas) -}}
 {{- end -}}
 {{- if ne (contains "https://0.0.0.0:2380" (toJson .spec.template)) $values.auth.peer.secureTransport -}}
 {{- fail "an upgrade cannot change auth.peer.secureTransport, because members with and without TLS cannot reach each other" -}}
+{{- end -}}
+{{- include "balsa.validateImmutable" (list $ .spec) -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Kubernetes refuses to change these parts of a StatefulSet, but only after Helm has changed the other objects. Takes (list $ SPEC), with
+the spec of the existing StatefulSet.
+*/}}
+{{- define "balsa.validateImmutable" -}}
+{{- $root := first . -}}
+{{- $spec := last . -}}
+{{- $new := $root.Values.persistence -}}
+{{- $prefix := include "balsa.valuesPrefix" $root -}}
+{{- $name := include "balsa.name" $root -}}
+{{- $kubectl := printf "kubectl -n %s" $root.Release.Namespace -}}
+{{- if and $spec.serviceName (ne $spec.serviceName (include "balsa.headless" $root)) -}}
+{{- fail (printf "an upgrade cannot rename the Service by which the members know each other: set %sservice.headless.nameOverride=%s" $prefix $spec.serviceName) -}}
+{{- else if eq (empty $spec.volumeClaimTemplates) $new.enabled -}}
+{{- fail (printf "an upgrade cannot change %spersistence.enabled: install another release, and restore a backup into it" $prefix) -}}
+{{- end -}}
+{{- range $spec.volumeClaimTemplates -}}
+{{- $size := .spec.resources.requests.storage -}}
+{{- $growth := subf (include "balsa.quantity" $new.size) (include "balsa.quantity" $size) -}}
+{{- $class := ternary (.spec.storageClassName | default "-") "" (hasKey .spec "storageClassName") -}}
+{{- $orphan := printf "  %s delete statefulset %s --cascade=orphan" $kubectl $name -}}
+{{- $replace := printf "Run this, which stops no pod, and repeat the upgrade with no other change:\n\n%s\n\nThen replace one volume after another, as server/docs/kubernetes.md describes." $orphan -}}
+{{- if ne $class (include "balsa.storageClass" $root) -}}
+{{- fail (printf "Kubernetes cannot change %spersistence.storageClass of existing volumes from %q. %s" $prefix $class $replace) -}}
+{{- else if ne (toJson .spec.accessModes) (toJson $new.accessModes) -}}
+{{- fail (printf "Kubernetes cannot change %spersistence.accessModes of existing volumes from %v. %s" $prefix .spec.accessModes $replace) -}}
+{{- else if lt $growth 0.0 -}}
+{{- fail (printf "Kubernetes cannot lower %spersistence.size of existing volumes from %s. %s" $prefix $size $replace) -}}
+{{- else if gt $growth 0.0 -}}
+{{- $claims := printf "$(%s get pvc -l app.kubernetes.io/name=%s -o name)" $kubectl $name -}}
+{{- $patch := dict "spec" (dict "resources" (dict "requests" (dict "storage" (include "balsa.text" $new.size)))) | toJson -}}
+{{- fail (printf "Kubernetes cannot raise %spersistence.size from %s in an upgrade. Run these, which stop no pod, and repeat the upgrade with no other change:\n\n  %s patch %s -p '%s'\n%s\n\nIf the storage class cannot expand volumes, the first command fails: go on, and then replace one volume after another, as server/docs/kubernetes.md describes." $prefix $size $kubectl $claims $patch $orphan) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -90,7 +127,7 @@ with the checksum of the new pod template.
 {{- if and $ready (not $pod.metadata.deletionTimestamp) }}{{ $ignored = $down }}{{ else }}{{ $down = append $down $podName }}{{ end -}}
 {{- end -}}
 {{- if and $ignored (ge (len $ignored) (div (sub (min $replicas $root.Values.voters) 1) 2)) -}}
-{{- fail (printf "this upgrade would restart pods while %s is not ready, and could lose the quorum: repair that first, or set forceRollout=true for this upgrade" (join ", " $ignored)) -}}
+{{- fail (printf "this upgrade would restart pods while %s is not ready, and could lose the quorum: repair that first, or set %sforceRollout=true for this upgrade" (join ", " $ignored) (include "balsa.valuesPrefix" $root)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -23,7 +23,7 @@ spec:
         name: data
       spec:
         accessModes: {{ toJson .Values.persistence.accessModes }}
-        {{- with .Values.persistence.storageClass | default (.Values.global).defaultStorageClass | default (.Values.global).storageClass }}
+        {{- with include "balsa.storageClass" . }}
         storageClassName: {{ ternary "" . (eq . "-") | quote }}
         {{- end }}
         resources:

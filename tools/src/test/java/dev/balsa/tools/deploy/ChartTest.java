@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the Helm chart renders. tools/dist/test/kubernetes installs it. */
+/** What the Helm chart renders. In tools/dist/test, kubernetes and chart-advice install it. */
 @Needs(Program.HELM)
 class ChartTest {
 
@@ -40,6 +40,10 @@ class ChartTest {
           + "backup.recipient=age1x,backup.identitySecret=age,encryption.existingSecret=keys,"
           + "backup.caSecret=authority,encryption.previousKeyFilename=old,audit.enabled=true,persistence.enabled=false,"
           + "metrics.serviceMonitor.enabled=true,metrics.prometheusRule.enabled=true";
+
+  private static final String IMMUTABLE =
+      "'serviceName':'balsa-peers','volumeClaimTemplates':[{'spec':"
+          + "{'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'10Gi'}}}}]";
 
   @TempDir Path directory;
 
@@ -172,8 +176,8 @@ class ChartTest {
           "apps/v1",
           "StatefulSet",
           "balsa",
-          "'metadata':{'name':'balsa','annotations':{'pod-checksum':'%s'}},'spec':{'replicas':%d,'template':{'peers':'https://0.0.0.0:2380'}}"
-              .formatted(checksum, ready.length()));
+          "'metadata':{'name':'balsa','annotations':{'pod-checksum':'%s'}},'spec':{'replicas':%d,'template':{'peers':'https://0.0.0.0:2380'},%s}"
+              .formatted(checksum, ready.length(), IMMUTABLE));
       api.put("v1", "ConfigMap", "mine", "'metadata':{},'data':{'ETCD_DATA_DIR':'/elsewhere'}");
       for (int i = 0; i < ready.length(); i++) {
         api.put(
@@ -209,6 +213,14 @@ class ChartTest {
     "-++, replicaCount=4, ''",
     "-++, 'image.tag=next,forceRollout=true', ''",
     "-++++, 'image.tag=next,replicaCount=5,voters=5', ''",
+    "+++, persistence.size=10240Mi, ''",
+    "+++, persistence.size=20Gi, delete statefulset balsa --cascade=orphan",
+    "+++, persistence.size=10G, cannot lower persistence.size",
+    "+++, global.storageClass=fast, cannot change persistence.storageClass",
+    "+++, persistence.storageClass=-, cannot change persistence.storageClass",
+    "+++, persistence.accessModes={ReadWriteOncePod}, cannot change persistence.accessModes",
+    "+++, persistence.enabled=false, cannot change persistence.enabled",
+    "+++, service.headless.nameOverride=other, set service.headless.nameOverride=balsa-peers",
     "+++, extraEnvVarsCM=mine, sets ETCD_DATA_DIR"
   })
   void anUpgradeIsRefusedOnlyWhereItWouldDoHarm(String ready, String values, String refusal)
