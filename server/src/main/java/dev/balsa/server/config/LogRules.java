@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -22,11 +23,6 @@ final class LogRules {
       throw new ConfigException(
           "multi logoutput for \"default\" is not supported yet: --log-outputs=" + outputs);
     }
-    if (outputs.contains(JOURNAL)) {
-      throw new ConfigException(
-          "--log-outputs: the journal is not a supported output; use stderr, which systemd"
-              + " forwards to the journal");
-    }
     if (config.get(LoggingSettings.ENABLE_LOG_ROTATION)) {
       long files = outputs.stream().filter(output -> !STREAMS.contains(output)).count();
       if (files > 1 || (files == 0 && outputs.size() == 1)) {
@@ -37,8 +33,12 @@ final class LogRules {
     }
   }
 
+  /** The journal stands for standard error, which systemd connects to it. */
   static List<String> outputs(BalsaConfig config) {
-    return List.of(config.get(LoggingSettings.LOG_OUTPUTS).split("\\s*,\\s*", -1));
+    return Stream.of(config.get(LoggingSettings.LOG_OUTPUTS).split("\\s*,\\s*", -1))
+        .map(output -> output.equals(JOURNAL) ? "stderr" : output)
+        .distinct()
+        .toList();
   }
 
   /** Parses the JSON object with the YAML parser, as JSON is a subset of YAML. */

@@ -23,7 +23,7 @@ public final class LoggingSettings {
           "log-outputs",
           ValueTypes.text("NAME,..."),
           "default",
-          "Where to log: stderr (the default), stdout or file paths.");
+          "Where to log: stderr (the default), stdout or file paths; systemd/journal means stderr.");
 
   public static final Setting<Boolean> ENABLE_LOG_ROTATION =
       Setting.off(

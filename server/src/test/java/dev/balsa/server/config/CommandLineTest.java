@@ -261,6 +261,16 @@ class CommandLineTest {
   }
 
   @Test
+  void theJournalIsStandardErrorAndGetsEachLineOnce() {
+    for (String outputs : List.of("systemd/journal,e.log", "systemd/journal, stderr, e.log")) {
+      BalsaConfig config = parse("--enable-log-rotation", "--log-outputs=" + outputs).config();
+      assertEquals(List.of("stderr", "e.log"), config.logOutputs());
+    }
+    Map<String, String> ofAnsible = Map.of("ETCD_LOG_OUTPUTS", "systemd/journal");
+    assertEquals(List.of("stderr"), parse(ofAnsible).config().logOutputs());
+  }
+
+  @Test
   void etcdsProxiesAreRefusedWithTheCommandThatRunsThem() {
     for (String proxy : List.of("gateway", "grpc-proxy")) {
       String message =
