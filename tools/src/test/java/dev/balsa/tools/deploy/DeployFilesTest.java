@@ -284,6 +284,18 @@ class DeployFilesTest {
     assertTrue(slip.contains("RestartSecs"), slip);
   }
 
+  @Test
+  void theChangesToDebiansUnitForEtcdStartAndRestartAMemberAsOurUnitDoes() throws IOException {
+    List<String> page = Files.readAllLines(Path.of("../server/docs/migration.md"));
+    List<String> missing =
+        Files.readAllLines(FILES.resolve("balsa.service")).stream()
+            .filter(
+                line -> line.matches("(TimeoutStartSec|SuccessExitStatus|Restart|RestartSec)=.*"))
+            .filter(line -> !page.contains(line))
+            .toList();
+    assertEquals(List.of(), missing);
+  }
+
   private String verified(Path systemd, String unit) throws IOException, InterruptedException {
     Path file = Files.writeString(data.resolve("balsa.service"), unit);
     Process process =
