@@ -39,13 +39,15 @@ export function showVersions(key, params, signal, back, past) {
     const base = params.to || versions[chosen + 1]?.kv.mod_revision;
     for (const row of list.children) row.setAttribute('aria-current', String(row.getAttribute('data-revision') === version.kv.mod_revision));
     const [before, after] = await Promise.all([at(base), at(version.kv.mod_revision)]);
+    const deleted = after ? null : await at(String(BigInt(version.kv.mod_revision) - 1n));
     const choice = h('select', {
       'aria-label': 'Compare with', onchange: () => go('keys', { ...params, tab: 'history', rev: version.kv.mod_revision, to: choice.value }),
     }, versions.filter(each => each !== version).map(each => h('option', { value: each.kv.mod_revision, selected: each.kv.mod_revision === base }, 'revision ' + each.kv.mod_revision)));
     fill(difference,
       h('div', { class: 'bar' }, h('span', null, 'Revision ', h('b', null, version.kv.mod_revision)), choice.options.length > 0 && ['compared with', choice],
         !past && h('a', { href: address('keys', { key, then: version.kv.mod_revision }) }, 'View all keys at this revision'),
-        after && (chosen > 0 || past) && button('Restore this version', () => back(after), { icon: 'history', kind: 'primary restores' })),
+        after && (chosen > 0 || past) && button('Restore this version', () => back(after), { icon: 'history', kind: 'primary restores' }),
+        deleted && button('Restore the deleted value', () => back(deleted), { icon: 'history', kind: 'primary restores' })),
       after ? before ? showChange(decode(before.value), decode(after.value)) : showValue(decode(after.value))
         : h('p', { class: 'nothing' }, 'The key was deleted at this revision.'));
   }

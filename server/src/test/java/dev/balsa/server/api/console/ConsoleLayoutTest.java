@@ -47,6 +47,21 @@ class ConsoleLayoutTest extends ConsoleFixture {
     assertNothingIsCutOff();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {320, 360, 390, 800})
+  void theNavigationShowsTheWholeNameOfEveryPage(int width) throws Exception {
+    resize(width);
+    open("keys");
+    browser.see("nav a", "Access");
+    assertEquals(
+        "",
+        browser
+            .run(
+                "return [...document.querySelectorAll('nav a')].filter(a => a.scrollWidth > a.clientWidth"
+                    + " || a.getBoundingClientRect().right > innerWidth).map(a => a.textContent).join()")
+            .getAsString());
+  }
+
   private void resize(int width) throws IOException {
     browser.devTools(
         "Emulation.setDeviceMetricsOverride",

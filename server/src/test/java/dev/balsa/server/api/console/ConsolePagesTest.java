@@ -60,6 +60,20 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  void theHistoryOfADeletedKeyOffersToRestoreItsLastValue() throws Exception {
+    balsa.client().kv().put("gone", "first").await();
+    balsa.client().kv().put("gone", "last").await();
+    balsa.client().kv().delete("gone").await();
+    open("keys?key=gone");
+    browser.click("a", "Show its history");
+    browser.click("button", "Restore the deleted value");
+    browser.see("dialog", "last");
+    browser.press(Browser.ENTER);
+    browser.see("#toasts", "Restored");
+    assertEquals("last", value("gone"));
+  }
+
+  @Test
   void showsAConcurrentChangeBeforeOverwritingIt() throws Exception {
     balsa.client().kv().put("a", "one").await();
     open("keys?key=a");
