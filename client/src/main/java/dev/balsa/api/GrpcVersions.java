@@ -2,9 +2,14 @@ package dev.balsa.api;
 
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.DefaultEventLoop;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.lang.module.ModuleDescriptor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds out whether the gRPC artifacts on the class path fit together. For Balsa's own packages.
@@ -38,13 +43,31 @@ public final class GrpcVersions {
   public static Optional<String> conflict() {
     NettyDefaults.apply();
     try {
-      var unusedServer =
-          NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      buildServer();
       var unusedChannel = NettyChannelBuilder.forTarget("localhost:1");
       return Optional.empty();
     } catch (LinkageError e) {
       return Optional.of(advice(of(CORE), of(NettyServerBuilder.class.getName()), e));
     }
+  }
+
+  /** Whether the transport that Balsa uses has another version than gRPC's core. */
+  public static boolean transportDiffers() {
+    return !of(CORE).equals(of(NettyChannelBuilder.class.getName()));
+  }
+
+  /**
+   * An older transport links with a newer core, and fails only when the core calls it. The event
+   * loop never starts a thread; without it, the server would keep gRPC's shared ones.
+   */
+  private static void buildServer() {
+    DefaultEventLoop idle = new DefaultEventLoop();
+    NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .bossEventLoopGroup(idle)
+        .workerEventLoopGroup(idle)
+        .channelType(NioServerSocketChannel.class)
+        .build()
+        .shutdown();
   }
 
   /**
@@ -73,7 +96,18 @@ public final class GrpcVersions {
                 core.isEmpty() ? "unknown" : core,
                 transport.isEmpty() ? "unknown" : transport,
                 cause)
-        + remedy(core.isEmpty() ? "VERSION" : core);
+        + remedy(own(core, transport));
+  }
+
+  /**
+   * Which of the two is the application's depends on the order of its dependencies; it is the
+   * older.
+   */
+  private static String own(String core, String transport) {
+    return Stream.of(core, transport)
+        .filter(version -> version.matches("\\d[\\w.-]*\\w"))
+        .min(Comparator.comparing(ModuleDescriptor.Version::parse))
+        .orElse("VERSION");
   }
 
   /** Recommends the application's own version, unless that is too old for Balsa. */

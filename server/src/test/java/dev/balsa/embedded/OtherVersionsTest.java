@@ -100,10 +100,15 @@ class OtherVersionsTest {
     assertRuns(classPathWith(others("oldest"), OURS_ALONE), SecuredApplication.class.getName());
   }
 
-  @Test
-  void aTransportThatDoesNotFitTheApplicationsGrpcIsRefusedWithTheRemedy() throws Exception {
-    String path =
-        classPathWith(others("oldest"), Pattern.compile("grpc-(inprocess|services|netty-shaded)"));
+  /** The artifacts that keep Balsa's version: after jetcd, and before an application's own gRPC. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "grpc-(inprocess|services|netty-shaded)",
+        "grpc-(inprocess|services|api|context|core|util)"
+      })
+  void aTransportThatDoesNotFitTheCoreOfGrpcIsRefusedWithTheRemedy(String ours) throws Exception {
+    String path = classPathWith(others("oldest"), Pattern.compile(ours));
     try (URLClassLoader loader = new LastingLoader(path)) {
       String message = refusalOfAJoin(loader);
       assertTrue(message.contains("<artifactId>grpc-bom</artifactId><version>1.62.2<"), message);

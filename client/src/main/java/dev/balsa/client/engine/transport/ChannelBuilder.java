@@ -62,7 +62,7 @@ public final class ChannelBuilder implements AutoCloseable {
     MachineName.settle();
     otherTransport = GrpcCompatibility.needOtherTransport();
     GrpcVersions.warnOfOtherTransports();
-    if (otherTransport) {
+    if (GrpcVersions.transportDiffers()) {
       GrpcCompatibility.warnOfConflict();
     }
   }

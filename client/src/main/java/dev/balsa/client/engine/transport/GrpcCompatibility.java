@@ -28,7 +28,7 @@ final class GrpcCompatibility {
         && core.equals(GrpcVersions.of(OTHER_TRANSPORT));
   }
 
-  /** The client works with the other transport, but the application's own servers may not. */
+  /** The client may work, as with the other transport, while the application's servers do not. */
   static void warnOfConflict() {
     GrpcVersions.conflict()
         .ifPresent(
