@@ -20,6 +20,7 @@
     <module>raft/node</module>
     <module>mvcc</module>
     <module>watch</module>
+    <module>client/libraries</module>
     <module>client</module>
     <module>client/bom</module>
     <module>server</module>
@@ -46,6 +47,8 @@
       version; code generated with 4 would fail on 3.
     -->
     <protobuf.version>3.25.9</protobuf.version>
+    <!-- The version that grpc-protobuf depends on; see client/libraries. -->
+    <common-protos.version>2.64.1</common-protos.version>
     <!-- The oldest and newest versions that applications may use instead; only for tests. -->
     <grpc.oldest.version>1.62.2</grpc.oldest.version>
     <protobuf.oldest.version>3.25.5</protobuf.oldest.version>

@@ -21,6 +21,7 @@ updates:
       - dependency-name: io.grpc:grpc-stub
       - dependency-name: io.grpc:grpc-util
       - dependency-name: com.google.protobuf:*
+      - dependency-name: com.google.api.grpc:*
       - dependency-name: io.opentelemetry:*
         update-types: [version-update:semver-minor]
       - dependency-name: org.junit*

@@ -18,19 +18,51 @@
     <module-info.name>balsa.client</module-info.name>
   </properties>
 
+  <!--
+    The exclusions leave an application one version of each library, as the enforcer's dependencyConvergence demands. Guava and Gson ask
+    for older annotations than gRPC, so Guava comes through one artifact, without them. Declaring a version here instead would displace
+    the one that an application's own libraries bring. client/bin/converging-versions checks both.
+  -->
   <dependencies>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <!-- Depends on protobuf-java. That is not declared here, so that Maven prefers an application's own version. -->
       <artifactId>grpc-protobuf</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.api.grpc</groupId>
+          <artifactId>proto-google-common-protos</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-client-libraries</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- Two classes of Guava, for applications with a module-info: older versions of this jar have another module name. -->
@@ -40,6 +72,12 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -76,6 +114,7 @@
                     <exclude>*:*:*:*:runtime</exclude>
                   </excludes>
                   <includes>
+                    <include>dev.balsa:balsa-client-libraries</include>
                     <include>io.grpc:grpc-netty-shaded</include>
                     <include>io.grpc:grpc-util</include>
                     <include>io.grpc:grpc-core</include>

@@ -57,14 +57,29 @@
       <version>${jspecify.version}</version>
       <optional>true</optional>
     </dependency>
-    <!-- gRPC's artifacts must have one version. As direct dependencies, they win over older ones that other libraries depend on. -->
+    <!--
+      gRPC's artifacts must have one version. As direct dependencies, they win over older ones that other libraries depend on.
+      client/pom.xml explains the exclusions.
+    -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-core</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -83,6 +98,15 @@
           <groupId>com.google.protobuf</groupId>
           <artifactId>protobuf-java-util</artifactId>
         </exclusion>
+        <exclusion>
+          <!-- It asks for another flavour than the rest of gRPC. -->
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.api.grpc</groupId>
+          <artifactId>proto-google-common-protos</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -97,6 +121,12 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.snakeyaml</groupId>
@@ -251,6 +281,7 @@
                     <include>dev.balsa:balsa-mvcc</include>
                     <include>dev.balsa:balsa-watch</include>
                     <include>dev.balsa:balsa-client</include>
+                    <include>dev.balsa:balsa-client-libraries</include>
                     <!-- The client's dependencies. -->
                     <include>io.grpc:grpc-netty-shaded</include>
                     <include>io.grpc:grpc-util</include>

@@ -16,6 +16,7 @@ publish() { # ARTIFACT POM [DIRECTORY OF ITS TARGET]
 publish balsa pom.xml
 publish balsa-bom client/bom/pom.xml
 for each in raft wal mvcc watch client server; do publish "balsa-$each" "$each/pom.xml" "$each"; done
+publish balsa-client-libraries client/libraries/pom.xml client/libraries
 publish balsa-raft-node raft/node/pom.xml raft/node
 publish balsa-spring-boot-starter client/spring-boot-starter/pom.xml client/spring-boot-starter
 

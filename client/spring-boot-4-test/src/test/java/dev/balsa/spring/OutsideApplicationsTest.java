@@ -48,6 +48,11 @@ class OutsideApplicationsTest {
   }
 
   @Test
+  void projectsThatDependOnBalsaPassTheEnforcersRulesForVersions() throws Exception {
+    assertSucceeds("../bin/converging-versions");
+  }
+
+  @Test
   void anApplicationKeepsItsDataWhenItAddsKafkaStreams() throws Exception {
     assertSucceeds("../bin/kafka-streams");
   }
