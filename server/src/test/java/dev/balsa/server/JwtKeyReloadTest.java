@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.pem.PemFile;
 import dev.balsa.programs.Eventually;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.platform.logging.LogTap;
@@ -18,6 +19,7 @@ import java.security.KeyPairGenerator;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.LogRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,6 +140,15 @@ class JwtKeyReloadTest {
     write("private", next.privateKey());
     write("public", next.publicKey());
     Eventually.until("the old token is refused", () -> !accepts(first));
+  }
+
+  @Test
+  void aKeyThatIsAppendedToThePrivateFileIsReported() throws IOException {
+    write("two.key", old.privateKey() + next.privateKey());
+    try (LogTap skipped = new LogTap(PemFile.class.getName(), LogRecord::getMessage)) {
+      start("sign-method=ES256,priv-key=two.key");
+      assertTrue(skipped.lines.toString().contains("only the first"), skipped.lines::toString);
+    }
   }
 
   @Test

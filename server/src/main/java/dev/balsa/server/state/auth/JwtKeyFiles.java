@@ -1,5 +1,6 @@
 package dev.balsa.server.state.auth;
 
+import dev.balsa.client.pem.PemFile;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.tls.ReloadingValue;
 import java.io.IOException;
@@ -54,6 +55,11 @@ final class JwtKeyFiles {
       onFlaw("the secret in priv-key is shorter than " + MIN_SECRET_BYTES + " bytes");
     }
     JwtKeys keys = JwtKeys.of(algorithm, publicPem, privatePem, this::onFlaw);
+    for (Path file : Arrays.asList(publicFile, privateFile)) {
+      if (file != null && !algorithm.usesSecret()) {
+        new PemFile(file).warnOfSkippedParts();
+      }
+    }
     privateBytes = privatePem.length;
     return keys;
   }
