@@ -2,7 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.raft.RaftRole;
 import dev.balsa.raft.RaftStatus;
-import dev.balsa.server.member.health.Condition;
+import dev.balsa.server.member.health.ConditionLog;
 import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.member.health.LocalProgress;
 import dev.balsa.server.member.health.LocalProgress.Standstill;
@@ -42,13 +42,13 @@ public final class HealthMonitor implements PeriodicTask {
   private final OutageTracker outages;
   private final PeerReports reports;
   private final LeaderHandover handover;
+  private final ConditionLog conditions = new ConditionLog(LOG);
   private final long firstPollNanos;
 
   /** Null while this member does not lead. */
   private HealthAssessor assessor;
 
   private long assessedTerm;
-  private Map<Long, Condition> logged = Map.of();
   private volatile Map<Long, MemberHealth> verdicts = Map.of();
   private volatile boolean stopping;
 
@@ -119,7 +119,7 @@ public final class HealthMonitor implements PeriodicTask {
     observe(status.term(), now)
         .ifPresent(
             observation -> {
-              logChanges(observation);
+              logChanges(observation, nowNanos);
               if (status.transferTarget() == 0) {
                 handover.decide(observation, local.standstill() != Standstill.NONE);
               }
@@ -141,25 +141,11 @@ public final class HealthMonitor implements PeriodicTask {
             node.maintenance().observerTimeoutNanos()));
   }
 
-  /** The transport logs connections, so an unreachable member needs no line. */
-  private void logChanges(ClusterObservation observation) {
-    Map<Long, Condition> next = new TreeMap<>();
+  private void logChanges(ClusterObservation observation, long nowNanos) {
+    conditions.retain(observation.members().stream().map(Observed::id).toList());
     for (Observed member : observation.members()) {
-      Condition before = logged.getOrDefault(member.id(), Condition.HEALTHY);
-      Condition now = member.found().condition();
-      next.put(member.id(), now == Condition.UNREACHABLE ? before : now);
-      if (now != before && now == Condition.HEALTHY) {
-        LOG.info("a member is healthy again", "member", member.info().label());
-      } else if (now != before && now != Condition.UNREACHABLE) {
-        LOG.warn(
-            "a member is " + now.label(),
-            "member",
-            member.info().label(),
-            "reason",
-            member.found().detail());
-      }
+      conditions.note(member.id(), member.info().label(), member.found(), nowNanos);
     }
-    logged = next;
   }
 
   /**
