@@ -196,8 +196,14 @@ public final class ServerProcess implements AutoCloseable {
    * @param more additional flags for this run only
    */
   public void launch(String... more) throws IOException {
+    launchThrough(List.of(), more);
+  }
+
+  /** Like {@link #launch}, through a command that becomes the server, as {@code env} does. */
+  public void launchThrough(List<String> wrapper, String... more) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(concat(command, List.of(more))).redirectErrorStream(true);
+        new ProcessBuilder(concat(wrapper, concat(command, List.of(more))))
+            .redirectErrorStream(true);
     builder.environment().putAll(environment);
     Process started = builder.start();
     CountDownLatch latch = new CountDownLatch(1);

@@ -2,8 +2,8 @@ package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.jepsen.live.client.HealthViews;
 import dev.balsa.jepsen.live.client.LiveWorkload;
+import dev.balsa.jepsen.live.cluster.SlowSyncs;
 import dev.balsa.programs.cluster.LiveCluster;
-import dev.balsa.programs.cluster.SlowSyncs;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus.Member;
 import io.grpc.StatusRuntimeException;
@@ -97,7 +97,7 @@ final class HalfAliveMembers {
     List<SlowSyncs> disks = new ArrayList<>();
     try {
       for (int member : run.members) {
-        disks.add(SlowSyncs.ofLog(cluster.process(member).pid(), SLOW));
+        disks.add(new SlowSyncs(cluster.process(member).pid(), SLOW));
       }
       requireCalm();
     } finally {
@@ -120,7 +120,7 @@ final class HalfAliveMembers {
     begin("follower's sync hangs", "for good");
     int leader = run.awaitLeader();
     int hung = follower(leader);
-    SlowSyncs disk = SlowSyncs.ofLog(cluster.process(hung).pid(), HUNG);
+    SlowSyncs disk = new SlowSyncs(cluster.process(hung).pid(), HUNG);
     try (disk) {
       await("the leader's status says so", () -> says(leader, hung, "stalled"));
       await("all views agree", () -> allViewsShowStalled(hung));
@@ -153,7 +153,7 @@ final class HalfAliveMembers {
   private void leaderIsSlow() throws IOException, InterruptedException {
     begin("leader's sync is slow", "each takes " + SLOW.toMillis() + " ms");
     int slow = run.awaitLeader();
-    SlowSyncs disk = SlowSyncs.ofLog(cluster.process(slow).pid(), SLOW);
+    SlowSyncs disk = new SlowSyncs(cluster.process(slow).pid(), SLOW);
     try (disk) {
       await("another member leads", () -> run.awaitLeader() != slow);
       awaitReplacement(slow);

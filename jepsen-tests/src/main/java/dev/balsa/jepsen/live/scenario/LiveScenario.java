@@ -1,8 +1,8 @@
 package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.jepsen.live.client.LiveWorkload;
+import dev.balsa.jepsen.live.cluster.SlowSyncs;
 import dev.balsa.programs.Program;
-import dev.balsa.programs.cluster.SlowSyncs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,6 @@ import dev.balsa.programs.ServerProcess;
 import dev.balsa.programs.cluster.CpuQuota;
 import dev.balsa.programs.cluster.LiveCluster;
 import dev.balsa.programs.cluster.MemberFlags;
-import dev.balsa.programs.cluster.SlowSyncs;
 import dev.balsa.tools.days.SlowCondition.Part;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,18 +47,32 @@ final class SlowCluster implements AutoCloseable {
   private final SlowCondition condition;
   private final SlowTimeouts timeouts;
   private final LiveCluster cluster;
-  private final List<SlowSyncs> slowDisks = new ArrayList<>();
+  private final Path slowDisk;
   private final List<CpuQuota> quotas = new ArrayList<>();
 
-  /** Describes a cluster without starting it. */
+  /**
+   * Describes a cluster without starting it.
+   *
+   * @param slowDisk the compiled {@code slow-disk.c}
+   */
   SlowCluster(
-      Kind kind, Path program, SlowCondition condition, SlowTimeouts timeouts, Path directory)
+      Kind kind,
+      Path program,
+      SlowCondition condition,
+      SlowTimeouts timeouts,
+      Path directory,
+      Path slowDisk)
       throws IOException {
     this.kind = kind;
+    this.slowDisk = slowDisk;
     this.condition = condition;
     this.timeouts = timeouts;
     Path secret = Files.writeString(directory.resolve("join-secret"), "a secret for slow days");
-    cluster = new LiveCluster(program, directory, FOUNDERS + 1, timeouts.flags(), null);
+    // Proxies cost much CPU time, so only slow links have them.
+    cluster =
+        condition.part() == Part.LINKS
+            ? new LiveCluster(program, directory, FOUNDERS + 1, timeouts.flags(), null)
+            : LiveCluster.direct(program, directory, FOUNDERS + 1, timeouts.flags());
     for (int member = 0; member <= NEWCOMER; member++) {
       MemberFlags flags = cluster.flags(member);
       if (kind == Kind.SELF_MANAGING) {
@@ -93,7 +106,7 @@ final class SlowCluster implements AutoCloseable {
   /** Founds the cluster, and enables authentication. */
   void start() throws IOException, InterruptedException {
     for (int member = 0; member < FOUNDERS; member++) {
-      launch(member, false);
+      launch(member);
     }
     IntStream.range(0, FOUNDERS).forEach(this::awaitReady);
     try (BalsaClient operator = clientOf(founders(cluster::endpoint)).build()) {
@@ -110,16 +123,19 @@ final class SlowCluster implements AutoCloseable {
     }
   }
 
-  private void launch(int member, boolean withSlowDisk) throws IOException, InterruptedException {
+  private void launch(int member) throws IOException {
     ServerProcess process = cluster.process(member);
-    process.launch();
+    process.launchThrough(
+        condition.slowsDisks()
+            ? List.of(slowDisk.toString(), delayFile(member).toString())
+            : List.of());
     if (condition.part() == Part.PROCESSORS) {
       quotas.add(new CpuQuota(process.pid(), THROTTLED_CORES));
-    } else if (withSlowDisk) {
-      process.pause();
-      slowDisks.add(SlowSyncs.ofProcess(process.pid(), condition.delay()));
-      process.resume();
     }
+  }
+
+  private Path delayFile(int member) {
+    return cluster.directory().resolve(cluster.name(member) + ".sync-millis");
   }
 
   private void awaitReady(int member) {
@@ -139,10 +155,10 @@ final class SlowCluster implements AutoCloseable {
           case LINKS, PROCESSORS -> List.of();
           case LEADER_DISK -> List.of(leader());
           case FOLLOWER_DISK -> List.of((leader() + 1) % FOUNDERS);
-          case ALL_DISKS -> IntStream.range(0, FOUNDERS).boxed().toList();
+          case ALL_DISKS -> IntStream.rangeClosed(0, NEWCOMER).boxed().toList();
         };
     for (int member : members) {
-      slowDisks.add(SlowSyncs.ofProcess(cluster.process(member).pid(), condition.delay()));
+      Files.writeString(delayFile(member), condition.delay().toMillis() + "\n");
     }
   }
 
@@ -172,7 +188,7 @@ final class SlowCluster implements AutoCloseable {
       if (isManual) {
         repeat("member add", () -> newcomer(root));
       }
-      launch(NEWCOMER, condition.part() == Part.ALL_DISKS);
+      launch(NEWCOMER);
       awaitReady(NEWCOMER);
       if (isManual) {
         repeat("member promote", () -> promote(root));
@@ -225,7 +241,6 @@ final class SlowCluster implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    slowDisks.forEach(SlowSyncs::close);
     cluster.close();
     IntStream.rangeClosed(0, NEWCOMER).forEach(cluster::wipe); // the logs stay
     for (CpuQuota quota : quotas) {

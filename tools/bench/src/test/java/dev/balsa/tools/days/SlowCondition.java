@@ -42,6 +42,10 @@ enum SlowCondition {
     return part;
   }
 
+  boolean slowsDisks() {
+    return part != Part.LINKS && part != Part.PROCESSORS;
+  }
+
   Duration delay() {
     return Duration.ofMillis(millis);
   }

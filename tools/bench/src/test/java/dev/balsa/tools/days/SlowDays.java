@@ -3,7 +3,6 @@ package dev.balsa.tools.days;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import dev.balsa.programs.cluster.CpuQuota;
-import dev.balsa.programs.cluster.SlowSyncs;
 import dev.balsa.tools.days.SlowCluster.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,9 +82,12 @@ public final class SlowDays implements Callable<Integer> {
   /** The checkout with the Go driver. */
   private final Path home;
 
+  private final Path slowDisk;
+
   SlowDays(Path home) {
     this.home = home.toAbsolutePath().normalize();
     this.tested = this.home;
+    this.slowDisk = this.home.resolve("tools/bench/target/slow-disk");
   }
 
   /** The launcher passes its checkout as the first argument. */
@@ -97,6 +99,9 @@ public final class SlowDays implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
     checkPrerequisites();
+    if (conditions.stream().anyMatch(SlowCondition::slowsDisks)) {
+      buildSlowDisk();
+    }
     String goDriver = Library.buildGoDriver(home);
     SlowTable table = new SlowTable(spec.commandLine().getOut());
     List<SlowCondition> days = new ArrayList<>(EnumSet.copyOf(conditions));
@@ -130,18 +135,19 @@ public final class SlowDays implements Callable<Integer> {
         Files.isDirectory(tested.resolve("server/target/launch")),
         tested + " is not a built checkout");
     require(parallel > 0, "--parallel must be at least 1");
-    for (SlowCondition condition : conditions) {
-      switch (condition.part()) {
-        case LINKS -> {}
-        case PROCESSORS ->
-            require(
-                CpuQuota.isAvailable(),
-                condition + " needs root, to create cgroups; choose others with --conditions");
-        case LEADER_DISK, FOLLOWER_DISK, ALL_DISKS ->
-            require(
-                SlowSyncs.isAvailable(),
-                condition + " needs strace, and the right to attach it to a process");
-      }
+    require(
+        !conditions.contains(SlowCondition.FIFTH_OF_A_CORE) || CpuQuota.isAvailable(),
+        "fifth-of-a-core needs root, to create cgroups; choose others with --conditions");
+  }
+
+  private void buildSlowDisk() throws IOException, InterruptedException {
+    require(Program.GCC.find().isPresent(), "slow disks need gcc on the PATH");
+    String source = home.resolve("tools/bench/src/test/c/slow-disk.c").toString();
+    ProcessBuilder gcc =
+        new ProcessBuilder(
+            Program.GCC.path().toString(), "-Wall", "-pthread", "-o", slowDisk.toString(), source);
+    if (gcc.inheritIO().start().waitFor() != 0) {
+      throw new IOException("cannot compile " + source);
     }
   }
 
@@ -183,7 +189,8 @@ public final class SlowDays implements Callable<Integer> {
             condition.delay());
     Path directory = Scratch.directory("slow-days-" + condition + "-" + kind + "-");
     Map<String, SlowResult> results;
-    try (SlowCluster cluster = new SlowCluster(kind, program, condition, timeouts, directory)) {
+    try (SlowCluster cluster =
+        new SlowCluster(kind, program, condition, timeouts, directory, slowDisk)) {
       results = new SlowDayRun(cluster, timeouts, goDriver).run();
     }
     if (results.values().stream().allMatch(SlowResult::isServed)) {

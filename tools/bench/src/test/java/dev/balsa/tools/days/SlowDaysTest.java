@@ -55,11 +55,11 @@ class SlowDaysTest {
 
   @Test
   @Tag("extended")
-  @Needs({Program.ETCD, Program.GO})
-  void overASlowLinkBalsaServesWhatEtcdServes() {
+  @Needs({Program.ETCD, Program.GCC, Program.GO})
+  void withSlowLinksAndDisksBalsaServesWhatEtcdServes() {
     PrintWriter writer = new PrintWriter(output);
     CommandLine command =
         new CommandLine(new SlowDays(Path.of("../.."))).setOut(writer).setErr(writer);
-    assertEquals(0, command.execute("--conditions=link-700"), output::toString);
+    assertEquals(0, command.execute("--conditions=link-700,leader-sync-1000"), output::toString);
   }
 }

@@ -1,4 +1,4 @@
-package dev.balsa.programs.cluster;
+package dev.balsa.jepsen.live.cluster;
 
 import dev.balsa.programs.Program;
 import java.io.BufferedReader;
@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Delays the syncs of one running server, until it is closed. It uses the fault injection of
- * Debian's {@code strace}.
+ * Delays every sync of one running server's log, until it is closed. It uses the fault injection of
+ * Debian's {@code strace}, on the log's thread alone, so the rest of the process runs as usual.
  */
 public final class SlowSyncs implements AutoCloseable {
   private static final String THREAD = "balsa-wal";
@@ -23,35 +23,23 @@ public final class SlowSyncs implements AutoCloseable {
   private final Process tracer;
 
   /**
-   * Delays the log's thread alone, so the rest of the process runs as usual. Returns when the delay
-   * is in force.
+   * Returns when the delay is in force.
    *
-   * @param pid a Balsa server with peers
+   * @param pid a server with peers
    */
-  public static SlowSyncs ofLog(long pid, Duration delay) throws IOException {
-    return new SlowSyncs(delay, "--attach=" + logThread(pid));
-  }
-
-  /**
-   * Delays all threads of any program, also future ones. Its other system calls become a little
-   * slower, too. Returns when the delay is in force.
-   */
-  public static SlowSyncs ofProcess(long pid, Duration delay) throws IOException {
-    return new SlowSyncs(delay, "--follow-forks", "--attach=" + pid);
-  }
-
-  private SlowSyncs(Duration delay, String... target) throws IOException {
-    ProcessBuilder strace =
+  public SlowSyncs(long pid, Duration delay) throws IOException {
+    tracer =
         new ProcessBuilder(
-            "strace",
-            "--output=/dev/null",
-            "--trace=fsync,fdatasync",
-            "--inject=fsync,fdatasync:delay_enter=" + delay.toMillis() + "ms");
-    strace.command().addAll(List.of(target));
-    tracer = strace.redirectErrorStream(true).start();
+                "strace",
+                "--attach=" + logThread(pid),
+                "--output=/dev/null",
+                "--trace=fsync,fdatasync",
+                "--inject=fsync,fdatasync:delay_enter=" + delay.toMillis() + "ms")
+            .redirectErrorStream(true)
+            .start();
     BufferedReader output = tracer.inputReader(StandardCharsets.UTF_8);
     String line = output.readLine();
-    if (line == null || !line.contains(" attached")) {
+    if (line == null || !line.endsWith("attached")) {
       close();
       throw new IOException("strace cannot delay the syncs: " + line);
     }
