@@ -125,10 +125,12 @@ final class SlowCluster implements AutoCloseable {
 
   private void launch(int member) throws IOException {
     ServerProcess process = cluster.process(member);
-    process.launchThrough(
-        condition.slowsDisks()
-            ? List.of(slowDisk.toString(), delayFile(member).toString())
-            : List.of());
+    // Where Linux shares processors by session, a starting member then cannot starve the others.
+    List<String> wrapper = new ArrayList<>(List.of("setsid"));
+    if (condition.slowsDisks()) {
+      wrapper.addAll(List.of(slowDisk.toString(), delayFile(member).toString()));
+    }
+    process.launchThrough(wrapper);
     if (condition.part() == Part.PROCESSORS) {
       quotas.add(new CpuQuota(process.pid(), THROTTLED_CORES));
     }
