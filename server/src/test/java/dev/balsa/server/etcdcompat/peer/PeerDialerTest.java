@@ -22,7 +22,7 @@ class PeerDialerTest {
 
   @Test
   void aMemberMayListenOnOnlyOneAddressOfItsName() throws Exception {
-    InetAddress listening = InetAddress.getByName("127.0.0.1");
+    InetAddress listening = InetAddress.getLoopbackAddress();
     List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), listening);
     CompletableFuture<SocketAddress> reached = new CompletableFuture<>();
     var handler =
