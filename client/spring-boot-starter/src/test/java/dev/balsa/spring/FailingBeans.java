@@ -285,7 +285,32 @@ final class FailingBeans {
   static class OutageWithoutCause {
     @Bean
     String workers(Database database, @Value("${threads}") int threads) {
-      throw new IllegalStateException("Unable to determine Dialect without JDBC metadata");
+      throw new LibraryException("Unable to determine Dialect without JDBC metadata");
+    }
+  }
+
+  @Profile("live")
+  static class OutageInProfile extends OutageWithoutCause {}
+
+  static final class LibraryException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    LibraryException(String message) {
+      super(message);
+    }
+  }
+
+  static class ServiceAnswersWithError {
+    @Bean
+    String workers(@Value("${size}") String url) {
+      throw new LibraryException("502 Bad Gateway on GET request for \"" + url + "\"");
+    }
+  }
+
+  static class OwnErrorForOutage {
+    @Bean
+    String workers(@Value("${size}") String url) {
+      throw new IllegalStateException("status 503 from " + url);
     }
   }
 
@@ -308,7 +333,7 @@ final class FailingBeans {
   static class NamedByOwnError {
     @Bean
     String workers(@Value("${size}") String size) {
-      throw new IllegalStateException("no pool has the size: " + size);
+      throw new IllegalStateException("the property size is too large");
     }
   }
 }

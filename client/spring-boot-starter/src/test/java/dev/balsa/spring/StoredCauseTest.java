@@ -124,6 +124,9 @@ public class StoredCauseTest {
         exits(FailingBeans.SelectedAndDatabaseDown.class),
         exits(FailingBeans.DatabaseDownInListener.class),
         exits(FailingBeans.OutageWithoutCause.class),
+        exits(FailingBeans.OutageInProfile.class).storing(PROFILE + "\nthreads=4"),
+        exits(FailingBeans.ServiceAnswersWithError.class),
+        exits(FailingBeans.OwnErrorForOutage.class),
         exits(FailingBeans.OutageAsIllegalArgument.class),
         exits(FailingBeans.BrokerTimesOut.class),
         // No stored value has reached the failure.

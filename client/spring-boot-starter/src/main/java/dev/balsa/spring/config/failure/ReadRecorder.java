@@ -137,7 +137,7 @@ final class ReadRecorder implements InstantiationAwareBeanPostProcessor {
         bean.lookups().flatMap(this::beansOfType).filter(seen::add).forEach(next::add);
       }
     }
-    inputs.keySet().removeIf(key -> !suspect.test(key) && !suspect.test(inputs.get(key) + " "));
+    inputs.keySet().removeIf(suspect.negate());
     inputs.putAll(selectors);
     return inputs;
   }

@@ -27,8 +27,8 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
   /** A chain of causes may be circular. */
   private static final int MAX_CAUSES = 50;
 
-  /** How the JDK, drivers and clients name the exceptions for a service that is down. */
-  private static final String OUTAGE = ".*(Connect|NoRoute|SQL|Timeout|Unavailable|UnknownHost).*";
+  /** The exceptions of a check, unlike those of a driver or client whose service is down. */
+  private static final String CHECKS = "(java.(lang|time)|org.springframework.(beans|boot|core)).*";
 
   private static final String DEFINES_BEANS =
       "org.springframework.context.support.PostProcessorRegistrationDelegate";
@@ -44,10 +44,11 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
     // A store at revision 1 has never been written, as in a test, and has nothing to lose.
     boolean written = sources.stream().anyMatch(source -> source.seenRevision() != 1);
     boolean malformed = sources.stream().anyMatch(StorePropertySource::wasMalformed);
-    return causes(Throwable.class).noneMatch(e -> e.getClass().getSimpleName().matches(OUTAGE))
-        && (!suspects().isEmpty()
-            || (malformed && !reads.open.lackSettings())
-            || (written && causes(Throwable.class).anyMatch(StoredCause::mayLackProperty)));
+    Throwable root = causes(Throwable.class).reduce(failure, (outer, inner) -> inner);
+    boolean checked = rejectsInput(root) || root.getClass().getName().matches(CHECKS);
+    return ((checked || causes(BindException.class).count() > 0) && !suspects().isEmpty())
+        || (malformed && !reads.open.lackSettings())
+        || (written && causes(Throwable.class).anyMatch(StoredCause::mayLackProperty));
   }
 
   private static boolean mayLackProperty(Throwable cause) {
@@ -67,7 +68,7 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
         causes(Throwable.class)
             .filter(cause -> !(cause instanceof BeansException)) // it quotes the names of beans
             .map(cause -> String.valueOf(cause.getMessage()).replace('"', '\''))
-            .collect(Collectors.joining(" ", " ", " "));
+            .collect(Collectors.joining("' '", "'", "'"));
     // Missing settings may protect the member's ports. An outage must not open them.
     Set<String> suspects = new TreeSet<>(reads.open.lackSettings() ? Set.of() : inputs(errors));
     sources.stream()
@@ -95,7 +96,7 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
   /** Code also fails for many reasons other than the values that it has read. */
   private Set<String> inputs(String errors) {
     boolean rejected = causes(Throwable.class).anyMatch(StoredCause::rejectsInput);
-    var inputs = reads.inputsOf(failedReaders(), it -> rejected || errors.contains(" " + it));
+    var inputs = reads.inputsOf(failedReaders(), name -> rejected || errors.contains(name));
     if (causes(BindException.class).count() == 0) { // Spring Boot has accepted the log levels
       inputs.keySet().removeIf(name -> name.startsWith("logging.level."));
     }
