@@ -112,7 +112,7 @@ final class KeyJudge {
     String check;
     if (unexplained.fromCache) {
       check = "own-write";
-    } else if (RegisterSearch.firstUnexplained(initial, unordered).isEmpty()) {
+    } else if (RegisterSearch.findsOrder(initial, unordered)) {
       check = "write-order";
     } else {
       check = "map-linearizable";

@@ -127,6 +127,11 @@ final class RegisterSearch {
     throw undecided();
   }
 
+  /** Whether the search finds an order. There may be one although it does not. */
+  static boolean findsOrder(String initial, List<Step> steps) {
+    return WIDTHS.stream().anyMatch(it -> new RegisterSearch(steps, it).search(initial).isEmpty());
+  }
+
   private static IllegalStateException undecided() {
     return new IllegalStateException("the search for a linearization is undecided");
   }
