@@ -201,6 +201,10 @@ public final class MapCache<V> implements AutoCloseable {
       SharedMap.Entry<V> entry = map.entry(stored);
       return new Cached<>(entry.id(), entry.value(), null);
     } catch (InvalidRequestException unreadable) {
+      Throwable thrown = unreadable.getCause(); // by the codec
+      if (thrown != null && thrown.getCause() instanceof OutOfMemoryError full) {
+        throw full; // the record may be valid, so the cache loads again
+      }
       SharedMap.warn("a cache leaves out a record: " + unreadable.getMessage());
       return new Cached<>(null, null, unreadable);
     }
@@ -272,10 +276,13 @@ public final class MapCache<V> implements AutoCloseable {
 
     @Override
     public void ended(RuntimeException reason) {
-      if (loaded.isDone() && !(reason instanceof ClientClosedException)) {
-        SharedMap.warn("the cache of " + range.key() + " has ended: " + reason);
+      try {
+        if (loaded.isDone() && !(reason instanceof ClientClosedException)) {
+          SharedMap.warn("the cache of " + range.key() + " has ended: " + reason);
+        }
+      } finally {
+        end(reason);
       }
-      end(reason);
     }
   }
 }

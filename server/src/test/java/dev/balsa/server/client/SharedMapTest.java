@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -304,6 +305,24 @@ class SharedMapTest extends OnEachServer {
       stock.putAll(new TreeMap<>(Map.of("bolt", 1, "nut", 2))).await();
       stock.remove("nut").await();
       Eventually.equal(List.of("bad?", "bolt=1", "nut=2", "nut=null"), () -> List.copyOf(heard));
+    }
+  }
+
+  @Test
+  void aCacheKeepsARecordForWhichItsCodecOnceLackedMemory() {
+    AtomicBoolean full = new AtomicBoolean(true);
+    ValueCodec<String> wrapping =
+        ValueCodec.ofText(
+            text -> text,
+            text -> {
+              if (full.getAndSet(false)) {
+                throw new IllegalStateException(new OutOfMemoryError("thrown by the test"));
+              }
+              return text;
+            });
+    try (MapCache<String> cache = client.kv().map("wrapped/", wrapping).cache().await()) {
+      client.kv().put("wrapped/a", "1").await();
+      Eventually.equal(Map.of("a", "1"), cache::snapshot);
     }
   }
 
