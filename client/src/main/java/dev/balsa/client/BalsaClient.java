@@ -354,7 +354,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * threads stand in when it has no spare thread left. With an executor that might wrap it, which
      * is any but a {@link java.util.concurrent.ThreadPoolExecutor}, a task that then begins to wait
      * gets the pool's {@link java.util.concurrent.RejectedExecutionException}, as with any future.
-     * If it waits for a write, which goes on, it gets an {@link OutcomeUnknownException} instead. A
+     * If it waits for a write, which goes on, it gets an {@link OutcomeUnknownException} instead,
+     * except from a plain future such as that of {@code allOf}: its write may take effect, too. A
      * request of such a task fails with the pool's exception, and without effect, if the queue is
      * full and only callbacks could drain it, as with puts with a TTL.
      */

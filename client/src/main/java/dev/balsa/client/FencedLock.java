@@ -196,7 +196,12 @@ public final class FencedLock implements Lock {
                     .log(System.Logger.Level.DEBUG, "failed to release lock; will retry", failure);
                 return null;
               });
-      released.awaitUninterruptibly();
+      try {
+        released.awaitUninterruptibly();
+      } catch (RejectedExecutionException poolAtLimit) { // it would look like a failed lock()
+        System.getLogger(FencedLock.class.getName())
+            .log(System.Logger.Level.DEBUG, "the release goes on without its caller", poolAtLimit);
+      }
     }
   }
 

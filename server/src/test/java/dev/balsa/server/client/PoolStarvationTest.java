@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
@@ -28,6 +29,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -202,6 +205,34 @@ class PoolStarvationTest {
       assertInstanceOf(RejectedExecutionException.class, failure.getCause());
     } finally {
       pool.shutdown();
+    }
+  }
+
+  /** The exception would look like that of a failed {@code lock()}, after the work is done. */
+  @Test
+  void unlockSucceedsAlthoughThePoolRejectsTheWaitForTheRelease() throws Exception {
+    AtomicBoolean full = new AtomicBoolean();
+    var factory = ForkJoinPool.defaultForkJoinWorkerThreadFactory;
+    ForkJoinPool pool =
+        new ForkJoinPool(1, factory, null, false, 1, 1, 1, any -> !full.get(), 1, TimeUnit.MINUTES);
+    ExecutorService own = Executors.newCachedThreadPool();
+    Executor executor = task -> (full.get() ? pool : own).execute(task);
+    try (BalsaClient client = balsa.clientBuilder().executor(executor).build()) {
+      Lock lock = client.locks().reentrant("unlocked", TTL);
+      Runnable work =
+          () -> {
+            lock.lock();
+            full.set(true);
+            lock.unlock();
+          };
+      FutureTask<?> task = new FutureTask<>(work, null);
+      pool.execute(task);
+      task.get();
+      full.set(false);
+      assertTrue(balsa.client().locks().withLock("unlocked", TTL, HeldLock::isHeld));
+    } finally {
+      pool.shutdown();
+      own.shutdown();
     }
   }
 
