@@ -5,6 +5,7 @@ import dev.balsa.wal.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 
 /**
  * Preallocates disk space ahead of the writes by writing zeros to the current segment and then to
@@ -41,6 +42,8 @@ final class SegmentAllocator implements Closeable {
   private final Path directory;
   private final WalConfig config;
 
+  private BooleanSupplier paused = () -> false;
+
   private DiskFile current;
   private long sequence;
 
@@ -62,6 +65,17 @@ final class SegmentAllocator implements Closeable {
     this.config = config;
   }
 
+  /** Puts off the work that takes further syncs, while a condition holds. */
+  void pauseWhile(BooleanSupplier condition) {
+    paused = condition;
+  }
+
+  /** Whether the next segment has to begin, now that a batch ends at that position. */
+  boolean isNextDue(long position) {
+    return position >= config.segmentBytes()
+        && (position / 2 >= config.segmentBytes() || !paused.getAsBoolean());
+  }
+
   /** Starts preallocating in a segment that has nothing allocated after {@code position}. */
   void startIn(DiskFile segment, long segmentSequence, long position) {
     current = segment;
@@ -81,6 +95,9 @@ final class SegmentAllocator implements Closeable {
     if (position != lastPosition) {
       batchBytes += (Math.max(0, position - lastPosition) - batchBytes) / AVERAGED_BATCHES;
       lastPosition = position;
+    }
+    if (paused.getAsBoolean()) {
+      return 0;
     }
     long ahead = config.allocateAheadBytes();
     long target = position + (hasLargeBatches() ? Math.min(ahead, AHEAD_OF_LARGE_BYTES) : ahead);

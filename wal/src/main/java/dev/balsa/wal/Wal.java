@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * The write-ahead log of one member: after {@link #append} has synced a batch, it survives any
@@ -348,6 +349,11 @@ public final class Wal implements Closeable {
     }
   }
 
+  /** While this holds, nothing is preallocated, and a segment may grow to twice its length. */
+  public void saveSyncsWhile(BooleanSupplier diskIsSlow) {
+    allocator.pauseWhile(diskIsSlow);
+  }
+
   /** Makes everything durable and closes all files. The second call does nothing. */
   @Override
   public void close() throws IOException {
@@ -427,7 +433,7 @@ public final class Wal implements Closeable {
 
   private void endBatch(boolean sync) throws IOException {
     writer.flush();
-    if (writer.position() >= config.segmentBytes()) {
+    if (allocator.isNextDue(writer.position())) {
       requireInPlace();
       cut();
     } else if (sync) {
@@ -453,9 +459,13 @@ public final class Wal implements Closeable {
 
   /** Ends the current segment and starts the next one, which is renamed last. */
   private void cut() throws IOException {
-    DiskFile full = last().file();
-    full.resize(writer.position());
-    sync(full);
+    last().file().resize(writer.position());
+    sync(last().file());
+    if (!allocator.isNextDue(writer.position())) { // that sync was the first slow one
+      syncedPosition = writer.position();
+      requireInPlace();
+      return;
+    }
     DiskFile file = allocator.next();
     writer.startAt(file, 0);
     writer.crcMark();

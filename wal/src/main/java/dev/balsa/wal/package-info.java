@@ -105,6 +105,8 @@
  *       the same write.
  *   <li>Disk space is preallocated some megabytes ahead of the writes instead of a whole segment at
  *       once: a small log stays small, and no batch waits for 64 MB of zeros.
+ *   <li>While the disk is slow, a segment may grow to twice its length, because a new one takes
+ *       several syncs.
  * </ul>
  */
 package dev.balsa.wal;

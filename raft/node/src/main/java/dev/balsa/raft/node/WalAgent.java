@@ -59,6 +59,12 @@ final class WalAgent implements Agent {
     }
   }
 
+  /**
+   * After a batch that takes this long, the log saves syncs. A new segment takes five, and the
+   * renewal of a lease that waits for them would be too late.
+   */
+  private static final long SLOW_NANOS = 1_000_000_000L;
+
   private final Wal wal;
   private final Consumer<Throwable> onFailure;
 
@@ -81,6 +87,9 @@ final class WalAgent implements Agent {
 
   /** The batches that were synced; written by this agent alone. */
   private volatile LogWrites synced = new LogWrites(0, 0, 0);
+
+  /** How long the last of them took. */
+  private long lastSyncedNanos;
 
   /** The store has everything up to this index on disk. */
   private long markedIndex;
@@ -114,6 +123,12 @@ final class WalAgent implements Agent {
     this.wakeNode = wakeNode;
     this.wal = wal;
     this.onFailure = onFailure;
+    wal.saveSyncsWhile(this::isDiskSlow);
+  }
+
+  private boolean isDiskSlow() {
+    return lastSyncedNanos > SLOW_NANOS
+        || (next.get() != null && environment.nanoTime() - handedOverNanos > SLOW_NANOS);
   }
 
   void surviveIf(Predicate<IOException> test) {
@@ -204,8 +219,8 @@ final class WalAgent implements Agent {
     }
     if (batch.sync()) {
       LogWrites before = synced;
-      long nanos = environment.nanoTime() - handedOverNanos;
-      synced = new LogWrites(before.count() + 1, before.totalNanos() + nanos, 0);
+      lastSyncedNanos = environment.nanoTime() - handedOverNanos;
+      synced = new LogWrites(before.count() + 1, before.totalNanos() + lastSyncedNanos, 0);
     }
     next.set(null);
     // Set before isAwaited is read, just as await() sets isAwaited before the node agent checks

@@ -4,13 +4,15 @@ import java.util.ArrayDeque;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** Runs background tasks when a test says so; time stands still. */
+/** Runs background tasks, and lets time pass, when a test says so. */
 final class TestEnvironment implements NodeEnvironment {
 
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
   /** This many of the next tasks are refused. */
   int tasksToRefuse;
+
+  long nowNanos;
 
   void runBackground() {
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
@@ -20,7 +22,7 @@ final class TestEnvironment implements NodeEnvironment {
 
   @Override
   public long nanoTime() {
-    return 0;
+    return nowNanos;
   }
 
   @Override
