@@ -2,6 +2,7 @@ package dev.balsa.server.member.health;
 
 import dev.balsa.api.StatusResponse;
 import dev.balsa.server.state.command.HealthProto.HealthReport;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,9 @@ public final class PeerReports {
    */
   private static final int OLDER_INTERVAL = 10;
 
+  /** The round trip is the shortest of this many, so that a late answer does not count. */
+  private static final int ROUND_TRIPS = 3;
+
   private static final class Peer {
     private long nextPollNanos;
     private long answeredNanos;
@@ -28,6 +32,9 @@ public final class PeerReports {
 
     /** Null if its answer had none. */
     private HealthReport report;
+
+    /** How long its last answers took, in whole ticks. */
+    private final ArrayDeque<Long> roundTripsNanos = new ArrayDeque<>();
   }
 
   private final long electionNanos;
@@ -68,6 +75,10 @@ public final class PeerReports {
     if (status == null) {
       peer.nextPollNanos = nowNanos + electionNanos;
     } else if (!peer.answered || askedNanos - peer.answeredNanos > 0) {
+      peer.roundTripsNanos.add(nowNanos - askedNanos);
+      if (peer.roundTripsNanos.size() > ROUND_TRIPS) {
+        peer.roundTripsNanos.remove();
+      }
       peer.answered = true;
       peer.answeredNanos = askedNanos;
       peer.report = HealthField.of(status).orElse(null);
@@ -87,6 +98,12 @@ public final class PeerReports {
     return Optional.ofNullable(peers.get(memberId))
         .filter(peer -> nowNanos - peer.answeredNanos < MAX_AGE * electionNanos)
         .map(peer -> peer.report);
+  }
+
+  /** The round trip to a member, to within a tick; 0 if it has not answered. */
+  public synchronized long roundTripNanos(long memberId) {
+    Peer peer = peers.get(memberId);
+    return peer == null ? 0 : peer.roundTripsNanos.stream().min(Long::compare).orElse(0L);
   }
 
   /** Whether a member has answered, but is of a release that makes no reports. */

@@ -124,7 +124,9 @@ public final class HealthAssessor {
       HealthReport report = all.get(other.id());
       long otherNanos = report == null ? 0 : report.getLogWriteNanos();
       String comparison = null;
-      if (otherNanos > 0 && nanos >= SLOW_FACTOR * otherNanos) {
+      // The leader writes while its entries travel, so a shorter write delays no commit.
+      long hiddenNanos = id == leaderId ? reports.roundTripNanos(other.id()) : 0;
+      if (otherNanos > 0 && nanos >= SLOW_FACTOR * otherNanos && nanos > hiddenNanos) {
         comparison = "and " + MemberHealth.text(otherNanos) + " on " + other.info().label();
       } else if (report == null && id == leaderId && progress.outrunsLeader(other.id())) {
         comparison = "and " + other.info().label() + " has the entries first";
