@@ -2,7 +2,6 @@ package dev.balsa.jepsen.sim;
 
 import dev.balsa.jepsen.history.Refusals;
 import dev.balsa.jepsen.history.Request;
-import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.List;
 import java.util.Set;
@@ -42,21 +41,9 @@ final class SlowRun {
 
   /** Checks the error with which a client's request has ended. */
   static void checkRefusal(SimWorld world, Request request, String error) {
-    Slowness slowness = world.settings.slowness;
-    if (slowness != null && !PROVOKED.contains(error) && !meetsHandover(slowness, request, error)) {
+    if (world.settings.slowness != null && !PROVOKED.contains(error)) {
       throw noProgress(world, "request", request + " has failed: " + error);
     }
-  }
-
-  /**
-   * While a leader with a slow disk hands over, requests that only the leader answers are refused.
-   * Clients repeat them, and {@link SteadyLeaseHolder} checks that this succeeds in time.
-   */
-  private static boolean meetsHandover(Slowness slowness, Request request, String error) {
-    return slowness.disks() == Slowness.Disks.LEADER
-        && slowness.syncNanos() > 0
-        && (request instanceof Request.KeepAlive || request instanceof Request.TimeToLive)
-        && error.equals(EtcdError.NO_LEADER.text());
   }
 
   static BrokenPromiseException noProgress(SimWorld world, String checker, String what) {

@@ -30,15 +30,20 @@ class SlowSimulationTest {
     return new SimDeployment(Set.of(features), Set.of(), false, voters);
   }
 
-  private static void assertProgress(SimDeployment deployment, Slowness slowness) {
-    System.out.println("sim.seed=" + SEED + " with " + slowness);
-    SimSettings settings = SimSettings.slow(SEED, deployment, slowness);
+  private static SeedResult assertProgress(SimDeployment deployment, Slowness slowness) {
+    return assertProgress(SEED, deployment, slowness);
+  }
+
+  private static SeedResult assertProgress(long seed, SimDeployment deployment, Slowness slowness) {
+    System.out.println("sim.seed=" + seed + " with " + slowness);
+    SimSettings settings = SimSettings.slow(seed, deployment, slowness);
     SeedResult result =
-        new SeedRun(SEED, settings, new InjectionPoints(), TraceFilter.NOTHING).run();
-    assertTrue(result.isClean(), () -> "seed " + SEED + ": " + result.broken());
+        new SeedRun(seed, settings, new InjectionPoints(), TraceFilter.NOTHING).run();
+    assertTrue(result.isClean(), () -> "seed " + seed + ": " + result.broken());
     assertTrue(
         result.counts().keySet().containsAll(Set.of("reads", "writes", "slow renewals")),
         result::toString);
+    return result;
   }
 
   @Test
@@ -52,6 +57,36 @@ class SlowSimulationTest {
   @ValueSource(ints = {1, 3})
   void noRenewedLeaseEndsWhenTheLeadersSyncsBeginToTakeFourSeconds(int voters) {
     assertProgress(fixed(voters), new Slowness(0, 4_000 * MILLI, Slowness.Disks.LEADER, false, 0));
+  }
+
+  /** A handover would speed up no commit, and could outlast a lease of the shortest TTL. */
+  @Test
+  void aLeaderWhoseSyncsAreShorterThanARoundTripStays() {
+    Slowness slowness = new Slowness(700 * MILLI, 250 * MILLI, Slowness.Disks.LEADER, false, 0);
+    assertEquals(1, assertProgress(fixed(3), slowness).counts().get(Invariants.LED_TERMS));
+  }
+
+  @Test
+  void everyRequestSucceedsWhileALeaderWithLongerSyncsHandsOver() {
+    Slowness slowness = new Slowness(700 * MILLI, 800 * MILLI, Slowness.Disks.LEADER, false, 0);
+    assertEquals(2, assertProgress(fixed(3), slowness).counts().get(Invariants.LED_TERMS));
+  }
+
+  /**
+   * Syncs of about a round trip are the shortest that cause a handover, so they leave the holders
+   * the least time. Few seeds of the regime select them.
+   */
+  @ParameterizedTest(name = "{0} voters")
+  @ValueSource(ints = {2, 3, 5})
+  @Tag("extended")
+  void noRenewedLeaseEndsWheneverItsRenewalMeetsAHandover(int voters) {
+    for (long seed = SEED; seed < SEED + 30; seed++) {
+      long syncNanos = SimRandom.of(seed, "sync").between(600, 1_300) * MILLI;
+      assertProgress(
+          seed,
+          fixed(voters),
+          new Slowness(1_000 * MILLI, syncNanos, Slowness.Disks.LEADER, false, 0));
+    }
   }
 
   @Test

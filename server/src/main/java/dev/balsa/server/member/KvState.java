@@ -60,7 +60,7 @@ record KvState(
                 node.maintenance().leaseCheckpoints()),
             () -> cluster.snapshot().has(ClusterFeature.LEASE_CHECKPOINTS),
             proposer,
-            environment.clock().nanoTime());
+            environment.clock());
     return new KvState(
         store,
         location,

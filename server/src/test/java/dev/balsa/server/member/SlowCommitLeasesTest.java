@@ -103,6 +103,10 @@ class SlowCommitLeasesTest {
     for (int i = 0; i < cluster.size(); i++) {
       cluster.crash(i);
     }
+    return secondsLeftAfterStart(id);
+  }
+
+  private long secondsLeftAfterStart(long id) throws Exception {
     cluster.start().agree();
     List<Object> heard = new ArrayList<>();
     leader().leases().timeToLive(id, false, new RecordedReplies(heard));
@@ -198,6 +202,24 @@ class SlowCommitLeasesTest {
     assertEquals(List.of(List.of(60L), List.of(60L)), List.of(first, second));
     assertTrue(cluster.machine(cluster.leader()).store.leases().stamp(ID) > 0);
     assertTrue(secondsLeftAfterCrash(ID) >= 59);
+  }
+
+  /** Why such a renewal has to wait: an answer would promise more time than a crash leaves. */
+  @Test
+  void aRenewalThatNoDiskHasStoredIsNotAnsweredBecauseACrashForgetsIt() throws Exception {
+    grant(ID, 60);
+    pass(20 * SECOND);
+    stallAfterNextTick();
+    cluster.machine(cluster.leader()).environment.stalledAgent = LOG_AGENT;
+    List<Object> heard = renew(ID);
+    pass(5 * SECOND);
+    assertEquals(List.of(), heard);
+    for (int i = 0; i < cluster.size(); i++) {
+      cluster.crash(i);
+      cluster.machine(i).environment.stalledAgent = null;
+    }
+    endStall();
+    assertEquals(39, (double) secondsLeftAfterStart(ID), 2);
   }
 
   @Test

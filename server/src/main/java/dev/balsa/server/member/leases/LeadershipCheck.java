@@ -6,6 +6,7 @@ import dev.balsa.raft.node.RaftNode;
 import dev.balsa.raft.node.ReadCallback;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.errors.EtcdError;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,14 +23,14 @@ final class LeadershipCheck {
   /** How long after an election the old leader may still renew leases, allowing for clock drift. */
   static final long OVERLAP_NANOS = 500_000_000L;
 
-  private record Waiting(long renewedNanos, Runnable answer, LeaseReply reply) {}
+  private record Waiting(Runnable answer, LeaseReply reply) {}
 
   private final RaftNode<?, ?> node;
   private final Clock clock;
   private volatile long validUntilNanos;
 
-  /** Guarded by this; a confirmation is under way unless it is empty. */
-  private List<Waiting> waiting = new ArrayList<>();
+  /** Oldest first; several if a round trip outlasts one. Guarded by this, like their renewals. */
+  private final ArrayDeque<Confirmation<?>> underWay = new ArrayDeque<>();
 
   LeadershipCheck(RaftNode<?, ?> node, Clock clock) {
     this.node = node;
@@ -51,7 +52,7 @@ final class LeadershipCheck {
           reply.lease(revision, ttlSeconds, grantedSeconds, keys);
         } else {
           Runnable answer = () -> delayed.lease(revision, ttlSeconds, grantedSeconds, keys);
-          await(new Waiting(nowNanos, answer, reply));
+          await(node, nowNanos, new Waiting(answer, reply));
         }
       }
 
@@ -62,32 +63,47 @@ final class LeadershipCheck {
     };
   }
 
-  private void await(Waiting renewal) {
+  private <V> void await(RaftNode<?, V> leader, long renewedNanos, Waiting renewal) {
+    Confirmation<V> next;
     synchronized (this) {
-      waiting.add(renewal);
-      if (waiting.size() > 1) {
+      Confirmation<?> last = underWay.peekLast();
+      if (last != null && renewedNanos - last.untilNanos <= 0) {
+        last.renewals.add(renewal);
         return;
       }
+      next = new Confirmation<>(clock.nanoTime() + VALID_NANOS, leader.status().term());
+      next.renewals.add(renewal);
+      underWay.add(next);
     }
-    ask(node);
+    leader.read(next);
   }
 
-  private synchronized List<Waiting> takeWaiting() {
-    List<Waiting> taken = waiting;
-    waiting = new ArrayList<>();
-    return taken;
+  /**
+   * Refuses the renewals that wait, if this member no longer leads. The next leader would answer
+   * their confirmations only after several round trips, which the holders need for asking it.
+   */
+  void refuseUnlessLeading() {
+    if (!node.status().leader()) {
+      pending().forEach(confirmation -> confirmation.fail(EtcdError.NO_LEADER));
+    }
   }
 
-  private <V> void ask(RaftNode<?, V> leader) {
-    leader.read(new Confirmation<>(clock.nanoTime(), leader.status().term()));
+  private synchronized List<Confirmation<?>> pending() {
+    return underWay.isEmpty() ? List.of() : List.copyOf(underWay);
+  }
+
+  /** Returns the renewals of a confirmation; none if it has ended before. */
+  private synchronized List<Waiting> end(Confirmation<?> confirmation) {
+    return underWay.remove(confirmation) ? confirmation.renewals : List.of();
   }
 
   private final class Confirmation<V> implements ReadCallback<V> {
-    private final long askedNanos;
+    private final List<Waiting> renewals = new ArrayList<>();
+    private final long untilNanos;
     private final long term;
 
-    Confirmation(long askedNanos, long term) {
-      this.askedNanos = askedNanos;
+    Confirmation(long untilNanos, long term) {
+      this.untilNanos = untilNanos;
       this.term = term;
     }
 
@@ -98,15 +114,8 @@ final class LeadershipCheck {
         fail(EtcdError.NO_LEADER);
         return;
       }
-      long untilNanos = askedNanos + VALID_NANOS;
       validUntilNanos = untilNanos;
-      for (Waiting each : takeWaiting()) {
-        if (each.renewedNanos() - untilNanos <= 0) {
-          each.answer().run();
-        } else {
-          await(each);
-        }
-      }
+      end(this).forEach(each -> each.answer().run());
     }
 
     @Override
@@ -115,7 +124,7 @@ final class LeadershipCheck {
     }
 
     private void fail(EtcdError error) {
-      takeWaiting().forEach(each -> each.reply().failed(error));
+      end(this).forEach(each -> each.reply().failed(error));
     }
 
     /** A busy member must not lose its clients' leases. */

@@ -24,6 +24,12 @@ public interface LeaseApi {
   void timeToLive(long leaseId, boolean withKeys, LeaseReply reply);
 
   /**
+   * Resumes the requests that wait for a new leader. The node agent calls it at each tick, and when
+   * the state of consensus changes.
+   */
+  default void observeLeader(long nowNanos) {}
+
+  /**
    * Asks for the ids of all leases, those that expire first in front; answered in the background,
    * because there may be many.
    */

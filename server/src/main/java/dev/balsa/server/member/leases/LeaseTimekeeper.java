@@ -3,6 +3,7 @@ package dev.balsa.server.member.leases;
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.Store;
 import dev.balsa.raft.Entry;
+import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.AppliedEntry;
 import dev.balsa.server.state.apply.CommandKind;
@@ -54,6 +55,7 @@ public final class LeaseTimekeeper {
   private final LeaseExpiryTracker tracker;
   private final LeaseCheckpointer checkpointer;
   private final RevocationPacer pacer = new RevocationPacer();
+  private final LeaderWaitQueue waiting;
 
   /** Null unless this member leads. */
   private EmptyLeaseCollector collector;
@@ -72,7 +74,7 @@ public final class LeaseTimekeeper {
    * @param supported whether every possible leader removes checkpoints and confirms its leadership
    */
   public LeaseTimekeeper(
-      Store store, Settings settings, BooleanSupplier supported, Proposer proposer, long nowNanos) {
+      Store store, Settings settings, BooleanSupplier supported, Proposer proposer, Clock time) {
     this.store = store;
     this.settings = settings;
     this.supported = supported;
@@ -80,7 +82,8 @@ public final class LeaseTimekeeper {
     clock = new LeaseClock(store);
     tracker = new LeaseExpiryTracker(settings.revokeRetryNanos());
     checkpointer = new LeaseCheckpointer(store, clock, tracker, proposer, this::addsCheckpoints);
-    reload(nowNanos);
+    waiting = new LeaderWaitQueue(time);
+    reload(time.nanoTime());
   }
 
   private boolean addsCheckpoints() {
@@ -93,6 +96,14 @@ public final class LeaseTimekeeper {
 
   LeaseCheckpointer checkpointer() {
     return checkpointer;
+  }
+
+  LeaderWaitQueue waiting() {
+    return waiting;
+  }
+
+  long electionNanos() {
+    return settings.electionNanos();
   }
 
   /** Adopts the contents of the store, after a snapshot has replaced them. */
@@ -173,6 +184,7 @@ public final class LeaseTimekeeper {
         new EmptyLeaseCollector(store.leases(), tracker.ids(), proposer, electedTerm, nowNanos);
     store.leases().onEmptied(collector::emptied);
     electedTerm = 0;
+    waiting.resume();
   }
 
   /** Does a bounded part of the leader's work, and returns how much. */
@@ -220,8 +232,9 @@ public final class LeaseTimekeeper {
         pacer.deadlineNanos(), Math.min(tracker.deadlineNanos(), checkpointer.deadlineNanos()));
   }
 
-  /** Fails the renewals that wait for the log. */
+  /** Fails the requests that wait for the log or for a leader. */
   public void stop() {
+    waiting.close();
     checkpointer.demote(EtcdError.STOPPED);
   }
 

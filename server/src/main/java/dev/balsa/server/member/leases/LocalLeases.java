@@ -2,7 +2,6 @@ package dev.balsa.server.member.leases;
 
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.Store;
-import dev.balsa.raft.node.NodeStatus;
 import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -33,6 +32,9 @@ public final class LocalLeases implements LeaseApi {
   private final LeaseExpiryTracker tracker;
   private final LeaseCheckpointer checkpointer;
   private final LeadershipCheck leadership;
+  private final LeaderWaitQueue waiting;
+  private final LeaseRouter router;
+  private final long electionNanos;
   private final ReadBarrier barrier;
   private final LeaseForwarder peers;
   private final Environment environment;
@@ -54,6 +56,9 @@ public final class LocalLeases implements LeaseApi {
     this.tracker = timekeeper.tracker();
     this.checkpointer = timekeeper.checkpointer();
     this.leadership = new LeadershipCheck(node, environment.clock());
+    this.waiting = timekeeper.waiting();
+    this.electionNanos = timekeeper.electionNanos();
+    this.router = new LeaseRouter(node, peers, waiting, environment.clock(), electionNanos);
     this.barrier = barrier;
     this.peers = peers;
     this.environment = environment;
@@ -68,32 +73,52 @@ public final class LocalLeases implements LeaseApi {
 
   @Override
   public void keepAlive(long leaseId, LeaseReply reply) {
-    long leaderId = remoteLeader();
-    if (leaderId == 0) {
-      keepAliveHere(leaseId, reply);
-    } else {
-      peers.keepAlive(leaderId, leaseId, reply);
-    }
+    router.route(
+        (leaderId, next) -> {
+          if (leaderId == 0) {
+            keepAliveHere(leaseId, next);
+          } else {
+            peers.keepAlive(leaderId, leaseId, next);
+          }
+        },
+        reply);
   }
 
   @Override
   public void timeToLive(long leaseId, boolean withKeys, LeaseReply reply) {
-    long leaderId = remoteLeader();
-    if (leaderId == 0) {
-      timeToLiveHere(leaseId, withKeys, reply);
+    router.route(
+        (leaderId, next) -> {
+          if (leaderId == 0) {
+            timeToLiveHere(leaseId, withKeys, next);
+          } else {
+            peers.timeToLive(leaderId, leaseId, withKeys, next);
+          }
+        },
+        reply);
+  }
+
+  @Override
+  public void observeLeader(long nowNanos) {
+    leadership.refuseUnlessLeading();
+    router.observe(nowNanos);
+  }
+
+  /**
+   * Renews a lease on this member, without forwarding the request. A new leader first waits until
+   * it has taken the leases over, which is a round trip sooner than a linearizable read would end.
+   */
+  public void keepAliveHere(long leaseId, LeaseReply reply) {
+    if (tracker.isPrimary()) {
+      renewIfLeader(leaseId, reply);
     } else {
-      peers.timeToLive(leaderId, leaseId, withKeys, reply);
+      waiting.await(
+          () -> tracker.isPrimary() || !node.status().leader(),
+          environment.clock().nanoTime() + electionNanos,
+          () -> renewIfLeader(leaseId, reply));
     }
   }
 
-  /** The id of another member that leads; 0 if there is none, or if this member has stopped. */
-  private long remoteLeader() {
-    NodeStatus status = node.status();
-    return node.isStopped() || status.leader() ? 0 : status.leaderId();
-  }
-
-  /** Renews a lease on this member, without forwarding the request. */
-  public void keepAliveHere(long leaseId, LeaseReply reply) {
+  private void renewIfLeader(long leaseId, LeaseReply reply) {
     EtcdError error = checkLeader();
     if (error != null) {
       reply.failed(error);

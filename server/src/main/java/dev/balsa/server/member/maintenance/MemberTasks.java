@@ -75,6 +75,7 @@ public final class MemberTasks {
   public static TaskRunner of(MemberParts member, boolean finishesUpgrade, MonitoredTls tls) {
     MemberTasks list = new MemberTasks(member);
     list.start();
+    list.leases();
     list.upgrade(finishesUpgrade);
     list.space();
     list.membership();
@@ -91,6 +92,10 @@ public final class MemberTasks {
     tasks.eachTick(founding).when(founding::isPending).alsoBetweenTicks();
     tasks.eachTick(attributes::publishVersion).onLeader().alsoBetweenTicks();
     tasks.every(SECOND, attributes::publish).when(attributes::isDue).alsoBetweenTicks();
+  }
+
+  private void leases() {
+    tasks.eachTick(run -> api.leases().observeLeader(run.nowNanos())).alsoBetweenTicks();
   }
 
   private void upgrade(boolean finishes) {
