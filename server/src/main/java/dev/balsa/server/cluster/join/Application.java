@@ -19,7 +19,7 @@ final class Application {
 
   private static final Log LOG = Log.of(Application.class);
 
-  /** For the first attempt, with the default election timeout. */
+  /** For the first attempt; it grows with the election timeout if the member is slow. */
   private static final long TIMEOUT_MILLIS = 3_000;
 
   /** Beyond this, the member that was asked has given up on its read and its write. */
@@ -27,6 +27,7 @@ final class Application {
 
   private final JoinContext context;
   private final JoinRules rules;
+  private final CallTimeouts timeouts;
 
   /** Never stored: a start that ends before its log exists leaves nothing that needs the ID. */
   private long drawnId;
@@ -37,14 +38,13 @@ final class Application {
   private boolean pending;
   private long deadlineNanos;
 
-  /**
-   * Doubles after an attempt that timed out: an admission may always take longer than the first.
-   */
-  private int timeoutFactor = 1;
+  /** Doubles after an attempt that timed out: an admission may always take longer than that. */
+  private long timeoutMillis = TIMEOUT_MILLIS;
 
-  Application(JoinContext context, JoinRules rules) {
+  Application(JoinContext context, JoinRules rules, CallTimeouts timeouts) {
     this.context = context;
     this.rules = rules;
+    this.timeouts = timeouts;
     draw();
   }
 
@@ -65,7 +65,8 @@ final class Application {
   private void endAttempt() {
     pending = false;
     if (context.now() - deadlineNanos >= 0) {
-      timeoutFactor = Math.min(MAX_TIMEOUT_FACTOR, 2 * timeoutFactor);
+      long mostMillis = MAX_TIMEOUT_FACTOR * context.config().scaledMillis(TIMEOUT_MILLIS);
+      timeoutMillis = Math.min(mostMillis, 2 * timeoutMillis);
     }
   }
 
@@ -123,7 +124,9 @@ final class Application {
             drawnId, context.config().name(), Reports.members(contact.report().getMembersList()));
     int current = ++attempt;
     pending = true;
-    long timeoutMillis = timeoutFactor * context.config().scaledMillis(TIMEOUT_MILLIS);
+    if (timeouts.isSlow(contact.url())) {
+      timeoutMillis = Math.max(timeoutMillis, context.config().scaledMillis(TIMEOUT_MILLIS));
+    }
     deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     context
         .driver()

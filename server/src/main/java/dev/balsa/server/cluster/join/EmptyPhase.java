@@ -47,12 +47,13 @@ final class EmptyPhase implements Phase {
   private boolean listed;
   private long newsNanos;
 
-  EmptyPhase(JoinContext context, Backups backups, JoinRules rules) throws IOException {
+  EmptyPhase(JoinContext context, Backups backups, JoinRules rules, CallTimeouts timeouts)
+      throws IOException {
     this.context = context;
     this.rules = rules;
     this.known = new KnownPeers(context.config().forgetNanos());
     this.backups = new BackupSearch(context, backups);
-    this.application = new Application(context, rules);
+    this.application = new Application(context, rules, timeouts);
     this.newsNanos = context.now();
     Stored stored = context.file().content();
     this.founderId =

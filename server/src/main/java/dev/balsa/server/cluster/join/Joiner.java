@@ -50,6 +50,7 @@ public final class Joiner implements AutoCloseable {
   private final AtomicInteger queuedRequests = new AtomicInteger();
   private final Loop loop = new Loop();
   private final JoinContext context;
+  private final CallTimeouts timeouts;
   private final long startNanos;
   private volatile AgentHandle handle;
 
@@ -61,6 +62,7 @@ public final class Joiner implements AutoCloseable {
   private Joiner(JoinConfig config, Environment environment, JoinNetwork network, JoinFile file) {
     long process = environment.secrets("join-process").nextLong();
     this.context = new JoinContext(config, environment, network, file, process, loop);
+    this.timeouts = new CallTimeouts(config);
     this.startNanos = context.now();
   }
 
@@ -87,7 +89,7 @@ public final class Joiner implements AutoCloseable {
     } else if (hasLog || stored.getDecided()) {
       joiner.loop.start(Identity.returning(stored, false), new StartingPhase(joiner.context));
     } else {
-      joiner.loop.enter(new EmptyPhase(joiner.context, backups, rules));
+      joiner.loop.enter(new EmptyPhase(joiner.context, backups, rules, joiner.timeouts));
     }
     joiner.handle = environment.start(joiner.loop);
     joiner.handle.wake();
@@ -312,7 +314,7 @@ public final class Joiner implements AutoCloseable {
           && pause != Long.MAX_VALUE
           && (surveyDue || nowNanos - surveyedNanos >= pause)) {
         surveyDue = false;
-        survey = new Survey(context, phase.report(), phase.otherUrls(), lastSurvey);
+        survey = new Survey(context, phase, timeouts, lastSurvey);
       }
     }
 

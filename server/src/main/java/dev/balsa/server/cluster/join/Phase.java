@@ -23,6 +23,11 @@ interface Phase {
     return Set.of();
   }
 
+  /** Whether to wait long for every address, because a slow member must not pass for dead. */
+  default boolean isPatient() {
+    return false;
+  }
+
   /** Acts on a survey that began in this phase. */
   default void onSurvey(Survey.Result result) throws IOException {}
 

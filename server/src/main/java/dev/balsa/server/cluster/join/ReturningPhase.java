@@ -80,6 +80,11 @@ final class ReturningPhase implements Phase {
   }
 
   @Override
+  public boolean isPatient() {
+    return forcing;
+  }
+
+  @Override
   public Set<String> otherUrls() {
     return new TreeSet<>(context.file().content().getUrlsList());
   }

@@ -15,9 +15,6 @@ import java.util.concurrent.TimeUnit;
 /** One attempt to resolve the join list and to get a report from each address. Agent only. */
 final class Survey {
 
-  /** With the default election timeout. A call opens a connection: up to four round trips. */
-  private static final long CALL_MILLIS = 2_000;
-
   private static final long RESOLVE_MILLIS = 5_000;
 
   /**
@@ -34,14 +31,18 @@ final class Survey {
 
   private final JoinContext context;
   private final Report self;
-  private final long callMillis;
-  private final Set<String> pending = new TreeSet<>();
+  private final CallTimeouts timeouts;
+  private final boolean patient;
+
+  /** The calls under way, with the time until which this survey waits for each. */
+  private final Map<String, Long> pending = new TreeMap<>();
+
   private final Map<String, Answer> outcomes = new TreeMap<>();
 
   /** Null until DNS has answered. */
   private JoinNetwork.Resolution resolution;
 
-  private long deadlineNanos;
+  private final long resolveUntilNanos;
 
   /** What DNS has answered after the end of this survey; null if nothing. */
   private JoinNetwork.Resolution late;
@@ -54,13 +55,13 @@ final class Survey {
    *     this one takes that answer: a resolver whose first server is down needs five seconds every
    *     time
    */
-  Survey(JoinContext context, Report self, Set<String> otherUrls, Survey previous) {
+  Survey(JoinContext context, Phase phase, CallTimeouts timeouts, Survey previous) {
     this.context = context;
-    this.self = self;
-    // A start waits for the first survey, which lasts this long if one address is dead.
-    this.callMillis = previous == null ? CALL_MILLIS : context.config().scaledMillis(CALL_MILLIS);
-    this.deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(RESOLVE_MILLIS);
-    otherUrls.forEach(this::ask);
+    this.self = phase.report();
+    this.timeouts = timeouts;
+    this.patient = phase.isPatient();
+    this.resolveUntilNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(RESOLVE_MILLIS);
+    phase.otherUrls().forEach(this::ask);
     if (previous != null && previous.late != null && context.now() - previous.lateUntilNanos < 0) {
       resolved(previous.late);
     } else {
@@ -75,31 +76,28 @@ final class Survey {
       return;
     }
     resolution = found;
-    awaitCalls();
     found.urls().forEach(this::ask);
   }
 
-  private void awaitCalls() {
-    deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(callMillis);
-  }
-
   private void ask(String url) {
-    if (!isOwn(url) && !outcomes.containsKey(url) && pending.add(url)) {
-      if (resolution != null) {
-        awaitCalls(); // also for the URLs that an answer has named
-      }
-      context.call(
-          url,
-          Request.newBuilder().setFrom(self),
-          callMillis,
-          answer -> {
-            pending.remove(url);
-            outcomes.put(url, answer);
-            if (isFellowFounder(answer)) {
-              answer.report().getSelf().getUrlsList().forEach(this::ask);
-            }
-          });
+    if (isOwn(url) || outcomes.containsKey(url) || pending.containsKey(url)) {
+      return;
     }
+    long askedNanos = context.now();
+    long waitMillis = patient ? timeouts.longMillis() : timeouts.waitMillis(url);
+    pending.put(url, askedNanos + TimeUnit.MILLISECONDS.toNanos(waitMillis));
+    context.call(
+        url,
+        Request.newBuilder().setFrom(self),
+        Math.max(waitMillis, timeouts.callMillis(url)),
+        answer -> {
+          timeouts.note(url, answer.reply() != null, context.now() - askedNanos);
+          pending.remove(url);
+          outcomes.put(url, answer);
+          if (isFellowFounder(answer)) {
+            answer.report().getSelf().getUrlsList().forEach(this::ask);
+          }
+        });
   }
 
   private boolean isFellowFounder(Answer answer) {
@@ -138,12 +136,16 @@ final class Survey {
   }
 
   boolean isOver() {
-    return (resolution != null && pending.isEmpty()) || context.now() - deadlineNanos >= 0;
+    long nowNanos = context.now();
+    return resolution == null
+        ? nowNanos - resolveUntilNanos >= 0
+        : pending.values().stream().allMatch(untilNanos -> nowNanos - untilNanos >= 0);
   }
 
   /** Ends the survey. */
   Result end() {
     ended = true;
+    pending.keySet().forEach(timeouts::noteSilence);
     Map<Long, Answer> byProcess = new TreeMap<>();
     for (Answer answer : outcomes.values()) {
       if (answer.reply() != null && !isForeign(answer) && !isSelf(answer)) {
