@@ -256,7 +256,7 @@ public final class Lease implements AutoCloseable {
    *
    * @return the result of the first attempt
    */
-  Reply<Void> revokeEventually() {
+  public Reply<@Nullable Void> revokeEventually() {
     Reply<Void> first = revoke();
     retryIfFailed(first);
     return first;

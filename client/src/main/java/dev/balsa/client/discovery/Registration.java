@@ -192,12 +192,12 @@ public final class Registration implements AutoCloseable {
       closed = true;
       last = lease;
     }
-    return last == null ? CompletableFuture.completedFuture(null) : last.revoke();
+    return last == null ? CompletableFuture.completedFuture(null) : last.revokeEventually();
   }
 
   /**
-   * Removes the endpoint and waits up to a second for that. If it fails, the endpoint is removed
-   * when its lease expires.
+   * Removes the endpoint and waits up to a second for that. During an outage, the client keeps
+   * trying until it is closed; otherwise the endpoint is removed when its lease expires.
    */
   @Override
   public void close() {

@@ -31,7 +31,7 @@ final class JobHost implements ScheduleOffset.Follower {
   private final List<JobRunner> jobs = new CopyOnWriteArrayList<>();
   private final List<Waiter> waiters = new CopyOnWriteArrayList<>();
   private final Runnable takeSteps = this::takeSteps;
-  private final Consumer<Lease> revoke = Lease::close;
+  private final Consumer<Lease> revoke = JobHost::revoke;
 
   // Guarded by this.
   private boolean running;
@@ -163,7 +163,7 @@ final class JobHost implements ScheduleOffset.Follower {
   private void endAll(List<JobRunner> drained) {
     Lease last = lease;
     if (last != null) {
-      Recovery.run(revoke, last);
+      Recovery.run(Lease::close, last);
       lease = null;
     }
     dropLease(drained);
@@ -233,5 +233,10 @@ final class JobHost implements ScheduleOffset.Follower {
       Recovery.run(revoke, lease);
     }
     lease = null;
+  }
+
+  /** Does not wait, because the jobs' next steps would. */
+  private static void revoke(Lease lease) {
+    var unused = lease.revokeEventually();
   }
 }

@@ -7,6 +7,8 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
+import dev.balsa.client.discovery.Discovery;
+import dev.balsa.client.discovery.ServiceEndpoint;
 import dev.balsa.client.recipes.LeaderWork;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Eventually;
@@ -21,6 +23,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,6 +102,16 @@ class AbandonedLeaseTest {
     assertTrue(other.elections().leader("boss").await().isPresent());
     outage.over = true;
     Eventually.until("nobody leads", () -> other.elections().leader("boss").await().isEmpty());
+  }
+
+  @Test
+  void theLeaseOfARegistrationThatFailsDuringAnOutageIsRevokedWhenItIsOver() {
+    ServiceEndpoint tooLarge = ServiceEndpoint.at("host:80").withMetadata("1".repeat(1_800_000));
+    List<Long> before = other.leases().list().await();
+    var registered = new Discovery(client).register("web", tooLarge, Duration.ofMinutes(10));
+    assertThrows(ExecutionException.class, registered.toCompletableFuture()::get);
+    outage.over = true;
+    Eventually.until("the lease ends", () -> before.containsAll(other.leases().list().await()));
   }
 
   /** The other client stands in for a cluster that does not count the time of its outage. */
