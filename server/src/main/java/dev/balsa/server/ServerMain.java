@@ -16,7 +16,6 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.HelpText;
-import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.config.MemorySettings;
 import dev.balsa.server.config.RawArguments;
@@ -184,8 +183,7 @@ public final class ServerMain {
     }
     ServiceManager manager = ServiceManager.of(System.getenv());
     AtomicReference<BalsaServer> running = new AtomicReference<>(server);
-    Shutdown shutdown =
-        Shutdown.install(() -> running.get().close(), JoinSettings.isOn(config), logging, manager);
+    Shutdown shutdown = Shutdown.install(() -> running.get().close(), config, logging, manager);
     manager.report(ServiceManager.READY);
     banner.ifPresent(text -> logging.print(text.ready(server.endpoints())));
     checkClassArchive();

@@ -49,7 +49,9 @@ final class IdentityResolver {
   private static final long BOOTSTRAP_MILLIS = 10_000;
 
   /** How long the others may take to list the members; the same as in etcd. */
-  private static final long JOIN_MILLIS = 10_000;
+  private static final int JOIN_MILLIS = 10_000;
+
+  private static final long MIN_CONNECT_MILLIS = 1_000;
 
   private final BalsaConfig config;
   private final PeerTransport transport;
@@ -131,8 +133,13 @@ final class IdentityResolver {
     return config.initialCluster().peerUrlsWithout(config.name());
   }
 
+  /**
+   * For a start that goes on without an answer, and so waits for hosts that are down. The election
+   * timeout should cover four round trips.
+   */
   private List<PeerSurvey.Response> ask(long timeoutMillis) throws StartException {
-    return new PeerSurvey(transport, etcd).ask(others(), timeoutMillis, any -> true);
+    int connectMillis = (int) Math.max(MIN_CONNECT_MILLIS, config.electionTimeout().toMillis() / 3);
+    return new PeerSurvey(transport, etcd, connectMillis).ask(others(), timeoutMillis, any -> true);
   }
 
   private RestoredDataCheck.Cluster queryOthers(long timeoutMillis) throws StartException {
@@ -203,7 +210,7 @@ final class IdentityResolver {
 
   private MemberConfig join(MemberConfig initial) throws StartException {
     List<PeerSurvey.Response> responses =
-        new PeerSurvey(transport, etcd)
+        new PeerSurvey(transport, etcd, JOIN_MILLIS)
             .ask(others(), JOIN_MILLIS, each -> each.etcdProtocol() || awaitsThisMember(each));
     // A member that lags may not have applied the addition yet, or the removal before it.
     ClusterLookup.Found found =

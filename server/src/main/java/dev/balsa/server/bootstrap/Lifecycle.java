@@ -48,8 +48,8 @@ public final class Lifecycle implements AutoCloseable {
   private static final Log LOG = Log.of(Lifecycle.class);
 
   /**
-   * The longest that a stopping leader waits for another member to take over. Raft gives up by
-   * itself after an election timeout, which is usually shorter.
+   * How long a stopping leader waits for another member to take over, or an election timeout if
+   * that is longer. Raft gives up by itself after an election timeout.
    */
   private static final long LEADER_TRANSFER_MILLIS = 3_000;
 
@@ -248,7 +248,7 @@ public final class Lifecycle implements AutoCloseable {
     handOver(
         driver,
         member::transferLeadership,
-        LEADER_TRANSFER_MILLIS,
+        Math.max(LEADER_TRANSFER_MILLIS, member.api().cluster().electionMillis()),
         "leadership transfer failed",
         then);
   }

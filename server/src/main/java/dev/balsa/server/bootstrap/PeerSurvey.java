@@ -25,8 +25,9 @@ import java.util.function.Predicate;
  *
  * @param transport connects to Balsa members
  * @param etcd connects to members that speak etcd's protocol
+ * @param connectMillis the connect timeout in Balsa's protocol
  */
-record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
+record PeerSurvey(PeerTransport transport, EtcdLink etcd, int connectMillis) {
 
   private static final Log LOG = Log.of(PeerSurvey.class);
 
@@ -90,7 +91,7 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
     CompletableFuture<ClusterLookup.Found> reply =
         etcdProtocol
             ? EtcdLookup.members(etcd, url, timeoutMillis)
-            : ClusterLookup.query(transport, url, timeoutMillis);
+            : ClusterLookup.query(transport, url, connectMillis, timeoutMillis);
     result.thenRun(() -> reply.cancel(false));
     reply.thenAccept(
         found -> {

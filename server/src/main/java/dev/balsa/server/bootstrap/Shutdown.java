@@ -2,6 +2,7 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.server.config.AuditSettings;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.logging.LogTargets;
 import dev.balsa.server.platform.logging.ServerLogging;
@@ -18,6 +19,9 @@ public final class Shutdown {
 
   /** How long a server may take to close before the process ends without it. */
   private static final long CLOSE_TIMEOUT_MILLIS = 10_000;
+
+  /** The same in election timeouts, if that is longer: a handover, and the syncs of a slow disk. */
+  private static final int CLOSE_ELECTIONS = 3;
 
   /** The additional time of a member that hands over its vote. */
   private static final long HANDOVER_MILLIS = 15_000;
@@ -42,14 +46,12 @@ public final class Shutdown {
     this.manager = manager;
   }
 
-  /**
-   * Installs a shutdown hook that notifies the service manager and closes the server.
-   *
-   * @param handsOver whether the member is part of a cluster that manages its own membership
-   */
+  /** Installs a shutdown hook that notifies the service manager and closes the server. */
   public static Shutdown install(
-      Runnable closeServer, boolean handsOver, ServerLogging logging, ServiceManager manager) {
-    long timeoutMillis = CLOSE_TIMEOUT_MILLIS + (handsOver ? HANDOVER_MILLIS : 0);
+      Runnable closeServer, BalsaConfig config, ServerLogging logging, ServiceManager manager) {
+    long timeoutMillis =
+        Math.max(CLOSE_TIMEOUT_MILLIS, CLOSE_ELECTIONS * config.electionTimeout().toMillis())
+            + (JoinSettings.isOn(config) ? HANDOVER_MILLIS : 0);
     Shutdown shutdown = new Shutdown(closeServer, timeoutMillis, logging, manager);
     try {
       Runtime.getRuntime().addShutdownHook(shutdown.hook);

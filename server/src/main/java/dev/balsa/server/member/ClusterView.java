@@ -51,6 +51,11 @@ public interface ClusterView {
     return Optional.empty();
   }
 
+  /** This member's election timeout. */
+  default long electionMillis() {
+    return 1_000;
+  }
+
   /** The label of the zone where this member runs; empty if it has none. */
   default String zone() {
     return "";

@@ -74,6 +74,11 @@ record LocalClusterView(
   }
 
   @Override
+  public long electionMillis() {
+    return config.node().electionNanos() / 1_000_000;
+  }
+
+  @Override
   public String zone() {
     return config.node().zone();
   }

@@ -20,9 +20,6 @@ public final class ClusterLookup {
 
   private static final Log LOG = Log.of(ClusterLookup.class);
 
-  /** A host that takes longer to accept a connection counts as unreachable. */
-  private static final int MAX_CONNECT_MILLIS = 1_000;
-
   /**
    * The answer of a member.
    *
@@ -40,22 +37,23 @@ public final class ClusterLookup {
    * Asks one URL in Balsa's protocol.
    *
    * @param transport provides the threads
+   * @param connectMillis a host that takes longer to accept a connection counts as unreachable
    * @return completes with null if there is no answer; cancelling it closes the connection
    */
   public static CompletableFuture<Found> query(
-      PeerTransport transport, URI url, long timeoutMillis) {
+      PeerTransport transport, URI url, int connectMillis, long timeoutMillis) {
     CompletableFuture<Found> found = new CompletableFuture<>();
-    query(transport.loops(), url, timeoutMillis, true, found);
+    query(transport.loops(), url, connectMillis, timeoutMillis, true, found);
     return found;
   }
 
   private static void query(
       PeerEventLoops loops,
       URI url,
+      int connectMillis,
       long timeoutMillis,
       boolean mayRetry,
       CompletableFuture<Found> found) {
-    int connectMillis = (int) Math.min(timeoutMillis, MAX_CONNECT_MILLIS);
     ManagedChannel channel = loops.open(url, loops.messages(), connectMillis);
     CompletableFuture<Found> unused = found.whenComplete((any, error) -> channel.shutdownNow());
     ClientCalls.asyncUnaryCall(
@@ -75,7 +73,9 @@ public final class ClusterLookup {
           public void onError(Throwable error) {
             LOG.debug("no member list", "url", url, "status", Status.fromThrowable(error));
             if (mayRetry && !found.isDone() && HandshakeErrors.isTlsFailure(error)) {
-              loops.messages().execute(() -> query(loops, url, timeoutMillis, false, found));
+              loops
+                  .messages()
+                  .execute(() -> query(loops, url, connectMillis, timeoutMillis, false, found));
             } else {
               found.complete(null);
             }

@@ -9,7 +9,8 @@ package dev.balsa.server.cluster.peer;
  *     several of them. A new connection would cost it even more time, and messages would be lost
  * @param bulkTimeoutTicks the same for the stream that carries entries, where a large entry on a
  *     slow network may take longer
- * @param connectMillis connect timeout
+ * @param connectMillis connect timeout: an election timeout, so that members connect over every
+ *     link on which they could elect a leader
  * @param callTimeoutNanos timeout of a unary call to another member
  */
 public record PeerTiming(
@@ -22,7 +23,7 @@ public record PeerTiming(
   private static final int TIMEOUT_FACTOR = 5;
   private static final long NANOS_PER_MILLI = 1_000_000L;
   private static final long BULK_TIMEOUT_NANOS = 10_000_000_000L;
-  private static final int MIN_CONNECT_MILLIS = 250;
+  private static final int MIN_CONNECT_MILLIS = 500;
 
   /**
    * Derives the timeouts from those of consensus.
@@ -37,7 +38,7 @@ public record PeerTiming(
         electionTicks,
         TIMEOUT_FACTOR * electionTicks,
         (int) Math.max((long) TIMEOUT_FACTOR * electionTicks, BULK_TIMEOUT_NANOS / tickNanos),
-        (int) Math.max(MIN_CONNECT_MILLIS, electionNanos / 2 / NANOS_PER_MILLI),
+        (int) Math.max(MIN_CONNECT_MILLIS, electionNanos / NANOS_PER_MILLI),
         callTimeoutNanos);
   }
 }

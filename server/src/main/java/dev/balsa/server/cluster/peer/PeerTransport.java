@@ -188,7 +188,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
 
   /** Silence after which another member may be dead: about an election timeout. */
   long timeoutNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(2L * timing.connectMillis());
+    return TimeUnit.MILLISECONDS.toNanos(timing.connectMillis());
   }
 
   InboundStreams inboundStreams() {

@@ -103,8 +103,9 @@ record PeerRequests(EtcdLink link, EtcdPeer peer, long timeoutMillis) implements
 
   @Override
   public void moveReadiness(Consumer<MoveReadiness> whenKnown) {
+    long millis = Math.max(READINESS_MILLIS, timeoutMillis / 2); // it opens a connection
     send(
-        PeerHttpClient.OutboundRequest.get("/version", link.self(), READINESS_MILLIS),
+        PeerHttpClient.OutboundRequest.get("/version", link.self(), millis),
         response -> whenKnown.accept(EtcdVersions.readiness(response, peer.id())));
   }
 
