@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.join;
 
 import dev.balsa.server.cluster.join.JoinContext.Answer;
+import dev.balsa.server.cluster.join.JoinProto.Reply.Verdict;
 import dev.balsa.server.cluster.join.JoinProto.Report;
 import dev.balsa.server.cluster.join.JoinProto.Request;
 import dev.balsa.server.cluster.join.JoinProto.Stored;
@@ -19,7 +20,7 @@ final class Application {
 
   private static final Log LOG = Log.of(Application.class);
 
-  /** For the first attempt; it grows with the election timeout if the member is slow. */
+  /** Until the second attempt. With a long election timeout, the first one goes on beside it. */
   private static final long TIMEOUT_MILLIS = 3_000;
 
   /** Beyond this, the member that was asked has given up on its read and its write. */
@@ -27,7 +28,6 @@ final class Application {
 
   private final JoinContext context;
   private final JoinRules rules;
-  private final CallTimeouts timeouts;
 
   /** Never stored: a start that ends before its log exists leaves nothing that needs the ID. */
   private long drawnId;
@@ -35,20 +35,30 @@ final class Application {
   /** Counts the calls, to ask the members in turn and to recognize late answers. */
   private int attempt;
 
+  /** The answers to the attempts up to this one no longer count. */
+  private int withdrawn;
+
   private boolean pending;
   private long deadlineNanos;
 
-  /** Doubles after an attempt that timed out: an admission may always take longer than that. */
-  private long timeoutMillis = TIMEOUT_MILLIS;
+  /**
+   * Doubles after an attempt that timed out: an admission may always take longer than the first.
+   */
+  private int timeoutFactor = 1;
 
-  Application(JoinContext context, JoinRules rules, CallTimeouts timeouts) {
+  Application(JoinContext context, JoinRules rules) {
     this.context = context;
     this.rules = rules;
-    this.timeouts = timeouts;
     draw();
   }
 
+  /** Ignores the admissions that are still on their way. */
+  void withdraw() {
+    withdrawn = attempt;
+  }
+
   private void draw() {
+    withdraw();
     drawnId = MemberIds.ofObserver(context.environment().secrets("join-id").nextLong());
   }
 
@@ -65,8 +75,7 @@ final class Application {
   private void endAttempt() {
     pending = false;
     if (context.now() - deadlineNanos >= 0) {
-      long mostMillis = MAX_TIMEOUT_FACTOR * context.config().scaledMillis(TIMEOUT_MILLIS);
-      timeoutMillis = Math.min(mostMillis, 2 * timeoutMillis);
+      timeoutFactor = Math.min(MAX_TIMEOUT_FACTOR, 2 * timeoutFactor);
     }
   }
 
@@ -124,9 +133,7 @@ final class Application {
             drawnId, context.config().name(), Reports.members(contact.report().getMembersList()));
     int current = ++attempt;
     pending = true;
-    if (timeouts.isSlow(contact.url())) {
-      timeoutMillis = Math.max(timeoutMillis, context.config().scaledMillis(TIMEOUT_MILLIS));
-    }
+    long timeoutMillis = timeoutFactor * TIMEOUT_MILLIS;
     deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     context
         .driver()
@@ -137,13 +144,20 @@ final class Application {
             .setFrom(self)
             .setAdmit(id)
             .setVotersGiven(context.config().votersGiven()),
-        timeoutMillis,
+        context.config().scaledMillis(timeoutMillis),
         answer -> {
-          if (pending && attempt == current) {
+          boolean awaited = pending && attempt == current;
+          if (awaited) {
             endAttempt();
+          }
+          if (current > withdrawn && (awaited || admits(answer))) {
             answered(id, contact, answer);
           }
         });
+  }
+
+  private static boolean admits(Answer answer) {
+    return answer.reply() != null && answer.reply().getVerdict() == Verdict.ADMITTED;
   }
 
   private void answered(long id, Answer contact, Answer answer) throws IOException {
@@ -161,6 +175,7 @@ final class Application {
   }
 
   private void admitted(long id, Answer answer) throws IOException {
+    withdraw();
     Report report = answer.report();
     // The ID of an unfinished founding is dropped; the proofs begin once all voters give them.
     Stored.Builder stored =
@@ -195,6 +210,7 @@ final class Application {
   }
 
   private void refused(Answer contact, String reason) {
+    withdraw();
     context
         .driver()
         .fail(

@@ -48,13 +48,9 @@ final class CallTimeouts {
     return late.get(url) == Lateness.SILENT ? LATE_MILLIS : callMillis(url);
   }
 
-  boolean isSlow(String url) {
-    return late.get(url) == Lateness.SLOW;
-  }
-
   /** Notes that a survey has ended before its call did. An earlier call may have been answered. */
   void noteSilence(String url) {
-    if (!isSlow(url)) {
+    if (late.get(url) != Lateness.SLOW) {
       note(url, false, Long.MAX_VALUE);
     }
   }

@@ -47,13 +47,12 @@ final class EmptyPhase implements Phase {
   private boolean listed;
   private long newsNanos;
 
-  EmptyPhase(JoinContext context, Backups backups, JoinRules rules, CallTimeouts timeouts)
-      throws IOException {
+  EmptyPhase(JoinContext context, Backups backups, JoinRules rules) throws IOException {
     this.context = context;
     this.rules = rules;
     this.known = new KnownPeers(context.config().forgetNanos());
     this.backups = new BackupSearch(context, backups);
-    this.application = new Application(context, rules, timeouts);
+    this.application = new Application(context, rules);
     this.newsNanos = context.now();
     Stored stored = context.file().content();
     this.founderId =
@@ -144,6 +143,7 @@ final class EmptyPhase implements Phase {
       application.submit(report(), withData);
       return;
     }
+    application.withdraw();
     backups.refresh();
     String obstacle = obstacle(result, missing);
     if (seeksFormerPeers && !formerPeers.stream().allMatch(this::hasAnswered)) {
@@ -215,6 +215,7 @@ final class EmptyPhase implements Phase {
 
   /** The decision is durable before any other member hears of it. */
   private void found(Proposal proposal) throws IOException {
+    application.withdraw();
     JoinFile file = context.file();
     file.write(
         file.content().toBuilder()

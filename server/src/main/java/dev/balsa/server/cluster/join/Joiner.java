@@ -89,7 +89,7 @@ public final class Joiner implements AutoCloseable {
     } else if (hasLog || stored.getDecided()) {
       joiner.loop.start(Identity.returning(stored, false), new StartingPhase(joiner.context));
     } else {
-      joiner.loop.enter(new EmptyPhase(joiner.context, backups, rules, joiner.timeouts));
+      joiner.loop.enter(new EmptyPhase(joiner.context, backups, rules));
     }
     joiner.handle = environment.start(joiner.loop);
     joiner.handle.wake();

@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.join;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -44,14 +45,12 @@ class SurveyTest {
   private final ManualEnvironment environment = new ManualEnvironment(new MemoryDisk(), 1);
   private final Peers peers = new Peers();
 
-  /** The timeout of each request for admission, and when it was made. */
-  private final List<Long> admissionMillis = new ArrayList<>();
-
+  /** When each request for admission was made. */
   private final List<Long> admissionNanos = new ArrayList<>();
 
   private void joinUntilAdmissions(int count) throws Exception {
     try (Joiner joiner = Joiner.start(CONFIG, environment, peers, Backups.NONE, JoinRules.SAFE)) {
-      while (admissionMillis.size() < count) {
+      while (admissionNanos.size() < count) {
         assertTrue(peers.nowNanos < 600 * SECOND, joiner::waitingFor);
         peers.pass();
       }
@@ -61,7 +60,7 @@ class SurveyTest {
   @Test
   void aDeadAddressHoldsUpTheFirstSurveyForTwoSecondsAndLaterOnesForOne() throws Exception {
     peers.urls = List.of(ALIVE, "http://dead:2380");
-    peers.answersAdmissions = true;
+    peers.verdict = Reply.Verdict.TRY_AGAIN;
     joinUntilAdmissions(6);
     assertEquals(2, admissionNanos.get(0) / SECOND);
     for (int i = 1; i < admissionNanos.size(); i++) {
@@ -72,28 +71,40 @@ class SurveyTest {
 
   @Test
   void anUnansweredAdmissionIsRepeatedAfterThreeSecondsAndThenEverLater() throws Exception {
-    joinUntilAdmissions(7);
-    assertEquals(
-        List.of(3_000L, 6_000L, 12_000L, 24_000L, 48_000L, 72_000L, 72_000L), admissionMillis);
-    assertEquals(3, (admissionNanos.get(1) - admissionNanos.get(0)) / SECOND);
+    joinUntilAdmissions(6);
+    List<Long> pauses = new ArrayList<>();
+    for (int i = 1; i < admissionNanos.size(); i++) {
+      pauses.add((admissionNanos.get(i) - admissionNanos.get(i - 1)) / SECOND);
+    }
+    assertEquals(List.of(3L, 6L, 12L, 24L, 24L), pauses);
   }
 
   @Test
-  void aMemberThatAlwaysAnswersAfterFiveSecondsIsFoundAndGetsLongerForTheAdmission()
+  void aMemberThatAlwaysAnswersAfterFiveSecondsIsFoundAndItsFirstAdmissionCounts()
       throws Exception {
     peers.delayNanos = 5 * SECOND;
-    joinUntilAdmissions(1);
-    assertEquals(List.of(9_000L), admissionMillis);
+    peers.verdict = Reply.Verdict.ADMITTED;
+    try (Joiner joiner = Joiner.start(CONFIG, environment, peers, Backups.NONE, JoinRules.SAFE)) {
+      while (!joiner.outcome().isDone()) {
+        assertTrue(peers.nowNanos < 600 * SECOND, joiner::waitingFor);
+        peers.pass();
+      }
+      assertFalse(joiner.outcome().isCompletedExceptionally());
+    }
+    assertEquals(5, (peers.nowNanos - admissionNanos.get(0)) / SECOND);
   }
 
-  /** One running member that admits no one yet; all other addresses are silent. */
+  /** One running member; all other addresses are silent. */
   private final class Peers implements JoinNetwork {
     private record Due(long nanos, Runnable action) {}
 
     private final List<Due> due = new ArrayList<>();
     List<String> urls = List.of(ALIVE);
     long delayNanos;
-    boolean answersAdmissions;
+
+    /** Null if it does not answer requests for admission. */
+    Reply.Verdict verdict;
+
     long nowNanos;
 
     void pass() throws Exception {
@@ -119,13 +130,14 @@ class SurveyTest {
         Consumer<String> onFailure) {
       boolean admits = asksForAdmission(request);
       if (admits) {
-        admissionMillis.add(timeoutMillis);
         admissionNanos.add(nowNanos);
       }
       long timeoutNanos = timeoutMillis * SECOND / 1_000;
       due.add(
-          url.equals(ALIVE) && delayNanos < timeoutNanos && (answersAdmissions || !admits)
-              ? new Due(nowNanos + delayNanos, () -> onReply.accept(reply()))
+          url.equals(ALIVE) && delayNanos < timeoutNanos && (verdict != null || !admits)
+              ? new Due(
+                  nowNanos + delayNanos,
+                  () -> onReply.accept(reply(admits ? verdict : Reply.Verdict.NONE)))
               : new Due(nowNanos + timeoutNanos, () -> onFailure.accept("timed out")));
     }
   }
@@ -138,7 +150,7 @@ class SurveyTest {
     }
   }
 
-  private static byte[] reply() {
+  private static byte[] reply(Reply.Verdict verdict) {
     Peer self = Peer.newBuilder().setId(2).setName("m2").addUrls(ALIVE).setVoter(true).build();
     Report.Builder report =
         Report.newBuilder()
@@ -150,7 +162,7 @@ class SurveyTest {
             .addMembers(self)
             .setHasData(true)
             .setHasLeader(true);
-    Reply reply = Reply.newBuilder().setFrom(report).setVerdict(Reply.Verdict.TRY_AGAIN).build();
+    Reply reply = Reply.newBuilder().setFrom(report).setVerdict(verdict).build();
     return Envelope.newBuilder().setBody(reply.toByteString()).build().toByteArray();
   }
 }
