@@ -109,7 +109,7 @@ class JwtKeyReloadTest {
     String second = awaitTokenOfNextKey(first);
     assertTrue(accepts(first) && accepts(second));
 
-    write("public", next.publicKey());
+    write("public", old.publicKey().replaceAll("(?m)^", "# ") + next.publicKey());
     Eventually.until("the old token is refused", () -> !accepts(first));
     assertTrue(accepts(second));
   }

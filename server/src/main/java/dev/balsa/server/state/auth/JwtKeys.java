@@ -116,7 +116,7 @@ record JwtKeys(Key signing, List<Key> verifying) {
       throw new KeyException("invalid key: Key must be a PEM encoded PUBLIC KEY or CERTIFICATE");
     }
     String text = TextFiles.decode(pem).orElseGet(() -> new String(pem, ISO_8859_1));
-    if (BOUNDARY.matcher(text).results().count() != 2L * blocks.size()) {
+    if (BOUNDARY.matcher(text.replaceAll("(?m)^#.*", "")).results().count() != 2L * blocks.size()) {
       onFlaw.accept("pub-key has an incomplete key");
     }
     return keys;
