@@ -16,7 +16,7 @@ final class LoopbackAddresses {
       Pattern.compile("\\b(localhost|\\d+\\.\\d+\\.\\d+\\.\\d+)(:\\d+)?");
   private static final Pattern OTHER_HOST =
       Pattern.compile(
-          "((?<!unix)://|--endpoints[ =]|--from-server[ =])(?!https?://|unix:///var/|127\\.0\\.0\\.1:)");
+          "((?<!unix)://|--endpoints[ =]|--from-server[ =])(?!https?://|unix:///var/|bucket/prefix\\?endpoint=|127\\.0\\.0\\.1:)");
 
   private final Map<String, Integer> ports = new HashMap<>();
 

@@ -36,6 +36,8 @@ final class Machine implements AutoCloseable {
   private final Map<String, String> settings = new LinkedHashMap<>();
   private final Map<String, Process> running = new HashMap<>();
   private final OutputLines log = new OutputLines(2_000);
+  private final Map<String, String> variables = new HashMap<>();
+  private Map<String, String> savedSettings;
   private String lastStarted = "";
 
   /** Creates a machine below a directory whose {@code backups} all machines share. */
@@ -72,6 +74,31 @@ final class Machine implements AutoCloseable {
     settings.put(key, value);
   }
 
+  /** Sets the name and all URLs. Members share one address here, so they cannot find their own. */
+  void useOwnUrls(String scheme) {
+    String url = scheme + "://10.0.0." + number;
+    set("name", "m" + number);
+    set("listen-client-urls", url + ":2379");
+    set("advertise-client-urls", url + ":2379");
+    set("listen-peer-urls", url + ":2380");
+    set("initial-advertise-peer-urls", url + ":2380");
+  }
+
+  /** Stands for a copy of {@code balsa.yaml}, or for moving that copy back. */
+  void saveOrRestoreSettings(boolean restore) {
+    if (restore) {
+      settings.clear();
+      settings.putAll(savedSettings);
+    } else {
+      savedSettings = new LinkedHashMap<>(settings);
+    }
+  }
+
+  /** Sets an environment variable of the servers. */
+  void export(String name, String value) {
+    variables.put(name, translate(value));
+  }
+
   boolean has(String key) {
     return settings.containsKey(key);
   }
@@ -105,8 +132,15 @@ final class Machine implements AutoCloseable {
   private void start(String name, List<String> command) throws IOException {
     List<String> words = new ArrayList<>(command);
     words.set(0, words.get(0).equals("balsa") ? BALSA.toString() : words.get(0));
-    Process process =
-        new ProcessBuilder(words).directory(root.toFile()).redirectErrorStream(true).start();
+    ProcessBuilder builder =
+        new ProcessBuilder(words).directory(root.toFile()).redirectErrorStream(true);
+    // A server must find neither the developer's credentials for S3, nor those of a cloud.
+    Map<String, String> environment = builder.environment();
+    environment.keySet().removeIf(each -> each.matches("AWS_.*|(?i).*_proxy"));
+    environment.put("AWS_EC2_METADATA_DISABLED", "true");
+    environment.put("AWS_CONFIG_FILE", root.resolve("etc/aws-config").toString());
+    environment.putAll(variables);
+    Process process = builder.start();
     running.put(name, process);
     lastStarted = name;
     log.clear();

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
  *   COMMAND   # ... repeat ...       is repeated until it succeeds; all other commands must succeed at once
  *   COMMAND   # the ID of m3         the member ID in the command stands for that of m3
  *   COMMAND   # ... prints "TEXT"    its output must contain that text
+ *   for m in ADDRESSES; do scp FILES $m:/etc/balsa/; done      copies the files to these machines
  * </pre>
  *
  * <p>A step "Repeat steps 2 to 3 on 10.0.0.2" runs the commands of those steps on that machine.
@@ -126,7 +127,7 @@ record Runbook(List<Step> steps) {
     return text.toString();
   }
 
-  private static int number(String address) {
+  static int number(String address) {
     return Integer.parseInt(address.substring(address.lastIndexOf('.') + 1));
   }
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /**
  * Each test creates the situation that a runbook starts from, follows it, and checks the result.
+ * Those for credentials are in {@link CredentialRunbooksTest}.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the runbooks are written for Linux")
 class RunbooksTest {
@@ -372,12 +373,7 @@ class RunbooksTest {
             machine.root().resolve("etc/balsa").resolve(file));
       }
       machine.unset("initial-cluster");
-      // The members share one address here, so they cannot find their own ports.
-      String url = "https://10.0.0." + number;
-      machine.set("listen-client-urls", url + ":2379");
-      machine.set("advertise-client-urls", url + ":2379");
-      machine.set("listen-peer-urls", url + ":2380");
-      machine.set("initial-advertise-peer-urls", url + ":2380");
+      machine.useOwnUrls("https");
     }
 
     site.follow("secured-cluster.md", "Start the members");

@@ -3,7 +3,9 @@ package dev.balsa.tools.manual;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Eventually;
@@ -18,6 +20,7 @@ import java.io.StringWriter;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,11 +41,36 @@ final class Site implements AutoCloseable {
 
   private static final Pattern ID_OF = Pattern.compile("the ID of (m\\d)");
   private static final Pattern PRINTS = Pattern.compile("prints \"([^\"]+)\"");
+  private static final Pattern SCP =
+      Pattern.compile("for m in ([\\d. ]+); do scp (.+) \\$m:/etc/balsa/; done");
   private static final Output DONE = new Output(0, "", "");
 
   private final Path directory = Scratch.directory("runbook");
   private final LoopbackAddresses addresses = new LoopbackAddresses();
   private final Map<Integer, Machine> machines = new ConcurrentSkipListMap<>();
+
+  private String login;
+  private String newPassword = "";
+  private ClientRestart clientRestart = () -> fail("this test has no clients");
+
+  /** What {@code systemctl restart shop} does. */
+  interface ClientRestart {
+    void run() throws IOException;
+  }
+
+  /** Stands for {@code ETCDCTL_USER}, and {@code ETCDCTL_CACERT=ca.pem}, on the workstation. */
+  void setLogin(String nameAndPassword) {
+    login = nameAndPassword;
+  }
+
+  /** What the operator types when a command asks for a password. */
+  void setNewPassword(String password) {
+    newPassword = password;
+  }
+
+  void onClientRestart(ClientRestart restart) {
+    clientRestart = restart;
+  }
 
   /** Returns the machine whose address ends with this number. */
   synchronized Machine machine(int number) throws IOException {
@@ -60,12 +88,7 @@ final class Site implements AutoCloseable {
             .collect(joining(","));
     for (int number : numbers) {
       Machine machine = machine(number);
-      String url = "http://10.0.0." + number;
-      machine.set("name", "m" + number);
-      machine.set("listen-client-urls", url + ":2379");
-      machine.set("advertise-client-urls", url + ":2379");
-      machine.set("listen-peer-urls", url + ":2380");
-      machine.set("initial-advertise-peer-urls", url + ":2380");
+      machine.useOwnUrls("http");
       if (machine.has("balsa-join")) {
         machine.unset("initial-cluster");
       } else {
@@ -100,13 +123,18 @@ final class Site implements AutoCloseable {
   String follow(String page, String heading) throws IOException, InterruptedException {
     StringBuilder printed = new StringBuilder();
     for (Runbook.Step step : Runbook.of(page, heading).steps()) {
-      if (step instanceof Runbook.Setting setting) {
-        machine(step.machine()).set(setting.key(), setting.value());
-      } else {
-        printed.append(run((Command) step));
-      }
+      printed.append(take(step));
     }
     return printed.toString();
+  }
+
+  /** Takes one step, and returns what it prints. */
+  String take(Runbook.Step step) throws IOException, InterruptedException {
+    if (step instanceof Runbook.Setting setting) {
+      machine(step.machine()).set(setting.key(), setting.value());
+      return "";
+    }
+    return run((Command) step);
   }
 
   /** Runs a command until it succeeds, and returns what it prints. */
@@ -129,6 +157,12 @@ final class Site implements AutoCloseable {
   /** Runs a command that must succeed, and returns what it prints. */
   String run(Command command) throws IOException, InterruptedException {
     Machine machine = machine(command.machine());
+    Matcher scp = SCP.matcher(command.line());
+    if (scp.matches()) {
+      copy(machine, scp.group(2), scp.group(1));
+      return "";
+    }
+    assertFalse(command.line().contains("scp "), "the test does not understand " + command);
     String line = machine.translate(command.line());
     Matcher member = ID_OF.matcher(command.comment());
     if (member.find()) {
@@ -146,6 +180,16 @@ final class Site implements AutoCloseable {
                     output -> shows(output, expected) || !command.comment().contains("repeat")));
     assertTrue(shows(last, expected), () -> command + "\n" + last + "\n" + logs());
     return last.out();
+  }
+
+  /** Overwrites the files in place, as scp does. */
+  private void copy(Machine from, String files, String addresses) throws IOException {
+    for (String address : addresses.split(" ", -1)) {
+      Path target = machine(Runbook.number(address)).root().resolve("etc/balsa");
+      for (String file : files.split(" ", -1)) {
+        Files.write(target.resolve(file), Files.readAllBytes(from.root().resolve(file)));
+      }
+    }
   }
 
   private <T> T withLogs(Supplier<T> wait) {
@@ -183,6 +227,13 @@ final class Site implements AutoCloseable {
     List<String> words = Runbook.words(line);
     List<String> arguments = words.subList(1, words.size());
     String last = words.get(words.size() - 1);
+    if (line.equals("systemctl restart shop")) {
+      clientRestart.run();
+      return DONE;
+    } else if (line.matches("(cp|mv) .*/balsa\\.yaml.*")) {
+      machine.saveOrRestoreSettings(last.endsWith("/balsa.yaml"));
+      return DONE;
+    }
     switch (words.get(0)) {
       case "balsactl" -> {
         return balsactl(machine, arguments);
@@ -220,15 +271,25 @@ final class Site implements AutoCloseable {
     }
   }
 
-  private static Output balsactl(Machine machine, List<String> arguments) {
+  private Output balsactl(Machine machine, List<String> arguments) throws IOException {
     assertEquals("--endpoints", arguments.get(0), "the command would use the default address");
     List<String> all = new ArrayList<>(List.of("--command-timeout=60s", "--dial-timeout=60s"));
-    for (String argument : arguments) {
+    List<String> typed = new ArrayList<>(arguments);
+    if (login != null && machine.equals(machine(Runbook.WORKSTATION))) {
+      if (!typed.contains("--user")) {
+        typed.addAll(List.of("--user", login));
+      }
+      if (!typed.contains("--cacert")) {
+        typed.addAll(List.of("--cacert", "ca.pem"));
+      }
+    }
+    for (String argument : typed) {
       // This JVM has another working directory than the machine's shell.
       boolean file = argument.matches("\\w+\\.(pem|key)");
       all.add(file ? machine.root().resolve(argument).toString() : argument);
     }
-    return BalsaCtlRun.run(new byte[0], all.toArray(String[]::new));
+    return BalsaCtlRun.run(
+        newPassword.getBytes(StandardCharsets.UTF_8), all.toArray(String[]::new));
   }
 
   private static Output balsautl(List<String> arguments) {
