@@ -39,7 +39,8 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.prometheus.client.Counter;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Implements the gRPC service that other members call. */
 final class PeerService {
@@ -53,8 +54,8 @@ final class PeerService {
   private final PeerTransport transport;
 
   // The newest stream of each kind from each member.
-  private final ConcurrentHashMap<Long, Receiver> messages = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<Long, Receiver> entries = new ConcurrentHashMap<>();
+  private final Map<Long, Receiver> messages = new ConcurrentSkipListMap<>();
+  private final Map<Long, Receiver> entries = new ConcurrentSkipListMap<>();
 
   PeerService(PeerTransport transport) {
     this.transport = transport;
@@ -72,7 +73,7 @@ final class PeerService {
   }
 
   ServerServiceDefinition definition() {
-    List<ConcurrentHashMap<Long, Receiver>> kinds = List.of(messages, entries);
+    List<Map<Long, Receiver>> kinds = List.of(messages, entries);
     return ServerServiceDefinition.builder(PeerMethods.SERVICE)
         .addMethod(PeerMethods.MESSAGES, receiver(messages, kinds))
         .addMethod(PeerMethods.ENTRIES, receiver(entries, kinds))
@@ -168,10 +169,10 @@ final class PeerService {
    *     process are refused with the same text, which both sides log once
    */
   private ServerCallHandler<Message, Pong> receiver(
-      ConcurrentHashMap<Long, Receiver> newest, List<ConcurrentHashMap<Long, Receiver>> kinds) {
+      Map<Long, Receiver> newest, List<Map<Long, Receiver>> kinds) {
     return (call, headers) -> {
       PeerHandshake caller = PeerHandshake.PeerAuthInterceptor.CALLER.get();
-      for (ConcurrentHashMap<Long, Receiver> kind : kinds) {
+      for (Map<Long, Receiver> kind : kinds) {
         Receiver other = kind.get(caller.from());
         if (other != null && other.isDuplicate(caller)) {
           return other.refuseDuplicate(call, caller);
@@ -208,7 +209,7 @@ final class PeerService {
     private boolean ended;
     private ClusterSnapshot lastCluster;
     private boolean removed;
-    private final ConcurrentHashMap<Long, Receiver> newest;
+    private final Map<Long, Receiver> newest;
     private final InboundStreams streams;
     private final Clock clock;
     private final long timeoutNanos;
@@ -227,7 +228,7 @@ final class PeerService {
         ServerCall<Message, Pong> call,
         PeerHandshake caller,
         PeerTransport transport,
-        ConcurrentHashMap<Long, Receiver> newest) {
+        Map<Long, Receiver> newest) {
       this.newest = newest;
       this.streams = transport.inboundStreams();
       this.clock = transport.environment().clock();
