@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
-/** A {@link EmbeddedSettings.Step} that runs on its own thread. */
+/** An {@link EmbeddedThreads.Step} that runs on its own thread. */
 final class BackgroundStep implements Runnable {
 
-  private final EmbeddedSettings.Step step;
+  private final EmbeddedThreads.Step step;
   private final CompletableFuture<Void> failure;
   private Thread thread;
 
   /**
    * @param failure completes with the exception of this step, unless another step failed first
    */
-  BackgroundStep(EmbeddedSettings.Step step, CompletableFuture<Void> failure) {
+  BackgroundStep(EmbeddedThreads.Step step, CompletableFuture<Void> failure) {
     this.step = step;
     this.failure = failure;
   }

@@ -28,19 +28,21 @@ final class ClusterAssembler {
             ? null
             : new LocalNetwork(settings.size(), isNewCluster(settings, configs));
     ShiftedClock clock = new ShiftedClock();
-    MemberStates states = new MemberStates(settings);
+    EmbeddedThreads threads = new EmbeddedThreads(settings.log());
+    ParallelStart starter = new ParallelStart(threads, settings.startTimeout());
+    MemberStates states = new MemberStates(settings, threads);
     List<EmbeddedMember> members = new ArrayList<>();
-    DeferredStarts starts = new DeferredStarts(settings, members, states);
+    DeferredStarts starts = new DeferredStarts(starter, members, states);
     for (int i = 0; i < settings.size(); i++) {
       BalsaConfig config = configs.get(i);
       MemberStorage storage =
           !settings.isOnHeap()
-              ? new DirectoryStorage(settings, config, network)
+              ? new DirectoryStorage(settings, threads, config, network)
               : settings.breakable()
-                  ? new FaultInjectingStorage(settings, config.name(), network, clock)
-                  : new HeapStorage(settings, config.name(), network);
+                  ? new FaultInjectingStorage(settings, threads, config.name(), network, clock)
+                  : new HeapStorage(settings, threads, config.name(), network);
       EmbeddedMember member =
-          new EmbeddedMember(settings, all.get(i), config, storage, states, starts);
+          new EmbeddedMember(settings, threads, all.get(i), config, storage, states, starts);
       members.add(member);
       states.set(member, EmbeddedState.STARTING, Optional.empty());
     }
@@ -49,10 +51,16 @@ final class ClusterAssembler {
     }
     Optional<Faults> faults =
         settings.breakable()
-            ? Optional.of(new Faults(settings, members, network, clock))
+            ? Optional.of(new Faults(settings, threads, starter, members, network, clock))
             : Optional.empty();
     return new MemberGroup(
-        settings, members, states, faults, GrpcThreads.timer("balsa-channel-timer"));
+        settings,
+        threads,
+        starter,
+        members,
+        states,
+        faults,
+        GrpcThreads.timer("balsa-channel-timer"));
   }
 
   /** Lets each running member use the room for bursts that the others leave. */

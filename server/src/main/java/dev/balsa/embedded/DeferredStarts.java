@@ -23,7 +23,7 @@ final class DeferredStarts {
   /** Nothing else tells a thread that will start the next member from one that waits for it. */
   private static final long TOGETHER_MILLIS = 500;
 
-  private final EmbeddedSettings settings;
+  private final ParallelStart starter;
   private final List<EmbeddedMember> members;
   private final MemberStates states;
   private final Set<EmbeddedMember> deferred = new LinkedHashSet<>();
@@ -41,8 +41,8 @@ final class DeferredStarts {
   /** The voters that each member knew when it last ran. */
   private final Map<EmbeddedMember, List<Long>> voters = new ConcurrentHashMap<>();
 
-  DeferredStarts(EmbeddedSettings settings, List<EmbeddedMember> members, MemberStates states) {
-    this.settings = settings;
+  DeferredStarts(ParallelStart starter, List<EmbeddedMember> members, MemberStates states) {
+    this.starter = starter;
     this.members = members;
     this.states = states;
   }
@@ -73,7 +73,7 @@ final class DeferredStarts {
     }
     next.begun().complete(true);
     try {
-      settings.startAll(due);
+      starter.startAll(due);
     } finally {
       next.ended().complete(null);
     }
@@ -96,7 +96,7 @@ final class DeferredStarts {
   private synchronized List<EmbeddedMember> dueWith(EmbeddedMember member) {
     deferred.removeIf(each -> each.state() != EmbeddedState.STARTING); // stopped or repaired since
     boolean idle = !deferred.add(member) || isDown(member);
-    if (idle && lacksMajority(member) && settings.startTimeout().isEmpty() && !states.isClosed()) {
+    if (idle && lacksMajority(member) && starter.timeout().isEmpty() && !states.isClosed()) {
       states.set(member, EmbeddedState.STARTING, Optional.empty());
       return List.of();
     }

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 final class DirectoryStorage implements MemberStorage {
 
   private final EmbeddedSettings settings;
+  private final EmbeddedThreads threads;
   private final BalsaConfig config;
 
   /** Null for a member that reaches the others through its peer port. */
@@ -31,15 +32,16 @@ final class DirectoryStorage implements MemberStorage {
 
   private volatile CompletableFuture<String> startImpossible = new CompletableFuture<>();
 
-  DirectoryStorage(EmbeddedSettings settings, BalsaConfig config, LocalNetwork network) {
+  DirectoryStorage(EmbeddedSettings settings, EmbeddedThreads threads, BalsaConfig config, LocalNetwork network) {
     this.settings = settings;
+    this.threads = threads;
     this.config = config;
     this.network = network;
   }
 
   private Environment environment(Disk disk) {
     return new SystemEnvironment(
-        config.name(), SystemEnvironment.SYSTEM_CLOCK, disk, settings::thread);
+        config.name(), SystemEnvironment.SYSTEM_CLOCK, disk, threads::forServer);
   }
 
   @Override

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 public final class EmbeddedMember {
 
   private final EmbeddedSettings settings;
+  private final EmbeddedThreads threads;
   private final Addresses addresses;
   private final BalsaConfig config;
   private final MemberStorage storage;
@@ -65,12 +66,14 @@ public final class EmbeddedMember {
 
   EmbeddedMember(
       EmbeddedSettings settings,
+      EmbeddedThreads threads,
       Addresses addresses,
       BalsaConfig config,
       MemberStorage storage,
       MemberStates states,
       DeferredStarts starts) {
     this.settings = settings;
+    this.threads = threads;
     this.addresses = addresses;
     this.config = config;
     this.storage = storage;
@@ -188,7 +191,7 @@ public final class EmbeddedMember {
    */
   public void stop() {
     BackgroundStep.despiteEarlierInterrupt(
-        () -> settings.run("stop " + name(), () -> stopHere(BalsaServer::close)));
+        () -> threads.run("stop " + name(), () -> stopHere(BalsaServer::close)));
   }
 
   /**
@@ -278,7 +281,7 @@ public final class EmbeddedMember {
 
   private void supervise() {
     supervisor = new MemberSupervisor(this, settings.log());
-    settings.spawn("supervisor-" + name(), supervisor);
+    threads.spawn("supervisor-" + name(), supervisor);
   }
 
   private void cancelSupervisor() {

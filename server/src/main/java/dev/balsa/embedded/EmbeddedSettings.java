@@ -6,12 +6,9 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.DerivedSettings;
 import dev.balsa.server.config.MemorySettings;
-import dev.balsa.server.platform.logging.LoggedThread;
 import dev.balsa.server.platform.memory.JvmHeap;
 import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.storage.store.HeapStoreLocation;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,10 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -158,20 +151,6 @@ record EmbeddedSettings(
     return observed.isPresent() || flags.containsKey(LISTEN_PEER_URLS);
   }
 
-  /** Returns a thread that logs to {@link #log}. */
-  Thread thread(Runnable task) {
-    return new LoggedThread(task, log);
-  }
-
-  /** Runs a task on a daemon thread of its own, without waiting for it. */
-  Thread spawn(String name, Runnable task) {
-    Thread thread = thread(task);
-    thread.setName("balsa-" + name);
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
-  }
-
   /**
    * Returns the name and addresses of a member, with those that flags set.
    *
@@ -267,87 +246,5 @@ record EmbeddedSettings(
       return heapFiles.directory().resolve(self.name());
     }
     return size == 1 ? directory.get() : directory.get().resolve(self.name());
-  }
-
-  /** Work to do on a thread of its own. */
-  @FunctionalInterface
-  interface Step {
-    void run() throws IOException;
-  }
-
-  /**
-   * Runs a step on its own thread, which logs to {@link #log}, and waits for it.
-   *
-   * @throws UncheckedIOException if it failed
-   */
-  void run(String name, Step step) {
-    runAll(Map.of(name, step));
-  }
-
-  /** Runs several steps in parallel and returns when all have ended, even if one has failed. */
-  void runAll(Map<String, Step> steps) {
-    runAll(steps, new CompletableFuture<>());
-  }
-
-  /**
-   * Starts members in parallel, because a single one may have to wait for a majority. When one
-   * cannot start, the others stop waiting.
-   *
-   * @throws UncheckedIOException with the first failure, if a member could not be started
-   */
-  void startAll(List<EmbeddedMember> members) {
-    CompletableFuture<Void> failure = new CompletableFuture<>();
-    CompletableFuture<Void> cancelled = failure.exceptionally(why -> null);
-    Map<String, Step> steps = new LinkedHashMap<>();
-    CompletableFuture<Void> expired = new CompletableFuture<>();
-    CountDownLatch starting = new CountDownLatch(members.size());
-    for (EmbeddedMember member : members) {
-      steps.put(
-          "start " + member.name(),
-          () -> {
-            try {
-              member.startHere(cancelled, expired);
-            } finally {
-              starting.countDown();
-            }
-          });
-    }
-    startTimeout.ifPresent(
-        limit -> steps.put("time the start", () -> expireAfter(limit, starting, expired)));
-    runAll(steps, failure);
-  }
-
-  private static void expireAfter(
-      Duration limit, CountDownLatch starting, CompletableFuture<Void> expired) {
-    try {
-      if (!starting.await(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS)) {
-        expired.complete(null);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // so are the starts, which report it
-    }
-  }
-
-  /**
-   * @param failure completes with the first failure
-   */
-  private void runAll(Map<String, Step> steps, CompletableFuture<Void> failure) {
-    List<BackgroundStep> attempts = new ArrayList<>();
-    steps.forEach(
-        (name, step) -> {
-          BackgroundStep attempt = new BackgroundStep(step, failure);
-          attempts.add(attempt);
-          Thread thread = thread(attempt);
-          thread.setName("balsa-" + name.replace(' ', '-'));
-          thread.setDaemon(true);
-          attempt.runOn(thread);
-        });
-    attempts.forEach(BackgroundStep::join);
-    failure.complete(null);
-    try {
-      failure.join();
-    } catch (CompletionException e) {
-      throw BackgroundStep.rethrown(e.getCause());
-    }
   }
 }

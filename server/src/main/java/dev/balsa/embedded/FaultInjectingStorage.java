@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breakable {
 
-  private final EmbeddedSettings settings;
+  private final EmbeddedThreads threads;
   private final String name;
   private final LocalNetwork network;
   private final ShiftedClock clock;
@@ -27,9 +27,8 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   private GatedEnvironment environment;
   private FaultGate gate;
 
-  FaultInjectingStorage(
-      EmbeddedSettings settings, String name, LocalNetwork network, ShiftedClock clock) {
-    this.settings = settings;
+  FaultInjectingStorage(EmbeddedSettings settings, EmbeddedThreads threads, String name, LocalNetwork network, ShiftedClock clock) {
+    this.threads = threads;
     location = settings.newHeapStore();
     this.name = name;
     this.network = network;
@@ -42,7 +41,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
     disk = new FillableDisk(kept);
     disk.full(full);
     GatedEnvironment delegate =
-        new GatedEnvironment(new SystemEnvironment(name, clock, disk, settings::thread), gate);
+        new GatedEnvironment(new SystemEnvironment(name, clock, disk, threads::forServer), gate);
     environment = delegate;
     return new ServerPlatform(
         delegate,

@@ -36,6 +36,8 @@ public final class Faults {
   private static final long MAX_CATCH_UP_SECONDS = 30;
 
   private final EmbeddedSettings settings;
+  private final EmbeddedThreads threads;
+  private final ParallelStart starter;
   private final List<EmbeddedMember> members;
   private final LocalNetwork network;
   private final ShiftedClock clock;
@@ -43,10 +45,14 @@ public final class Faults {
 
   Faults(
       EmbeddedSettings settings,
+      EmbeddedThreads threads,
+      ParallelStart starter,
       List<EmbeddedMember> members,
       LocalNetwork network,
       ShiftedClock clock) {
     this.settings = settings;
+    this.threads = threads;
+    this.starter = starter;
     this.members = members;
     this.network = network;
     this.clock = clock;
@@ -70,7 +76,7 @@ public final class Faults {
    * are lost. {@link EmbeddedMember#start()} starts it again.
    */
   public void kill(EmbeddedMember member) {
-    settings.run("kill " + member.name(), member::kill);
+    threads.run("kill " + member.name(), member::kill);
   }
 
   /** Drops all messages from one member to another; the opposite direction stays open. */
@@ -220,7 +226,7 @@ public final class Faults {
     resumeAll();
     // All at once: a single one may have to wait for a majority.
     members.forEach(this::freeDisk);
-    settings.startAll(members.stream().filter(member -> !member.isRunning()).toList());
+    starter.startAll(members.stream().filter(member -> !member.isRunning()).toList());
   }
 
   void resumeAll() {

@@ -18,6 +18,7 @@ final class HeapStorage implements MemberStorage {
       WalConfig.DEFAULT.withSegmentBytes(1 << 20).withAllocateAheadBytes(0);
 
   private final EmbeddedSettings settings;
+  private final EmbeddedThreads threads;
   private final String name;
 
   /** Null for a member that reaches the others through its peer port. */
@@ -26,8 +27,9 @@ final class HeapStorage implements MemberStorage {
   private MemoryDisk disk = new MemoryDisk();
   private HeapStoreLocation location;
 
-  HeapStorage(EmbeddedSettings settings, String name, LocalNetwork network) {
+  HeapStorage(EmbeddedSettings settings, EmbeddedThreads threads, String name, LocalNetwork network) {
     this.settings = settings;
+    this.threads = threads;
     location = settings.newHeapStore();
     this.name = name;
     this.network = network;
@@ -36,7 +38,7 @@ final class HeapStorage implements MemberStorage {
   @Override
   public synchronized ServerPlatform acquire(SocketAddress inProcessAddress, boolean listens) {
     Environment environment =
-        new SystemEnvironment(name, SystemEnvironment.SYSTEM_CLOCK, disk, settings::thread);
+        new SystemEnvironment(name, SystemEnvironment.SYSTEM_CLOCK, disk, threads::forServer);
     return new ServerPlatform(
         environment,
         location,

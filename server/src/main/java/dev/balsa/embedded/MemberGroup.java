@@ -14,6 +14,8 @@ import java.util.function.Consumer;
 /** The members of an {@link EmbeddedBalsa}, which start and stop together. Thread-safe. */
 record MemberGroup(
     EmbeddedSettings settings,
+    EmbeddedThreads threads,
+    ParallelStart starter,
     List<EmbeddedMember> members,
     MemberStates states,
     Optional<Faults> faults,
@@ -27,22 +29,21 @@ record MemberGroup(
   void start(boolean async) {
     try {
       if (settings.directory().isPresent()) {
-        settings.run(
-            "check", () -> DirectoryCheck.beforeStart(settings.directory().get(), members));
+        threads.run("check", () -> DirectoryCheck.beforeStart(settings.directory().get(), members));
       }
     } catch (RuntimeException | Error e) {
       members.forEach(member -> member.failed(e));
       throw e;
     }
     if (settings.joins()) {
-      StartAdvice.start(settings, members.get(0), async);
+      StartAdvice.start(starter, members.get(0), async);
     } else {
-      settings.startAll(members);
+      starter.startAll(members);
     }
   }
 
   void startInBackground(Runnable onReady, Consumer<Throwable> onFailure) {
-    settings.spawn(
+    threads.spawn(
         "background-start",
         () -> {
           try {
@@ -87,13 +88,13 @@ record MemberGroup(
   void close() {
     states.close();
     faults.ifPresent(Faults::resumeAll);
-    Map<String, EmbeddedSettings.Step> steps = new LinkedHashMap<>();
+    Map<String, EmbeddedThreads.Step> steps = new LinkedHashMap<>();
     members.forEach(member -> steps.put("stop " + member.name(), member::stopWithCluster));
     try {
-      settings.runAll(steps);
+      threads.runAll(steps);
       settings
           .observed()
-          .ifPresent(cluster -> settings.run("leave", () -> members.get(0).leave(cluster)));
+          .ifPresent(cluster -> threads.run("leave", () -> members.get(0).leave(cluster)));
     } finally {
       GrpcThreads.end(channelTimer);
       settings.heapFiles().delete();

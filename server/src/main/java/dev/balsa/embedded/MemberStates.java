@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 final class MemberStates {
 
   private final EmbeddedSettings settings;
+  private final EmbeddedThreads threads;
   private final List<Runnable> clients = new CopyOnWriteArrayList<>();
   private volatile Optional<Outage> outage = Optional.empty();
   private volatile boolean closed;
@@ -34,8 +35,9 @@ final class MemberStates {
   /** Whether an error has kept clients or listeners from learning of a change. */
   private boolean unannounced;
 
-  MemberStates(EmbeddedSettings settings) {
+  MemberStates(EmbeddedSettings settings, EmbeddedThreads threads) {
     this.settings = settings;
+    this.threads = threads;
   }
 
   /** Records and announces the state of a member. May be repeated, also after it has thrown. */
@@ -121,7 +123,7 @@ final class MemberStates {
   /** Uses a thread of its own, because a listener may stop or start the member, or end the JVM. */
   private void startDelivery() {
     if (!undelivered.isEmpty() && (deliverer == null || !deliverer.isAlive())) {
-      deliverer = settings.spawn("state-listener", this::deliverAll);
+      deliverer = threads.spawn("state-listener", this::deliverAll);
     }
   }
 

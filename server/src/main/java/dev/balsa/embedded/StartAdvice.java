@@ -18,11 +18,12 @@ final class StartAdvice {
   private StartAdvice() {}
 
   /** Starts a member that joins, and adds advice to the log and to a start timeout. */
-  static void start(EmbeddedSettings settings, EmbeddedMember member, boolean async) {
+  static void start(ParallelStart starter, EmbeddedMember member, boolean async) {
     CountDownLatch ended = new CountDownLatch(1);
-    settings.spawn("start-advice", () -> logUnless(ended, settings.log(), member, async));
+    EmbeddedThreads threads = starter.threads();
+    threads.spawn("start-advice", () -> logUnless(ended, threads.log(), member, async));
     try {
-      settings.startAll(List.of(member));
+      starter.startAll(List.of(member));
     } catch (UncheckedIOException e) {
       if (StartException.isIn(e, StartException.Kind.TIMED_OUT)) {
         throw new UncheckedIOException(e.getMessage() + ". " + advice(member, async), e.getCause());

@@ -26,8 +26,8 @@ record Point(String call, String target, String thread, String origin) {
   /** Classes that only pass a task on. */
   private static final Pattern WRAPPER =
       Pattern.compile(
-          ".*(AgentThread|Environment|BackgroundStep|EmbeddedSettings|MemberLauncher|MemberGroup"
-              + "|CloseSteps|HeapProbe|RetryingSteps).*");
+          ".*(AgentThread|Environment|BackgroundStep|EmbeddedThreads|ParallelStart|MemberLauncher"
+              + "|MemberGroup|CloseSteps|HeapProbe|RetryingSteps).*");
 
   private static final Pattern DISK = Pattern.compile("dev.balsa.wal.disk..*|.*MeteredDisk.*");
 
