@@ -104,7 +104,7 @@ record ClockBarrier(EmbeddedSettings settings, List<EmbeddedMember> members, Loc
   }
 
   private boolean reachesMajority(Active member) {
-    List<Long> voters = DeferredStarts.votersIn(member.api().cluster());
+    List<Long> voters = EmbeddedLifecycle.votersIn(member.api().cluster());
     return reachedBy(member).stream().filter(each -> voters.contains(each.id())).count()
         > voters.size() / 2;
   }

@@ -32,7 +32,8 @@ final class ClusterAssembler {
     ParallelStart starter = new ParallelStart(threads, settings.startTimeout());
     MemberStates states = new MemberStates(settings, threads);
     List<EmbeddedMember> members = new ArrayList<>();
-    DeferredStarts starts = new DeferredStarts(starter, members, states);
+    List<EmbeddedLifecycle> lifecycles = new ArrayList<>();
+    DeferredStarts starts = new DeferredStarts(starter, lifecycles, states);
     for (int i = 0; i < settings.size(); i++) {
       BalsaConfig config = configs.get(i);
       MemberStorage storage =
@@ -44,6 +45,7 @@ final class ClusterAssembler {
       EmbeddedMember member =
           new EmbeddedMember(settings, threads, all.get(i), config, storage, states, starts);
       members.add(member);
+      lifecycles.add(member.lifecycle());
       states.set(member, EmbeddedState.STARTING, Optional.empty());
     }
     if (members.size() > 1) {

@@ -1,16 +1,11 @@
 package dev.balsa.embedded;
 
-import dev.balsa.server.member.ClusterView;
-import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,9 +19,9 @@ final class DeferredStarts {
   private static final long TOGETHER_MILLIS = 500;
 
   private final ParallelStart starter;
-  private final List<EmbeddedMember> members;
+  private final List<EmbeddedLifecycle> members;
   private final MemberStates states;
-  private final Set<EmbeddedMember> deferred = new LinkedHashSet<>();
+  private final Set<EmbeddedLifecycle> deferred = new LinkedHashSet<>();
 
   /** A start that includes the deferred members. */
   private record Takeover(CompletableFuture<Boolean> begun, CompletableFuture<Void> ended) {
@@ -38,29 +33,15 @@ final class DeferredStarts {
   /** The next one. Guarded by this. */
   private Takeover takeover = new Takeover();
 
-  /** The voters that each member knew when it last ran. */
-  private final Map<EmbeddedMember, List<Long>> voters = new ConcurrentHashMap<>();
-
-  DeferredStarts(ParallelStart starter, List<EmbeddedMember> members, MemberStates states) {
+  DeferredStarts(ParallelStart starter, List<EmbeddedLifecycle> members, MemberStates states) {
     this.starter = starter;
     this.members = members;
     this.states = states;
   }
 
-  static List<Long> votersIn(ClusterView cluster) {
-    return cluster.members().stream().filter(each -> !each.learner()).map(MemberInfo::id).toList();
-  }
-
-  /** Notes that a member is about to stop. */
-  void stopping(EmbeddedMember member, ClusterView cluster) {
-    if (members.size() > 1) { // a single member may be stopping for lack of memory
-      voters.put(member, votersIn(cluster));
-    }
-  }
-
   /** Starts a member together with those that have waited for it, or lets it wait, too. */
-  void start(EmbeddedMember member) {
-    List<EmbeddedMember> due;
+  void start(EmbeddedLifecycle member) {
+    List<EmbeddedLifecycle> due;
     Takeover next;
     synchronized (this) {
       due = dueWith(member);
@@ -79,7 +60,7 @@ final class DeferredStarts {
     }
   }
 
-  private static void awaitOtherThread(EmbeddedMember member, Takeover next) {
+  private static void awaitOtherThread(EmbeddedLifecycle member, Takeover next) {
     if (next.begun()
         .copy()
         .completeOnTimeout(false, TOGETHER_MILLIS, TimeUnit.MILLISECONDS)
@@ -93,26 +74,26 @@ final class DeferredStarts {
     }
   }
 
-  private synchronized List<EmbeddedMember> dueWith(EmbeddedMember member) {
+  private synchronized List<EmbeddedLifecycle> dueWith(EmbeddedLifecycle member) {
     deferred.removeIf(each -> each.state() != EmbeddedState.STARTING); // stopped or repaired since
     boolean idle = !deferred.add(member) || isDown(member);
     if (idle && lacksMajority(member) && starter.timeout().isEmpty() && !states.isClosed()) {
-      states.set(member, EmbeddedState.STARTING, Optional.empty());
+      member.defer();
       return List.of();
     }
-    List<EmbeddedMember> due = List.copyOf(deferred);
+    List<EmbeddedLifecycle> due = List.copyOf(deferred);
     deferred.clear();
     return due;
   }
 
   /** Voters in other processes count as running, because the caller does not start them. */
-  private boolean lacksMajority(EmbeddedMember member) {
+  private boolean lacksMajority(EmbeddedLifecycle member) {
     List<Long> known =
         members.stream()
             .flatMap(each -> each.serving().stream())
-            .map(server -> votersIn(server.memberApi().cluster()))
+            .map(server -> EmbeddedLifecycle.votersIn(server.memberApi().cluster()))
             .findFirst()
-            .orElse(voters.getOrDefault(member, List.of()));
+            .orElse(member.lastVoters());
     long down =
         members.stream()
             .filter(each -> each != member && known.contains(each.id()) && isDown(each))
@@ -121,7 +102,7 @@ final class DeferredStarts {
   }
 
   /** Whether only the application can make the member run again. */
-  private static boolean isDown(EmbeddedMember member) {
+  private static boolean isDown(EmbeddedLifecycle member) {
     EmbeddedState state = member.state();
     return state != EmbeddedState.RUNNING
         && state != EmbeddedState.STARTING

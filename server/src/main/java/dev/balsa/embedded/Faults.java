@@ -76,7 +76,7 @@ public final class Faults {
    * are lost. {@link EmbeddedMember#start()} starts it again.
    */
   public void kill(EmbeddedMember member) {
-    threads.run("kill " + member.name(), member::kill);
+    threads.run("kill " + member.name(), member.lifecycle()::kill);
   }
 
   /** Drops all messages from one member to another; the opposite direction stays open. */
@@ -226,7 +226,8 @@ public final class Faults {
     resumeAll();
     // All at once: a single one may have to wait for a majority.
     members.forEach(this::freeDisk);
-    starter.startAll(members.stream().filter(member -> !member.isRunning()).toList());
+    starter.startAll(
+        members.stream().map(EmbeddedMember::lifecycle).filter(each -> !each.isRunning()).toList());
   }
 
   void resumeAll() {

@@ -46,12 +46,12 @@ record MemberChannels(
 
   @Override
   public Optional<String> missingQuorum() {
-    return members.get(0).quorum().loss();
+    return members.get(0).lifecycle().quorum().loss();
   }
 
   @Override
   public List<String> otherMembers() {
-    return settings.hasRemoteMembers() ? members.get(0).otherMembers() : List.of();
+    return settings.hasRemoteMembers() ? members.get(0).lifecycle().otherMembers() : List.of();
   }
 
   @Override

@@ -32,13 +32,13 @@ record MemberGroup(
         threads.run("check", () -> DirectoryCheck.beforeStart(settings.directory().get(), members));
       }
     } catch (RuntimeException | Error e) {
-      members.forEach(member -> member.failed(e));
+      members.forEach(member -> member.lifecycle().failed(e));
       throw e;
     }
     if (settings.joins()) {
       StartAdvice.start(starter, members.get(0), async);
     } else {
-      starter.startAll(members);
+      starter.startAll(members.stream().map(EmbeddedMember::lifecycle).toList());
     }
   }
 
@@ -53,7 +53,7 @@ record MemberGroup(
             HeapProbe.awaitRoom(); // or the application would never learn the outcome
             for (EmbeddedMember member : members) {
               if (e instanceof OutOfMemoryError && member.state() == EmbeddedState.STARTING) {
-                member.failed(e);
+                member.lifecycle().failed(e);
               }
             }
             if (!states.isClosed()) { // the application may not look at the outcome
@@ -89,7 +89,8 @@ record MemberGroup(
     states.close();
     faults.ifPresent(Faults::resumeAll);
     Map<String, EmbeddedThreads.Step> steps = new LinkedHashMap<>();
-    members.forEach(member -> steps.put("stop " + member.name(), member::stopWithCluster));
+    members.forEach(
+        member -> steps.put("stop " + member.name(), member.lifecycle()::stopWithCluster));
     try {
       threads.runAll(steps);
       settings

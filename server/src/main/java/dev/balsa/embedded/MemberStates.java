@@ -82,10 +82,14 @@ final class MemberStates {
           now.cause().isPresent()
               && !settings.breakable()
               && latest.values().stream()
-                  .noneMatch(each -> each.member().recoversFrom(each.state()));
+                  .noneMatch(each -> each.member().lifecycle().recoversFrom(each.state()));
       outage =
           Optional.of(
-              new Outage("the embedded " + now, now.cause(), permanent, now.member().fallback()));
+              new Outage(
+                  "the embedded " + now,
+                  now.cause(),
+                  permanent,
+                  now.member().lifecycle().fallback()));
     }
     for (Runnable client : clients) {
       try {

@@ -23,7 +23,7 @@ final class MemberSupervisor implements Runnable {
   /** After running for this long, a member begins with the first delay again. */
   private static final Duration STABLE = Duration.ofMinutes(5);
 
-  private final EmbeddedMember member;
+  private final EmbeddedLifecycle member;
   private final System.Logger log;
   private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
   private volatile Thread thread;
@@ -31,7 +31,7 @@ final class MemberSupervisor implements Runnable {
   private int restarts;
   private long startedNanos = now();
 
-  MemberSupervisor(EmbeddedMember member, System.Logger log) {
+  MemberSupervisor(EmbeddedLifecycle member, System.Logger log) {
     this.member = member;
     this.log = log;
   }
@@ -57,7 +57,7 @@ final class MemberSupervisor implements Runnable {
   private void step() {
     member.checkServer();
     if (member.isRejoining()) {
-      member.restart(cancelled);
+      member.restartAfterFailure(cancelled);
     } else if (member.state() == EmbeddedState.FAILED && HeapProbe.hasRoom()) {
       restartAfterDelay();
     } else {
@@ -84,7 +84,7 @@ final class MemberSupervisor implements Runnable {
       park(due - now());
     }
     restarts++;
-    member.restart(cancelled);
+    member.restartAfterFailure(cancelled);
     startedNanos = now();
   }
 

@@ -22,18 +22,18 @@ record ParallelStart(EmbeddedThreads threads, Optional<Duration> timeout) {
    *
    * @throws UncheckedIOException with the first failure, if a member could not be started
    */
-  void startAll(List<EmbeddedMember> members) {
+  void startAll(List<EmbeddedLifecycle> members) {
     CompletableFuture<Void> failure = new CompletableFuture<>();
     CompletableFuture<Void> cancelled = failure.exceptionally(why -> null);
     Map<String, EmbeddedThreads.Step> steps = new LinkedHashMap<>();
     CompletableFuture<Void> expired = new CompletableFuture<>();
     CountDownLatch starting = new CountDownLatch(members.size());
-    for (EmbeddedMember member : members) {
+    for (EmbeddedLifecycle member : members) {
       steps.put(
           "start " + member.name(),
           () -> {
             try {
-              member.startHere(cancelled, expired);
+              member.startOnRequest(cancelled, expired);
             } finally {
               starting.countDown();
             }

@@ -23,7 +23,7 @@ final class StartAdvice {
     EmbeddedThreads threads = starter.threads();
     threads.spawn("start-advice", () -> logUnless(ended, threads.log(), member, async));
     try {
-      starter.startAll(List.of(member));
+      starter.startAll(List.of(member.lifecycle()));
     } catch (UncheckedIOException e) {
       if (StartException.isIn(e, StartException.Kind.TIMED_OUT)) {
         throw new UncheckedIOException(e.getMessage() + ". " + advice(member, async), e.getCause());

@@ -94,7 +94,7 @@ class BrokenLoggerTest {
       EmbeddedMember member = balsa.member(0);
       StateLog states = new StateLog(balsa);
       Closeable lock;
-      synchronized (member) { // keeps the restart from taking the directory first
+      synchronized (member.lifecycle()) { // keeps the restart from taking the directory first
         Runnable bug =
             () -> {
               Thread.currentThread().setUncaughtExceptionHandler((thread, expected) -> {});

@@ -248,8 +248,8 @@ class DirectCallsTest {
       try (BalsaClient client = clientOf(member, Duration.ofMinutes(1))) {
         closing.kv().put(Put.of("a", "1").idempotent()).await();
         assertEquals("1", value(client.kv(), Get.key("a").maxStaleness(Duration.ofHours(1))));
-        balsa.member(1).stopWithCluster();
-        balsa.member(2).stopWithCluster();
+        balsa.member(1).lifecycle().stopWithCluster();
+        balsa.member(2).lifecycle().stopWithCluster();
         // Losing the leader later would fail the pending writes.
         Eventually.until(
             "the leader is lost", () -> !member.memberApi().cluster().status().hasLeader());
@@ -260,7 +260,7 @@ class DirectCallsTest {
         Reply<?> stopped = putWithoutFailover(client);
         closing.close();
         assertThrows(ClientClosedException.class, closed::await);
-        member.stopWithCluster();
+        member.lifecycle().stopWithCluster();
         assertThrows(OutcomeUnknownException.class, stopped::await);
       }
     }

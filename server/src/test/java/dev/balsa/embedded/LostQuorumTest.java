@@ -115,7 +115,11 @@ class LostQuorumTest {
           "a leader", () -> instances.stream().anyMatch(each -> each.member(0).isLeader()));
       int index = instances.get(0).member(0).isLeader() == leader ? 0 : 1;
       int count = ++outages;
-      instances.get(index).member(0).stopHere(BalsaServer::closeWithCluster); // keeps its vote
+      instances
+          .get(index)
+          .member(0)
+          .lifecycle()
+          .stop(BalsaServer::closeWithCluster); // keeps its vote
       Eventually.value(
           "the losses are logged", () -> linesWith("no quorum", log).size(), seen -> seen == count);
       assertTrue(

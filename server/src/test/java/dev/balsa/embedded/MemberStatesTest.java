@@ -42,8 +42,8 @@ class MemberStatesTest {
         });
     Throwable cause = new IllegalStateException("the member's failure");
 
-    assertThrows(OutOfMemoryError.class, () -> member.failed(cause));
-    member.failed(cause);
+    assertThrows(OutOfMemoryError.class, () -> member.lifecycle().failed(cause));
+    member.lifecycle().failed(cause);
     states.set(member, EmbeddedState.RUNNING, Optional.empty());
 
     assertEquals(

@@ -105,7 +105,7 @@ class RestartTest {
         assertSame(bug, states.await(EmbeddedState.FAILED).cause().orElseThrow());
       }
       balsa.member(0).stop();
-      assertFalse(balsa.member(0).recoversFrom(EmbeddedState.FAILED));
+      assertFalse(balsa.member(0).lifecycle().recoversFrom(EmbeddedState.FAILED));
       if (balsa.state() == EmbeddedState.FAILED) { // on a slow machine, the restart came first
         assertThrows(UnavailableException.class, () -> client.kv().get("a").await());
       }
@@ -121,7 +121,8 @@ class RestartTest {
       var unused = balsa.client().cluster().addLearner(Ports.url(Ports.free())).await();
       StateLog states = new StateLog(balsa);
       Closeable lock;
-      synchronized (balsa.member(0)) { // keeps the restart from taking the directory first
+      synchronized (
+          balsa.member(0).lifecycle()) { // keeps the restart from taking the directory first
         failInTheBackground(balsa);
         assertSame(passing, states.await(EmbeddedState.FAILED).cause().orElseThrow());
         Eventually.until("the member stops", () -> !balsa.member(0).isRunning());

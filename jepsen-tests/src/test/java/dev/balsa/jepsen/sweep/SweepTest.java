@@ -175,7 +175,7 @@ class SweepTest {
   @Test
   @Tag("extended")
   void anEmbeddedMemberClosesDespiteAFullHeap() throws Exception {
-    check(Scenario.SHUTDOWN, Variant.EMBEDDED, "OOM-lasting new EmbeddedMember.stopHere");
+    check(Scenario.SHUTDOWN, Variant.EMBEDDED, "OOM-lasting new EmbeddedLifecycle.stop");
   }
 
   @Test

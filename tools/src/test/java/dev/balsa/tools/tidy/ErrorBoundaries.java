@@ -23,7 +23,7 @@ final class ErrorBoundaries implements Rule {
           // The threads of a member, which report its failure.
           "AgentThread PeerEventLoops BackgroundStep",
           // What starts, supervises and stops a member.
-          "ServerMain BalsaServer EmbeddedBalsa EmbeddedMember MemberGroup MemberLauncher MemberSupervisor",
+          "ServerMain BalsaServer EmbeddedBalsa EmbeddedLifecycle MemberGroup MemberLauncher MemberSupervisor",
           // A shutdown goes on, and repeats a step by the rule of HeapProbe.
           "HeapProbe RetryingSteps CloseSteps LogDirectory",
           // A response that cannot be written ends its call, whichever thread writes it.

@@ -1,0 +1,384 @@
+package dev.balsa.embedded;
+
+import dev.balsa.server.BalsaServer;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.UnsafeSettings;
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.MemberRemovedException;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Starts, restarts and stops the server of one {@link EmbeddedMember}. Thread-safe. */
+final class EmbeddedLifecycle {
+
+  /** What the application and its listeners know the member by. */
+  private final EmbeddedMember handle;
+
+  private final EmbeddedSettings settings;
+  private final EmbeddedThreads threads;
+  private final MemberLauncher launcher;
+  private final MemberStorage storage;
+  private final MemberStates states;
+  private final QuorumMonitor quorum;
+  private final StartStopLock lifecycleLock = new StartStopLock();
+
+  /** Null while the member is stopped. */
+  private volatile BalsaServer server;
+
+  /** Whether the application has begun to stop {@link #server}. */
+  private volatile boolean ending;
+
+  /** Whether the member was removed or is damaged, and is finding out if it may join again. */
+  private volatile boolean rejoining;
+
+  /** Null unless the application wants the member to run, and it has run before. */
+  private volatile MemberSupervisor supervisor;
+
+  /** {@link #server} once its failure has been recorded. Ends with it, because it holds a store. */
+  private volatile BalsaServer recorded;
+
+  /** Whether the supervisor has started {@link #server}. Guarded by this. */
+  private boolean restarted;
+
+  private volatile long id;
+  private volatile List<Long> voters = List.of();
+  private volatile List<String> fallback = List.of();
+
+  EmbeddedLifecycle(
+      EmbeddedMember handle,
+      EmbeddedSettings settings,
+      EmbeddedThreads threads,
+      MemberLauncher launcher,
+      MemberStates states) {
+    this.handle = handle;
+    this.settings = settings;
+    this.threads = threads;
+    this.launcher = launcher;
+    this.states = states;
+    storage = launcher.storage();
+    quorum = new QuorumMonitor(settings, new MemberMonitor(this::serving));
+  }
+
+  String name() {
+    return handle.name();
+  }
+
+  /** Returns 0 if the member has never run. */
+  long id() {
+    return id;
+  }
+
+  EmbeddedState state() {
+    return states.of(handle).state();
+  }
+
+  Optional<Throwable> failure() {
+    return states.of(handle).cause();
+  }
+
+  /** Returns the latest server, which may have failed; null while the member is stopped. */
+  BalsaServer server() {
+    return server;
+  }
+
+  boolean isRunning() {
+    BalsaServer running = server;
+    return running != null && !running.hasEnded();
+  }
+
+  /** Returns the server while it serves clients, and is not being stopped. */
+  Optional<BalsaServer> serving() {
+    return Optional.ofNullable(server).filter(any -> !ending && state() == EmbeddedState.RUNNING);
+  }
+
+  QuorumMonitor quorum() {
+    return quorum;
+  }
+
+  /**
+   * Starts the member because the application has asked for it, and returns when it serves clients.
+   *
+   * @param cancelled completes when this start is cancelled
+   * @param expired completes when the start timeout has passed
+   */
+  void startOnRequest(CompletableFuture<Void> cancelled, CompletableFuture<Void> expired)
+      throws IOException {
+    cancelSupervisor(); // its restart may wait for a majority for ever
+    synchronized (this) {
+      try {
+        startUnlessRunning(cancelled, expired);
+      } finally {
+        if (supervisor != null && supervisor.isCancelled()) {
+          supervise();
+        }
+      }
+    }
+  }
+
+  /** Launches a server unless one serves, and records the outcome. */
+  private void startUnlessRunning(
+      CompletableFuture<Void> cancelled, CompletableFuture<Void> expired) throws IOException {
+    boolean overtaken = restarted;
+    restarted = false;
+    if (isRunning() && state() == EmbeddedState.RUNNING) {
+      if (overtaken) {
+        return;
+      }
+      throw new IllegalStateException(name() + " is already running");
+    }
+    rejoining = false;
+    if (states.isClosed()) {
+      throw new StartException(MemberLauncher.CANCELLED);
+    }
+    endServer(BalsaServer::close); // a server that ended by itself
+    states.set(handle, EmbeddedState.STARTING, Optional.empty());
+    CompletableFuture<Void> stopped = lifecycleLock.startBegins();
+    try {
+      launch(currentConfig(), CompletableFuture.anyOf(cancelled, stopped, expired));
+    } catch (IOException | RuntimeException | Error e) {
+      if (stopped.isDone()) {
+        states.set(handle, EmbeddedState.STOPPED, Optional.empty());
+      } else if (expired.isDone() && e instanceof StartException waiting) {
+        StartException late = timedOut(waiting);
+        failed(late);
+        throw late;
+      } else {
+        failed(e);
+      }
+      throw e;
+    }
+  }
+
+  private StartException timedOut(StartException waiting) {
+    Throwable reason = waiting.getCause() instanceof StartException cause ? cause : waiting;
+    return new StartException(
+        "%s was not ready within the start timeout of %d ms: %s"
+            .formatted(
+                name(),
+                settings.startTimeout().orElseThrow().toMillis(),
+                reason.getMessage().replace(MemberLauncher.CANCELLED + ": ", "")),
+        StartException.Kind.TIMED_OUT,
+        waiting);
+  }
+
+  private BalsaConfig currentConfig() throws IOException {
+    if (settings.observed().isEmpty()) {
+      return handle.config();
+    }
+    Map<String, String> membership = settings.observed().get().join(handle.config(), storage);
+    return settings.config(handle.addresses(), List.of(handle.addresses()), membership);
+  }
+
+  /** The step that both kinds of start share: it runs a new server, and watches it. */
+  private void launch(BalsaConfig current, CompletableFuture<?> cancelled) throws IOException {
+    BalsaServer started = launcher.launch(current, cancelled);
+    server = started;
+    ending = false;
+    rejoining = false;
+    id = started.memberApi().cluster().memberId();
+    if (supervisor == null && !settings.breakable()) { // a test repairs what it has broken
+      supervise();
+    }
+    states.set(handle, EmbeddedState.RUNNING, Optional.empty());
+    var unused = started.failure().thenAccept(cause -> endedByItself(started, cause));
+  }
+
+  private void supervise() {
+    supervisor = new MemberSupervisor(this, settings.log());
+    threads.spawn("supervisor-" + name(), supervisor);
+  }
+
+  private void cancelSupervisor() {
+    MemberSupervisor current = supervisor;
+    if (current != null) {
+      current.cancel();
+    }
+  }
+
+  /** Records a failure that the server could not report, for lack of a thread or of memory. */
+  synchronized void checkServer() {
+    Throwable cause = server == null || server == recorded ? null : server.checkThreads();
+    if (cause != null) {
+      endedByItself(server, cause);
+    }
+  }
+
+  /** May run on a thread of the server, which the server waits for when it closes. */
+  private void endedByItself(BalsaServer ended, Throwable cause) {
+    if (ending || ended != server || ended == recorded) {
+      return; // a member without a directory leaves its cluster when it stops
+    }
+    rememberOthers(ended);
+    rejoining = ended.startsOver();
+    failed(cause);
+    recorded = ended;
+    MemberSupervisor current = supervisor;
+    if (current != null) {
+      current.wake();
+    }
+  }
+
+  /**
+   * Starts a member that has ended by itself. A removed member stays {@code REMOVED} while it finds
+   * out whether it may join again: only an operator's removal is final.
+   *
+   * @param cancelled completes when the application starts or stops the member
+   */
+  synchronized void restartAfterFailure(CompletableFuture<Void> cancelled) {
+    if (cancelled.isDone() || states.isClosed()) {
+      return;
+    }
+    try {
+      if (!rejoining || state() != EmbeddedState.REMOVED) {
+        states.set(handle, EmbeddedState.STARTING, Optional.empty());
+      }
+      endServer(BalsaServer::close);
+      // The application asked for a new cluster once, not for one after each failure.
+      launch(
+          currentConfig().toBuilder().set(UnsafeSettings.FORCE_NEW_CLUSTER, false).build(),
+          CompletableFuture.anyOf(cancelled, lifecycleLock.startBegins()));
+      restarted = true;
+    } catch (IOException | RuntimeException | Error e) {
+      boolean staysOut = rejoining && e instanceof MemberRemovedException;
+      rejoining = false;
+      if (cancelled.isDone() || staysOut) {
+        states.updateClients();
+      } else {
+        failed(e);
+        Log.writeError(settings.log(), name() + " cannot start again", e);
+      }
+    }
+  }
+
+  boolean isRejoining() {
+    return rejoining && failure().isPresent();
+  }
+
+  /** Whether the member is started again without the application's help, if it is in this state. */
+  boolean recoversFrom(EmbeddedState state) {
+    return state == EmbeddedState.REMOVED ? rejoining : supervisor != null;
+  }
+
+  /** Shows the member as starting, although its start waits for that of another one. */
+  void defer() {
+    states.set(handle, EmbeddedState.STARTING, Optional.empty());
+  }
+
+  /** Records why the member is not running. */
+  void failed(Throwable cause) {
+    boolean removed = cause instanceof MemberRemovedException;
+    states.set(handle, removed ? EmbeddedState.REMOVED : EmbeddedState.FAILED, Optional.of(cause));
+  }
+
+  private void rememberOthers(BalsaServer running) {
+    if (settings.size() > 1) { // a single member may be stopping for lack of memory
+      voters = votersIn(running.memberApi().cluster());
+    }
+    if (settings.hasRemoteMembers()) {
+      fallback = FallbackUrls.of(running.memberApi().cluster());
+    }
+  }
+
+  static List<Long> votersIn(ClusterView cluster) {
+    return cluster.members().stream().filter(each -> !each.learner()).map(MemberInfo::id).toList();
+  }
+
+  /** Returns the voters that the member knew when it last ran. */
+  List<Long> lastVoters() {
+    return voters;
+  }
+
+  /** Returns the client URLs that the other members had when this one last stopped. */
+  List<String> fallback() {
+    return fallback;
+  }
+
+  /** Returns the client URLs that the other members have now. */
+  List<String> otherMembers() {
+    BalsaServer running = server;
+    return running == null ? fallback : FallbackUrls.of(running.memberApi().cluster());
+  }
+
+  /** Cancels any start or restart, waits for its end, and then stops the server. */
+  void stop(Ending how) {
+    cancelSupervisor();
+    lifecycleLock.stopBegins();
+    try {
+      stopWith(() -> endServer(how));
+    } finally {
+      lifecycleLock.stopEnds();
+    }
+  }
+
+  /** A member that has ended by itself keeps its state, and so the cause. */
+  private synchronized void stopWith(Runnable stop) {
+    cancelSupervisor();
+    supervisor = null;
+    rejoining = false;
+    try {
+      if (server != null) {
+        ending = true;
+        rememberOthers(server);
+      }
+      stop.run();
+    } finally {
+      if (failure().isEmpty()) {
+        states.set(handle, EmbeddedState.STOPPED, Optional.empty());
+      } else {
+        states.updateClients();
+      }
+    }
+  }
+
+  private synchronized void endServer(Ending how) {
+    if (server != null) {
+      try {
+        how.end(server);
+      } finally {
+        if (server.hasEnded()) { // otherwise the next stop or start closes it
+          server = null;
+          recorded = null;
+          if (!states.isClosed()) { // for a next start, a store on the heap is copied
+            storage.release();
+          }
+        }
+      }
+    }
+  }
+
+  /** Stops the member with all others of this JVM; it hands over only to members elsewhere. */
+  void stopWithCluster() {
+    stop(settings.usesPeerPorts() ? BalsaServer::close : BalsaServer::closeWithCluster);
+  }
+
+  /** Stops the member as a power failure would: data that were not synced are lost. */
+  void kill() {
+    lifecycleLock.stopBegins();
+    try {
+      stopWith(this::abort);
+    } finally {
+      lifecycleLock.stopEnds();
+    }
+  }
+
+  private synchronized void abort() {
+    if (server != null) {
+      BalsaServer gone = server;
+      server = null;
+      recorded = null;
+      gone.abort(storage::crash);
+    }
+  }
+
+  /** A way to stop a server. */
+  @FunctionalInterface
+  interface Ending {
+    void end(BalsaServer server);
+  }
+}
