@@ -46,7 +46,7 @@ final class ClusterAssembler {
           new EmbeddedMember(settings, threads, all.get(i), config, storage, states, starts);
       members.add(member);
       lifecycles.add(member.lifecycle());
-      states.set(member, EmbeddedState.STARTING, Optional.empty());
+      states.set(new StateChange(member, EmbeddedState.STARTING, Optional.empty()));
     }
     if (members.size() > 1) {
       states.addClient(() -> shareHeap(members));

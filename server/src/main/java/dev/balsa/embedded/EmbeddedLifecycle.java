@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import dev.balsa.embedded.EmbeddedPhase.Event;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.UnsafeSettings;
@@ -14,7 +15,35 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Starts, restarts and stops the server of one {@link EmbeddedMember}. Thread-safe. */
+/**
+ * Starts, restarts and stops the server of one {@link EmbeddedMember}. Its state is an {@link
+ * EmbeddedPhase}, and {@code EmbeddedPhaseTest} has every transition. Thread-safe.
+ *
+ * <pre>
+ *             startOnRequest                      stop, kill
+ *   STOPPED ------------------> STARTING ----------------------> STOPPED
+ *                                |  |  |      the start fails
+ *                        READY   |  |  +-----------------------> FAILED, REMOVED
+ *                                v  v  READY_AGAIN
+ *                          RUNNING  RESTARTED -----------------> STOPPED
+ *                                |  |             stop, kill
+ *        the server ends by itself  |
+ *          +-----------+---------+--+--------+
+ *          v           v         v           v
+ *        FAILED     DAMAGED   REJOINING   REMOVED        the supervisor's restartAfterFailure:
+ *          |           |         |
+ *          | delay     | at once +-----> RESTARTED, or REMOVED if it may not join again
+ *          +-----------+---------------> STARTING
+ * </pre>
+ *
+ * <p>The application can also start a member that has ended by itself. A stop leaves such a member
+ * {@code FAILED} or {@code REMOVED}, so that it keeps its cause.
+ *
+ * <p>Starts, restarts and stops hold this object's monitor, and a start may wait for a majority for
+ * ever. So {@link #stop} first cancels the supervisor and, through the {@link StartStopLock}, any
+ * start; then it takes the monitor. A restart that it meets has either not begun, and does nothing,
+ * or gives up without reporting a failure, or has just succeeded, and its server is closed.
+ */
 final class EmbeddedLifecycle {
 
   /** What the application and its listeners know the member by. */
@@ -28,23 +57,23 @@ final class EmbeddedLifecycle {
   private final QuorumMonitor quorum;
   private final StartStopLock lifecycleLock = new StartStopLock();
 
+  /** Changed under the monitor of {@link #states}, so that the two never disagree. */
+  private volatile EmbeddedPhase phase = EmbeddedPhase.STARTING;
+
   /** Null while the member is stopped. */
   private volatile BalsaServer server;
 
-  /** Whether the application has begun to stop {@link #server}. */
+  /**
+   * Whether the application has begun to stop {@link #server}. Like {@link #recorded}, it describes
+   * that server, which can outlast several phases if it fails to close.
+   */
   private volatile boolean ending;
-
-  /** Whether the member was removed or is damaged, and is finding out if it may join again. */
-  private volatile boolean rejoining;
 
   /** Null unless the application wants the member to run, and it has run before. */
   private volatile MemberSupervisor supervisor;
 
   /** {@link #server} once its failure has been recorded. Ends with it, because it holds a store. */
   private volatile BalsaServer recorded;
-
-  /** Whether the supervisor has started {@link #server}. Guarded by this. */
-  private boolean restarted;
 
   private volatile long id;
   private volatile List<Long> voters = List.of();
@@ -124,26 +153,25 @@ final class EmbeddedLifecycle {
   /** Launches a server unless one serves, and records the outcome. */
   private void startUnlessRunning(
       CompletableFuture<Void> cancelled, CompletableFuture<Void> expired) throws IOException {
-    boolean overtaken = restarted;
-    restarted = false;
+    boolean overtaken = phase == EmbeddedPhase.RESTARTED;
+    withdrawSupervisor();
     if (isRunning() && state() == EmbeddedState.RUNNING) {
       if (overtaken) {
         return;
       }
       throw new IllegalStateException(name() + " is already running");
     }
-    rejoining = false;
     if (states.isClosed()) {
       throw new StartException(MemberLauncher.CANCELLED);
     }
     endServer(BalsaServer::close); // a server that ended by itself
-    states.set(handle, EmbeddedState.STARTING, Optional.empty());
+    move(Event.START, null);
     CompletableFuture<Void> stopped = lifecycleLock.startBegins();
     try {
-      launch(currentConfig(), CompletableFuture.anyOf(cancelled, stopped, expired));
+      launch(currentConfig(), CompletableFuture.anyOf(cancelled, stopped, expired), Event.READY);
     } catch (IOException | RuntimeException | Error e) {
       if (stopped.isDone()) {
-        states.set(handle, EmbeddedState.STOPPED, Optional.empty());
+        move(Event.STOP, null);
       } else if (expired.isDone() && e instanceof StartException waiting) {
         StartException late = timedOut(waiting);
         failed(late);
@@ -176,16 +204,15 @@ final class EmbeddedLifecycle {
   }
 
   /** The step that both kinds of start share: it runs a new server, and watches it. */
-  private void launch(BalsaConfig current, CompletableFuture<?> cancelled) throws IOException {
+  private void launch(BalsaConfig current, CompletableFuture<?> cancelled, Event ready) throws IOException {
     BalsaServer started = launcher.launch(current, cancelled);
     server = started;
     ending = false;
-    rejoining = false;
     id = started.memberApi().cluster().memberId();
     if (supervisor == null && !settings.breakable()) { // a test repairs what it has broken
       supervise();
     }
-    states.set(handle, EmbeddedState.RUNNING, Optional.empty());
+    move(ready, null);
     var unused = started.failure().thenAccept(cause -> endedByItself(started, cause));
   }
 
@@ -215,8 +242,11 @@ final class EmbeddedLifecycle {
       return; // a member without a directory leaves its cluster when it stops
     }
     rememberOthers(ended);
-    rejoining = ended.startsOver();
-    failed(cause);
+    if (ended.startsOver()) {
+      move(cause instanceof MemberRemovedException ? Event.EVICT : Event.DAMAGE, cause);
+    } else {
+      failed(cause);
+    }
     recorded = ended;
     MemberSupervisor current = supervisor;
     if (current != null) {
@@ -235,18 +265,15 @@ final class EmbeddedLifecycle {
       return;
     }
     try {
-      if (!rejoining || state() != EmbeddedState.REMOVED) {
-        states.set(handle, EmbeddedState.STARTING, Optional.empty());
-      }
+      move(Event.RESTART, null);
       endServer(BalsaServer::close);
       // The application asked for a new cluster once, not for one after each failure.
       launch(
           currentConfig().toBuilder().set(UnsafeSettings.FORCE_NEW_CLUSTER, false).build(),
-          CompletableFuture.anyOf(cancelled, lifecycleLock.startBegins()));
-      restarted = true;
+          CompletableFuture.anyOf(cancelled, lifecycleLock.startBegins()), Event.READY_AGAIN);
     } catch (IOException | RuntimeException | Error e) {
-      boolean staysOut = rejoining && e instanceof MemberRemovedException;
-      rejoining = false;
+      boolean staysOut = phase == EmbeddedPhase.REJOINING && e instanceof MemberRemovedException;
+      withdrawSupervisor();
       if (cancelled.isDone() || staysOut) {
         states.updateClients();
       } else {
@@ -256,24 +283,46 @@ final class EmbeddedLifecycle {
     }
   }
 
-  boolean isRejoining() {
-    return rejoining && failure().isPresent();
+  boolean restartsAtOnce() {
+    return phase.restartsAtOnce();
   }
 
   /** Whether the member is started again without the application's help, if it is in this state. */
   boolean recoversFrom(EmbeddedState state) {
-    return state == EmbeddedState.REMOVED ? rejoining : supervisor != null;
+    return state == EmbeddedState.REMOVED ? phase.restartsAtOnce() : supervisor != null;
   }
 
   /** Shows the member as starting, although its start waits for that of another one. */
   void defer() {
-    states.set(handle, EmbeddedState.STARTING, Optional.empty());
+    move(Event.START, null);
   }
 
   /** Records why the member is not running. */
   void failed(Throwable cause) {
-    boolean removed = cause instanceof MemberRemovedException;
-    states.set(handle, removed ? EmbeddedState.REMOVED : EmbeddedState.FAILED, Optional.of(cause));
+    move(cause instanceof MemberRemovedException ? Event.REMOVE : Event.FAIL, cause);
+  }
+
+  /**
+   * Takes a transition, and announces it to clients and listeners.
+   *
+   * @param cause null unless the event is a failure or a removal
+   */
+  private void move(Event event, Throwable cause) {
+    synchronized (states) {
+      EmbeddedPhase next = phase.after(event);
+      Optional<Throwable> why =
+          cause == null && next.hasCause() ? failure() : Optional.ofNullable(cause);
+      StateChange change = new StateChange(handle, next.state, why); // the heap may be full
+      phase = next;
+      states.set(change);
+    }
+  }
+
+  /** Takes the one transition that the application does not see. */
+  private void withdrawSupervisor() {
+    synchronized (states) {
+      phase = phase.after(Event.WITHDRAW);
+    }
   }
 
   private void rememberOthers(BalsaServer running) {
@@ -320,7 +369,7 @@ final class EmbeddedLifecycle {
   private synchronized void stopWith(Runnable stop) {
     cancelSupervisor();
     supervisor = null;
-    rejoining = false;
+    withdrawSupervisor();
     try {
       if (server != null) {
         ending = true;
@@ -328,9 +377,8 @@ final class EmbeddedLifecycle {
       }
       stop.run();
     } finally {
-      if (failure().isEmpty()) {
-        states.set(handle, EmbeddedState.STOPPED, Optional.empty());
-      } else {
+      move(Event.STOP, null);
+      if (phase.hasCause()) { // clients wait for no restart any more
         states.updateClients();
       }
     }

@@ -41,9 +41,8 @@ final class MemberStates {
   }
 
   /** Records and announces the state of a member. May be repeated, also after it has thrown. */
-  synchronized void set(EmbeddedMember member, EmbeddedState state, Optional<Throwable> cause) {
-    StateChange change = new StateChange(member, state, cause);
-    if (!change.equals(latest.put(member, change)) || unannounced) {
+  synchronized void set(StateChange change) {
+    if (!change.equals(latest.put(change.member(), change)) || unannounced) {
       unannounced = true;
       updateClients();
       undelivered.addAll(listeners.stream().map(each -> delivery(each, change)).toList());

@@ -56,7 +56,7 @@ final class MemberSupervisor implements Runnable {
 
   private void step() {
     member.checkServer();
-    if (member.isRejoining()) {
+    if (member.restartsAtOnce()) {
       member.restartAfterFailure(cancelled);
     } else if (member.state() == EmbeddedState.FAILED && HeapProbe.hasRoom()) {
       restartAfterDelay();

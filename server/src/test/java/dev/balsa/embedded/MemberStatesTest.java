@@ -44,7 +44,7 @@ class MemberStatesTest {
 
     assertThrows(OutOfMemoryError.class, () -> member.lifecycle().failed(cause));
     member.lifecycle().failed(cause);
-    states.set(member, EmbeddedState.RUNNING, Optional.empty());
+    states.set(new StateChange(member, EmbeddedState.RUNNING, Optional.empty()));
 
     assertEquals(
         List.of(EmbeddedState.STARTING, EmbeddedState.FAILED),
@@ -70,7 +70,7 @@ class MemberStatesTest {
         });
     dying.get().join();
 
-    states.set(member, EmbeddedState.RUNNING, Optional.empty());
+    states.set(new StateChange(member, EmbeddedState.RUNNING, Optional.empty()));
 
     assertEquals(EmbeddedState.RUNNING, announced.take());
   }
