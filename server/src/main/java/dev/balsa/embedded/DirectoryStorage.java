@@ -32,7 +32,11 @@ final class DirectoryStorage implements MemberStorage {
 
   private volatile CompletableFuture<String> startImpossible = new CompletableFuture<>();
 
-  DirectoryStorage(EmbeddedSettings settings, EmbeddedThreads threads, BalsaConfig config, LocalNetwork network) {
+  DirectoryStorage(
+      EmbeddedSettings settings,
+      EmbeddedThreads threads,
+      BalsaConfig config,
+      LocalNetwork network) {
     this.settings = settings;
     this.threads = threads;
     this.config = config;

@@ -204,7 +204,8 @@ final class EmbeddedLifecycle {
   }
 
   /** The step that both kinds of start share: it runs a new server, and watches it. */
-  private void launch(BalsaConfig current, CompletableFuture<?> cancelled, Event ready) throws IOException {
+  private void launch(BalsaConfig current, CompletableFuture<?> cancelled, Event ready)
+      throws IOException {
     BalsaServer started = launcher.launch(current, cancelled);
     server = started;
     ending = false;
@@ -270,7 +271,8 @@ final class EmbeddedLifecycle {
       // The application asked for a new cluster once, not for one after each failure.
       launch(
           currentConfig().toBuilder().set(UnsafeSettings.FORCE_NEW_CLUSTER, false).build(),
-          CompletableFuture.anyOf(cancelled, lifecycleLock.startBegins()), Event.READY_AGAIN);
+          CompletableFuture.anyOf(cancelled, lifecycleLock.startBegins()),
+          Event.READY_AGAIN);
     } catch (IOException | RuntimeException | Error e) {
       boolean staysOut = phase == EmbeddedPhase.REJOINING && e instanceof MemberRemovedException;
       withdrawSupervisor();

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Creates all threads of embedded members. A server is never started or
- * stopped on the caller's thread, because a thread determines which log its lines go to.
+ * Creates all threads of embedded members. A server is never started or stopped on the caller's
+ * thread, because a thread determines which log its lines go to.
  *
  * @param log receives what these threads log
  */

@@ -27,7 +27,12 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   private GatedEnvironment environment;
   private FaultGate gate;
 
-  FaultInjectingStorage(EmbeddedSettings settings, EmbeddedThreads threads, String name, LocalNetwork network, ShiftedClock clock) {
+  FaultInjectingStorage(
+      EmbeddedSettings settings,
+      EmbeddedThreads threads,
+      String name,
+      LocalNetwork network,
+      ShiftedClock clock) {
     this.threads = threads;
     location = settings.newHeapStore();
     this.name = name;

@@ -27,7 +27,8 @@ final class HeapStorage implements MemberStorage {
   private MemoryDisk disk = new MemoryDisk();
   private HeapStoreLocation location;
 
-  HeapStorage(EmbeddedSettings settings, EmbeddedThreads threads, String name, LocalNetwork network) {
+  HeapStorage(
+      EmbeddedSettings settings, EmbeddedThreads threads, String name, LocalNetwork network) {
     this.settings = settings;
     this.threads = threads;
     location = settings.newHeapStore();

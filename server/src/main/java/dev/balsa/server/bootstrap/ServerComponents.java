@@ -16,20 +16,12 @@ import dev.balsa.server.api.transport.ListenSettings;
 import dev.balsa.server.api.transport.Listener;
 import dev.balsa.server.config.AuditSettings;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.GuardSettings;
 import dev.balsa.server.config.HttpSettings;
-import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MonitoringSettings;
 import dev.balsa.server.config.TracingSettings;
-import dev.balsa.server.etcdcompat.peer.EtcdCluster;
-import dev.balsa.server.etcdcompat.takeover.EtcdTakeover;
-import dev.balsa.server.member.JoinedCluster;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
-import dev.balsa.server.member.MemberConfig;
-import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.maintenance.MemberTasks;
 import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NetworkLibraries;
@@ -41,14 +33,11 @@ import dev.balsa.server.platform.tracing.Tracing;
 import dev.balsa.server.platform.tracing.TracingConfig;
 import dev.balsa.server.platform.tracing.TracingSdk;
 import dev.balsa.server.storage.directory.MemberFiles;
-import dev.balsa.server.storage.directory.StartPolicy;
 import dev.balsa.server.storage.directory.StartPolicy.Action;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
-import dev.balsa.server.storage.store.EtcdStub;
 import dev.balsa.server.storage.store.ReencryptionAgent;
 import dev.balsa.server.storage.store.StoreDirectory;
-import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,8 +47,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The components of a server. Whether the start succeeded or not, they are closed in the same way:
- * each one, even if closing another one fails.
+ * The components of a server. They start in three steps: check the settings, start the member, open
+ * the ports. Whether that succeeded or not, they are closed in the same way: each one, even if
+ * closing another one fails.
  */
 public final class ServerComponents implements AutoCloseable {
 
@@ -76,18 +66,11 @@ public final class ServerComponents implements AutoCloseable {
   // Null if the start has not reached the component yet, or if it is not configured.
 
   private DirectoryLock lock;
-  private Member member;
+  private MemberSetup setup;
   private MemoryAccount memory;
   private Metrics metrics;
 
-  /** Null if the members do not communicate through a port. */
-  private PeerPortOpener peerPort;
-
-  /** Null without {@code --balsa-join}. */
-  private JoinSetup join;
-
   private WaitingProbes probes;
-  private Lifecycle lifecycle;
   private ClientEndpoints clientEndpoints;
 
   /** Null if metrics and health checks have no port of their own. */
@@ -125,88 +108,81 @@ public final class ServerComponents implements AutoCloseable {
     if (!standalone) { // a process has logged this already
       LOG.info("starting a member", "release", Build.CURRENT.label());
     }
-    join =
-        JoinSettings.isOn(given)
-            ? new JoinSetup(given, platform, environment.failure().toCompletableFuture())
-            : null;
-    BalsaConfig config = join == null ? given : join.config();
-    Disk plain =
-        platform.store() instanceof StoreDirectory directory
-            ? directory.encryption().plainDisk()
-            : environment.disk();
-    lifecycle = new Lifecycle(MemberFiles.of(plain, config), StartPolicy.Flags.of(config));
+    setup = new MemberSetup(given, platform, environment, cancelled);
+    BalsaConfig config = setup.config();
     try {
-      startAll(config, standalone);
-
+      Checked checked = check(config);
+      startMember(config, checked, standalone);
+      openPorts(config, checked);
     } catch (IOException | RuntimeException e) {
-      lifecycle.startFailed(e);
+      setup.lifecycle().startFailed(e);
       throw e;
     }
   }
 
-  private void startAll(BalsaConfig config, boolean standalone) throws IOException {
+  /**
+   * What the check has read for the later steps.
+   *
+   * @param tls null without TLS on the client ports
+   * @param listen null without client ports
+   */
+  private record Checked(
+      RootUserSetup rootUser, TlsServer tls, ListenSettings listen, ApiSettings api) {}
+
+  /** Reports invalid settings, unreadable files and ports in use before anything is written. */
+  private Checked check(BalsaConfig config) throws IOException {
     if (environment.disk().exists(config.memberDir())) {
       lockDirectories(config);
     }
-    // Invalid settings, unreadable files and ports in use are reported before anything is written.
     BackupSetup.check(config, environment);
     RootUserSetup rootUser = RootUserSetup.of(config);
     metrics = new Metrics(config.get(MonitoringSettings.METRICS).equals("extensive"));
+    TlsServer tls = null;
+    ListenSettings listen = null;
     if (platform.listens()) {
       NetworkLibraries.load(config.dataDir());
+      tls = TlsConfigFactory.forClients(config, environment.clock());
+      listen = new ListenSettings(ListenAddresses.forClients(config), tls, config);
     }
-    TlsServer tls =
-        platform.listens() ? TlsConfigFactory.forClients(config, environment.clock()) : null;
-    ListenSettings listen =
-        platform.listens()
-            ? new ListenSettings(ListenAddresses.forClients(config), tls, config)
-            : null;
     tracing = startTracing(config);
     if (!config.get(AuditSettings.AUDIT_LOG).isEmpty()) {
       audit = AuditLogFactory.open(config, environment);
     }
     requireFreePorts(config);
+    return new Checked(rootUser, tls, listen, ClientEndpoints.apiSettings(config));
+  }
 
+  /** Returns when the member can serve clients, for which it may have to wait for a majority. */
+  private void startMember(BalsaConfig config, Checked checked, boolean standalone)
+      throws IOException {
     lockDirectories(config);
-    Action action = prepare(config);
-    probes = new WaitingProbes(config, platform, tls, metrics);
-    if (join != null) {
-      probes.answer(join::waitingFor);
-    }
-    startMember(config, action, tls);
-    lifecycle.run(member, platform.store());
-    var unused = environment.failure().thenAccept(member.failure()::complete);
+    Action action = setup.prepare();
+    probes = new WaitingProbes(config, platform, checked.tls(), metrics);
+    Member member = setup.start(action, probes, checked.tls(), metrics, audit);
     MemberApi memberApi = member.api();
     GaugeBindings.connect(metrics, member, config);
     memory = MemorySetup.open(config, member, metrics);
     BootstrapDefrag.run(config, memberApi.maintenance());
 
     // Health checks and metrics are served while the member waits for a majority.
-    ApiSettings settings = ClientEndpoints.apiSettings(config);
     pages =
-        new HttpPages(memberApi, settings, metrics, platform.logLevel(), config.showsProfiles());
-    if (join == null) {
-      openMonitoring(config, tls);
+        new HttpPages(
+            memberApi, checked.api(), metrics, platform.logLevel(), config.showsProfiles());
+    if (!setup.joins()) {
+      openMonitoring(config, checked.tls());
     }
     member.repairs().forEach(repair -> LOG.warn(repair));
-    if (standalone && peerPort != null) {
-      openOptionalPeerPort();
-    }
-    StartupMonitor startup =
-        new StartupMonitor(member, new AddressCheck(config, memberApi.cluster()), cancelled);
-    if (join != null) {
-      join.started(startup::reason);
-    }
-    startup.untilReady(probes);
-    if (config.initialCorruptCheck()) {
-      startup.untilCompared();
-    }
-    rootUser.run(member, cancelled);
-    ExposureCheck.run(config, memberApi.authority().isEnabled(), peerPort != null);
+    setup.awaitReady(probes, standalone);
+    checked.rootUser().run(member, cancelled);
+    ExposureCheck.run(config, memberApi.authority().isEnabled(), setup.hasPeerPort());
+  }
 
+  /** Opens the ports for clients, and starts the background work that can wait until then. */
+  private void openPorts(BalsaConfig config, Checked checked) throws IOException {
+    MemberApi memberApi = member().api();
     CallObservers observers = new CallObservers(tracing, audit);
     ApiServices api =
-        new ApiServices(memberApi, settings, metrics, environment.clock(), observers, memory);
+        new ApiServices(memberApi, checked.api(), metrics, environment.clock(), observers, memory);
     if (platform.listens() && hasConsole(config)) {
       pages.show(
           Console.open(
@@ -218,11 +194,12 @@ public final class ServerComponents implements AutoCloseable {
               environment.forOptionalAgents()));
     }
     probes.close();
-    if (join != null) {
-      openMonitoring(config, tls);
+    if (setup.joins()) {
+      openMonitoring(config, checked.tls());
     }
     clientEndpoints =
-        ClientEndpoints.open(platform, listen, ListenAddresses.forHttp(config), api, pages);
+        ClientEndpoints.open(
+            platform, checked.listen(), ListenAddresses.forHttp(config), api, pages);
     startReencryption(metrics);
     if (BackupSetup.isOn(config)) {
       backups = BackupSetup.start(config, environment.forOptionalAgents(), metrics, memberApi);
@@ -239,15 +216,6 @@ public final class ServerComponents implements AutoCloseable {
       monitoring =
           HttpPort.forMonitoring(
               monitored, tls, pages.forMonitoring(() -> serving, probes::reason));
-    }
-  }
-
-  /** Several single members on one machine often share the default address. */
-  private void openOptionalPeerPort() {
-    try {
-      peerPort.open();
-    } catch (IOException e) {
-      LOG.warn("cannot open the peer port, so no other member can join:  " + e.getMessage());
     }
   }
 
@@ -298,88 +266,6 @@ public final class ServerComponents implements AutoCloseable {
     }
   }
 
-  private Action prepare(BalsaConfig config) throws IOException {
-    if (platform.store() instanceof StoreDirectory directory) {
-      return lifecycle.prepare(directory.encryption().records());
-    }
-    return Wal.exists(environment.disk(), config.walDir()) ? Action.RESUME : Action.FOUND;
-  }
-
-  private void startMember(BalsaConfig config, Action first, TlsServer tls) throws IOException {
-    MemberConfig memberConfig = MemberConfigFactory.of(config, platform.log());
-    PeerLink.Network network;
-    if (platform.peers().isPresent()) {
-      ClusterDiscovery.refuse(config);
-      prepareFiles(config, (others, self) -> "");
-      network = platform.peers().get();
-    } else {
-      peerPort = new PeerPortOpener(config, memberConfig.node(), environment, metrics);
-      if (first != Action.AWAIT_REBUILD) {
-        prepareFiles(
-            config, (others, self) -> EtcdCluster.oldestRelease(peerPort.etcd(), others, self));
-      }
-      // Only its keys show whether an encrypted store without a log is empty.
-      Action action = first == Action.FOUND ? prepare(config) : first;
-      boolean hasLog = action != Action.FOUND;
-      if (join == null
-          && !hasLog
-          && IdentityResolver.expectsPeers(config)
-          && !IdentityResolver.joins(config)) {
-        // Founders ask each other whether the cluster exists; behind a proxy, a closed port is
-        // silent.
-        peerPort.open();
-      }
-      if (join == null && !hasLog && ClusterDiscovery.registers(config)) {
-        probes.answer(() -> "waiting for peers from discovery service");
-      }
-      memberConfig =
-          join != null
-              ? join.awaitIdentity(lifecycle, action, peerPort, cancelled).applyTo(memberConfig)
-              : new IdentityResolver(config, peerPort.transport(), peerPort.etcd())
-                  .resolve(platform.log(), hasLog);
-      network =
-          peerPort.network(
-              memberConfig.membership().joined().map(JoinedCluster::members).orElse(List.of()));
-    }
-
-    var certificates = TlsConfigFactory.monitored(config, tls, peerPort);
-    member =
-        Member.start(
-            memberConfig,
-            environment,
-            platform.store(),
-            metrics,
-            network,
-            parts ->
-                MemberTasks.of(parts, config.get(ClusterSettings.FINISH_UPGRADE), certificates),
-            audit == null ? (kind, body, outcome) -> {} : audit::logServerCommand);
-    if (peerPort != null && IdentityResolver.expectsPeers(config)) {
-      peerPort.open();
-    }
-  }
-
-  /**
-   * Prepares the files on disk: if the data directory belongs to a stopped etcd, this member takes
-   * its place; and files are encrypted or decrypted if the settings ask for that.
-   */
-  private void prepareFiles(BalsaConfig config, EtcdTakeover.Releases releases) throws IOException {
-    if (platform.store() instanceof StoreDirectory directory) {
-      directory.encryption().unlock(environment.secrets("encryption"));
-      if (EtcdStub.wasUsedByEtcd(environment.disk(), config.memberDir())) {
-        new EtcdTakeover(
-                environment.disk(),
-                environment.clock(),
-                config.dataDir(),
-                config.memberDir(),
-                config.walDir(),
-                Math.toIntExact(config.get(ClusterSettings.MAX_LEARNERS)),
-                releases)
-            .run(directory.encryption());
-      }
-      directory.encryption().begin();
-    }
-  }
-
   /** Rewrites the store in the background if encryption was enabled, re-keyed or disabled. */
   private void startReencryption(Metrics metrics) {
     if (platform.store() instanceof StoreDirectory directory
@@ -404,14 +290,12 @@ public final class ServerComponents implements AutoCloseable {
   }
 
   public Lifecycle lifecycle() {
-    return lifecycle;
+    return setup.lifecycle();
   }
 
   /** Returns why a thread of the started server has died; null if none has. */
   public Throwable deadThread() {
-    boolean loop =
-        clientEndpoints.hasDeadThread()
-            || (peerPort != null && peerPort.transport().hasDeadThread());
+    boolean loop = clientEndpoints.hasDeadThread() || setup.hasDeadThread();
     if (!loop || environment.failureNow() != null) {
       return environment.failureNow();
     }
@@ -422,7 +306,7 @@ public final class ServerComponents implements AutoCloseable {
   }
 
   public Member member() {
-    return member;
+    return setup.member();
   }
 
   public MemoryAccount memory() {
@@ -457,22 +341,15 @@ public final class ServerComponents implements AutoCloseable {
     if (probes != null) {
       steps.add(probes::close);
     }
-    if (join != null && lifecycle != null) {
-      steps.add(lifecycle::close);
-      steps.add(join::close);
-    }
-    if (peerPort != null) {
-      steps.add(peerPort::close);
+    if (setup != null) {
+      setup.addStepsToLeavePeers(steps);
     }
     steps.add(stopReencryption);
     if (backups != null) {
       steps.add(backups::close);
     }
-    if (member != null) {
-      steps.add(member::close); // answers pending requests in etcd's words
-      steps.add(lifecycle::recordFailure);
-    } else if (peerPort != null) {
-      steps.add(peerPort::closeConnections);
+    if (setup != null) {
+      setup.addStepsToCloseMember(steps);
     }
     if (clientEndpoints != null) {
       steps.add(clientEndpoints::close);
