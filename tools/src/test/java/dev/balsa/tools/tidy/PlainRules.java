@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 /** Rules that consist of a single pattern. */
 final class PlainRules {
 
-  static final int MAX_FILE_LINES = 500;
+  /** Comments and blank lines do not count, so that no comment is shortened to fit. */
+  static final int MAX_CODE_LINES = 460;
 
   // Concatenated, so that this file does not violate its own rules.
   private static final List<Pattern> LATER =
@@ -100,16 +101,16 @@ final class PlainRules {
   }
 
   static List<Violation> notTooLong(SourceFile file) {
-    if (!file.isJava() || file.lineCount() <= MAX_FILE_LINES) {
+    if (!file.isJava() || file.codeLineCount() <= MAX_CODE_LINES) {
       return List.of();
     }
     return List.of(
         new Violation(
             file.path(),
-            MAX_FILE_LINES,
-            file.lineCount()
-                + " lines, more than "
-                + MAX_FILE_LINES
+            MAX_CODE_LINES,
+            file.codeLineCount()
+                + " lines of code, more than "
+                + MAX_CODE_LINES
                 + ": split the file by responsibility"));
   }
 }

@@ -234,8 +234,15 @@ class PlantedViolationsTest {
 
   @Test
   void longFilesAreNoticed() {
-    assertCount(1, PlainRules::notTooLong, "raft", "\n".repeat(PlainRules.MAX_FILE_LINES + 1));
-    assertCount(0, PlainRules::notTooLong, "raft", "\n".repeat(PlainRules.MAX_FILE_LINES));
+    String longest = "int a; // with a comment\n".repeat(PlainRules.MAX_CODE_LINES);
+    assertCount(0, PlainRules::notTooLong, "raft", longest);
+    assertCount(1, PlainRules::notTooLong, "raft", longest + "\"a literal\"\n");
+  }
+
+  @Test
+  void commentsAndBlankLinesMakeNoFileLong() {
+    String commented = "/**\n * Why.\n */\n\n// How.\nint a;\n".repeat(PlainRules.MAX_CODE_LINES);
+    assertCount(0, PlainRules::notTooLong, "raft", commented);
   }
 
   @Test

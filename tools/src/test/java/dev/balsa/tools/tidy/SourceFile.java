@@ -70,8 +70,18 @@ record SourceFile(Path path, String text, String code) {
     return matcher.find() ? matcher.group(1) : "";
   }
 
-  int lineCount() {
-    return (int) text.lines().count();
+  /** The number of lines that are neither blank nor only a comment. */
+  int codeLineCount() {
+    List<String> all = text.lines().map(String::strip).toList();
+    List<String> blanked = code.lines().toList();
+    int count = 0;
+    for (int i = 0; i < blanked.size(); i++) {
+      String line = all.get(i);
+      // The content of literals is blanked, too, but counts.
+      boolean comment = blanked.get(i).isBlank() && (line.startsWith("/") || line.startsWith("*"));
+      count += line.isEmpty() || comment ? 0 : 1;
+    }
+    return count;
   }
 
   /** A violation for every match of a pattern in the code. */
