@@ -155,7 +155,8 @@ class SecretsTest {
   /** Checks that slow requests are logged with their kind and the duration of each stage. */
   private void slowRequestsWereLogged() {
     String put = received("request stats", "/etcdserverpb.KV/Put");
-    assertTrue(put.matches("(?s).* queued=[0-9.]+m?s replicated=[0-9.]+m?s applied=[0-9.]+m?s.*"), put);
+    assertTrue(
+        put.matches("(?s).* queued=[0-9.]+m?s replicated=[0-9.]+m?s applied=[0-9.]+m?s.*"), put);
     String range = received("request stats", "/etcdserverpb.KV/Range");
     assertTrue(range.matches("(?s).* confirmed=[0-9.]+m?s read=[0-9.]+m?s.*"), range);
     String applied = received("apply request took too long", "key:");

@@ -28,7 +28,7 @@ public final class JsonText {
     } else if (value instanceof Double number && Double.isFinite(number)) {
       out.append(number.doubleValue());
     } else if (value instanceof Duration duration) {
-      string(out, duration.getNano() == 0 ? duration.toSeconds() + "s" : millis(duration));
+      string(out, duration.toNanosPart() == 0 ? duration.toSeconds() + "s" : millis(duration));
     } else if (value instanceof Iterable<?> list && !(value instanceof Path)) {
       list(out, list);
     } else {
