@@ -20,6 +20,8 @@ final class LeaseRouter {
   interface Request {
 
     /**
+     * Makes one attempt.
+     *
      * @param leaderId the member that leads; 0 if no other member does
      */
     void sendTo(long leaderId, LeaseReply reply);
