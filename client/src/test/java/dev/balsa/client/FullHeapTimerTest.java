@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.programs.ChildJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
@@ -40,14 +41,8 @@ class FullHeapTimerTest {
   void theTimerSurvivesTheFirstFullHeapOfItsProcess() throws Exception {
     Path errors = Files.createTempFile("full-heap", ".log");
     Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx8m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Application.class.getName())
+        ChildJvm.quick("-Xmx8m", "-XX:+UseSerialGC")
+            .process(Application.class)
             .redirectError(errors.toFile())
             .start();
     try {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.backend.RocksConfig;
+import dev.balsa.programs.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -64,16 +65,8 @@ class CrashTest {
   private static long runUntilKilled(Path directory, long seed, long killAt)
       throws IOException, InterruptedException {
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xshare:auto",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Victim.class.getName(),
-                directory.toString(),
-                Long.toString(seed),
-                Long.toString(killAt))
+        ChildJvm.quick("-Xshare:auto")
+            .process(Victim.class, directory, seed, killAt)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     long flushed = 0;

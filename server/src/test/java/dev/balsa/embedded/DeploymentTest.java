@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.Put;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import java.io.BufferedReader;
@@ -122,14 +123,8 @@ class DeploymentTest {
   void theFilesOfAKilledInstanceAreDeletedByTheNextOneAndNoOthers() throws Exception {
     Path foreign = Files.createDirectory(directory.resolve("balsa-embedded-notes"));
     Process application =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + directory,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Killed.class.getName(),
-                String.valueOf(ports[0]))
+        ChildJvm.quick("-Djava.io.tmpdir=" + directory)
+            .process(Killed.class, ports[0])
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     try (BufferedReader output = application.inputReader()) {

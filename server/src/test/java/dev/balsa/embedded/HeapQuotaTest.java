@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import dev.balsa.programs.ChildJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,29 +38,13 @@ class HeapQuotaTest {
   }
 
   private static String fill(int valueBytes, int keys, boolean keepsHistory) throws Exception {
-    Process application =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx96m",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                HeapFiller.class.getName(),
-                String.valueOf(valueBytes),
-                String.valueOf(keys),
-                String.valueOf(keepsHistory))
-            .redirectErrorStream(true)
-            .start();
-    try {
-      String output =
-          new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      System.out.print(output);
-      assertEquals(0, application.waitFor(), output);
-      assertTrue(output.contains("still readable: true"), output);
-      return output;
-    } finally {
-      application.destroyForcibly();
-    }
+    ChildJvm.Result application =
+        ChildJvm.quick("-Xmx96m", "-XX:+ExitOnOutOfMemoryError")
+            .run(HeapFiller.class, valueBytes, keys, keepsHistory);
+    String output = application.output();
+    System.out.print(output);
+    assertEquals(0, application.exitCode(), output);
+    assertTrue(output.contains("still readable: true"), output);
+    return output;
   }
 }

@@ -10,7 +10,7 @@ import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.Watch;
 import dev.balsa.client.WatchBatch;
 import dev.balsa.client.Watcher;
-import java.nio.charset.StandardCharsets;
+import dev.balsa.programs.ChildJvm;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -65,24 +65,9 @@ class LargeRevisionTest {
   @Tag("extended")
   @Timeout(600)
   void aRevisionThatIsTooLargeForTheHostEndsOnlyItsWatch(@TempDir Path directory) throws Exception {
-    Process host =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                SmallHost.class.getName(),
-                directory.toString())
-            .redirectErrorStream(true)
-            .start();
-    try {
-      String output = new String(host.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertEquals(0, host.waitFor(), output);
-    } finally {
-      host.destroyForcibly();
-    }
+    ChildJvm.Result host =
+        ChildJvm.quick("-Xmx128m", "-XX:+ExitOnOutOfMemoryError").run(SmallHost.class, directory);
+    assertEquals(0, host.exitCode(), host.output());
   }
 
   /** Watches the deletion of more values than its heap holds. */

@@ -11,6 +11,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.LeaderRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.client.Reply;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -154,19 +155,9 @@ class MemoryBudgetTest {
     List<Integer> ports = FreePorts.choose(3);
     String join = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     Process host =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:MarkSweepDeadRatio=0",
-                "-XX:-UseTLAB",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("host.class.path", classPathOfApplication()),
-                SteadyHost.class.getName(),
-                directory.resolve("host").toString(),
-                join,
-                ports.get(0).toString())
+        ChildJvm.quick("-Xmx256m", "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0", "-XX:-UseTLAB")
+            .classPath(System.getProperty("host.class.path", classPathOfApplication()))
+            .process(SteadyHost.class, directory.resolve("host"), join, ports.get(0))
             .redirectError(directory.resolve("log").toFile())
             .start();
     var others =

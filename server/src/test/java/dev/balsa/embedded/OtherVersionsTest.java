@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.backend.RocksVersion;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.state.auth.AuthConfig;
 import java.io.File;
@@ -15,7 +16,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -168,21 +168,13 @@ class OtherVersionsTest {
 
   private static void assertRuns(List<String> options, String classPath, String... more)
       throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(options);
-    command.addAll(
-        List.of(
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-cp",
-            classPath,
-            SmallApplication.class.getName()));
-    command.addAll(List.of(more));
-    Process application = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, application.waitFor(), output);
-    assertTrue(output.contains(SmallApplication.DONE), output);
+    ChildJvm.Result application =
+        ChildJvm.quick("-XX:+UseSerialGC")
+            .options(options)
+            .classPath(classPath)
+            .run(SmallApplication.class, (Object[]) more);
+    assertEquals(0, application.exitCode(), application.output());
+    assertTrue(application.output().contains(SmallApplication.DONE), application.output());
   }
 
   /** Simulates a merged jar in which the service files of some of gRPC's jars were overwritten. */

@@ -11,6 +11,7 @@ import dev.balsa.client.KeyRange;
 import dev.balsa.client.Put;
 import dev.balsa.client.UnavailableException;
 import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.raft.node.Agent;
@@ -162,15 +163,8 @@ class RestartTest {
 
   private void assertSucceeds(Class<?> main, String argument, String success) throws Exception {
     Process application =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName(),
-                directory.toString(),
-                argument)
+        ChildJvm.quick("-Xmx128m")
+            .process(main, directory, argument)
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("output").toFile())
             .start();

@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Ports;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,25 +21,9 @@ class SharedThreadsTest {
   @Test
   void noThreadOfGrpcIsLeftAfterAClose() throws Exception {
     int[] ports = Ports.free(2);
-    Process application =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Application.class.getName(),
-                String.valueOf(ports[0]),
-                String.valueOf(ports[1]))
-            .redirectErrorStream(true)
-            .start();
-    try {
-      String output =
-          new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertEquals(0, application.waitFor(), output);
-      assertTrue(output.contains("left: []"), output);
-    } finally {
-      application.destroyForcibly();
-    }
+    ChildJvm.Result application = ChildJvm.quick().run(Application.class, ports[0], ports[1]);
+    assertEquals(0, application.exitCode(), application.output());
+    assertTrue(application.output().contains("left: []"), application.output());
   }
 
   static final class Application {

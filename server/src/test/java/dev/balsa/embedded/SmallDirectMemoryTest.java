@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
 import dev.balsa.client.Tls;
+import dev.balsa.programs.ChildJvm;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,28 +33,13 @@ class SmallDirectMemoryTest {
   @ValueSource(strings = {"plain", "tls"})
   void largeValuesAndListsNeedLittleDirectMemory(String variant, @TempDir Path directory)
       throws Exception {
-    Process application =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx768m",
-                "-XX:MaxDirectMemorySize=10M",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Application.class.getName(),
-                variant,
-                directory.toString())
-            .redirectErrorStream(true)
-            .start();
-    try {
-      String output =
-          new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      output.lines().filter(line -> line.startsWith("direct")).forEach(System.out::println);
-      assertEquals(0, application.waitFor(), output);
-      assertEquals(-1, output.indexOf("OutOfMemoryError"), output);
-    } finally {
-      application.destroyForcibly();
-    }
+    ChildJvm.Result application =
+        ChildJvm.quick("-Xmx768m", "-XX:MaxDirectMemorySize=10M")
+            .run(Application.class, variant, directory);
+    String output = application.output();
+    output.lines().filter(line -> line.startsWith("direct")).forEach(System.out::println);
+    assertEquals(0, application.exitCode(), output);
+    assertEquals(-1, output.indexOf("OutOfMemoryError"), output);
   }
 
   /** Puts and reads values of 1 MB through the embedded client and through a remote one. */

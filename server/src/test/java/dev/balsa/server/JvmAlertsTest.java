@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.alerts.AlertRules;
@@ -32,27 +33,19 @@ class JvmAlertsTest extends MonitoredCluster {
 
   @Test
   void pausesADeadlockAndLeaksRaiseTheirAlerts() throws Exception {
-    Process application =
-        new ProcessBuilder(
-                "sh",
-                "-c",
-                "ulimit -n 1024 && exec \"$@\"",
-                "sh",
-                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-Xmx256m",
-                "-XX:+UseG1GC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Application.class.getName(),
+    List<String> command =
+        ChildJvm.quick("-Xmx256m", "-XX:+UseG1GC")
+            .command(
+                Application.class,
                 "--data-dir=" + data(0),
                 "--listen-peer-urls=" + peerUrl(0),
                 "--initial-advertise-peer-urls=" + peerUrl(0),
                 "--initial-cluster=default=" + peerUrl(0),
                 "--listen-client-urls=" + clientUrl(0),
-                "--advertise-client-urls=" + clientUrl(0))
-            .redirectError(directory.resolve("log").toFile())
-            .start();
+                "--advertise-client-urls=" + clientUrl(0));
+    command.addAll(0, List.of("sh", "-c", "ulimit -n 1024 && exec \"$@\"", "sh"));
+    Process application =
+        new ProcessBuilder(command).redirectError(directory.resolve("log").toFile()).start();
     try {
       targets.add(0);
       assertEquals("ready", application.inputReader(UTF_8).readLine());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.io.IOException;
@@ -57,16 +58,9 @@ class MemberMovesTest {
     assumeTrue(start(probe).waitFor() == 0, this::outputOrNothing);
 
     List<String> command = new java.util.ArrayList<>(isolated);
+    command.add(names.toString());
     command.addAll(
-        List.of(
-            names.toString(),
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-Dbalsa.dns.bypassCache=true",
-            "-cp",
-            System.getProperty("java.class.path"),
-            MovingMember.class.getName(),
-            directory.toString()));
+        ChildJvm.quick("-Dbalsa.dns.bypassCache=true").command(MovingMember.class, directory));
     assertEquals(0, start(command).waitFor(), this::outputOrNothing);
     assertFound("member");
     assertFound("client");

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
+import dev.balsa.programs.ChildJvm;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,24 +15,11 @@ class ServerMainTest {
 
   @Test
   void aBudgetThatIsTooSmallIsReportedLikeAnyInvalidFlag(@TempDir Path directory) throws Exception {
-    Process server =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ServerMain.class.getName(),
-                "--data-dir=" + directory,
-                "--balsa-memory-budget-bytes=128")
-            .redirectErrorStream(true)
-            .start();
-    try {
-      String output = new String(server.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertTrue(output.contains("which is too little"), output);
-      assertFalse(output.contains("Exception"), output);
-      assertEquals(2, server.waitFor());
-    } finally {
-      server.destroyForcibly();
-    }
+    ChildJvm.Result server =
+        ChildJvm.quick()
+            .run(ServerMain.class, "--data-dir=" + directory, "--balsa-memory-budget-bytes=128");
+    assertTrue(server.output().contains("which is too little"), server.output());
+    assertFalse(server.output().contains("Exception"), server.output());
+    assertEquals(2, server.exitCode());
   }
 }

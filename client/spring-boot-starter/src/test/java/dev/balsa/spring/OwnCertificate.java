@@ -2,6 +2,7 @@ package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.programs.ChildJvm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ record OwnCertificate(Path certificate, Path key) {
     Path store = directory.resolve("store.p12");
     Process keytool =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                ChildJvm.tool("keytool"),
                 "-J-XX:TieredStopAtLevel=1",
                 "-genkeypair",
                 "-keyalg",

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.ChildJvm;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,21 +60,13 @@ public class TrainingStartTest {
 
   private void train(String... arguments) throws Exception {
     Path image = Files.createDirectory(directory.resolve("image"));
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Xlog:class+load:file=../classes",
-                "-Djava.io.tmpdir=" + image,
-                "-Dspring.context.exit=onRefresh",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Application.class.getName()));
-    command.addAll(List.of(arguments));
     Path log = directory.resolve("log");
     Process process =
-        new ProcessBuilder(command)
+        ChildJvm.quick(
+                "-Xlog:class+load:file=../classes",
+                "-Djava.io.tmpdir=" + image,
+                "-Dspring.context.exit=onRefresh")
+            .process(Application.class, (Object[]) arguments)
             .directory(image.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())

@@ -1,12 +1,11 @@
 package dev.balsa.jepsen.flip;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.OutputLines;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -69,19 +68,12 @@ final class WatchedWorker implements AutoCloseable {
   }
 
   private void start() throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:ErrorFile=/dev/stdout",
-                "-cp",
-                classPath,
-                FlipWorker.class.getName()));
-    command.addAll(
-        List.of(image.directory().toString(), trial.toString(), image.full(), image.withoutLast()));
-    Process started = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process started =
+        ChildJvm.with("-Xmx256m", "-XX:+UseSerialGC", "-XX:ErrorFile=/dev/stdout")
+            .classPath(classPath)
+            .process(FlipWorker.class, image.directory(), trial, image.full(), image.withoutLast())
+            .redirectErrorStream(true)
+            .start();
     process = started;
     requests = started.outputWriter(StandardCharsets.UTF_8);
     BlockingQueue<String> queue = new LinkedBlockingQueue<>();

@@ -2,6 +2,7 @@ package dev.balsa.jepsen.requests;
 
 import dev.balsa.jepsen.live.tls.TlsFiles;
 import dev.balsa.jepsen.requests.Setup.Feature;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.programs.cluster.LiveCluster;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class Members implements AutoCloseable {
         setup.has(Feature.EMBEDDED)
             ? "exec '%s' %s -XX:+ExitOnOutOfMemoryError -cp '%s/*:%s' %s"
                 .formatted(
-                    Path.of(System.getProperty("java.home"), "bin", "java"),
+                    ChildJvm.JAVA,
                     options + " -D" + Host.CROWDED + "=" + setup.has(Feature.CROWDED),
                     server.resolve("target/launch/lib"),
                     Host.class.getProtectionDomain().getCodeSource().getLocation().getPath(),

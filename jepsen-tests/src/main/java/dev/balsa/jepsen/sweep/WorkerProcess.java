@@ -1,6 +1,7 @@
 package dev.balsa.jepsen.sweep;
 
 import dev.balsa.jepsen.sweep.Findings.Kind;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.OutputLines;
 import dev.balsa.programs.Scratch;
 import java.io.IOException;
@@ -78,24 +79,18 @@ final class WorkerProcess implements AutoCloseable {
   private void start() throws IOException {
     directory = Scratch.directory("sweep");
     ProcessBuilder builder =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx512m",
-            "-Xmn192m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:-UsePerfData",
-            "-XX:ErrorFile=/dev/stdout",
-            "-XX:-CreateCoredumpOnCrash",
-            "-Djava.io.tmpdir=" + library.getParent(),
-            "-Dsweep.hang.seconds=" + Waiting.HANG.toSeconds(),
-            "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled",
-            "-javaagent:" + agent,
-            "-cp",
-            System.getProperty("java.class.path"),
-            SweepWorker.class.getName(),
-            library.toString(),
-            directory.toString());
+        ChildJvm.quick(
+                "-Xmx512m",
+                "-Xmn192m",
+                "-XX:+UseSerialGC",
+                "-XX:-UsePerfData",
+                "-XX:ErrorFile=/dev/stdout",
+                "-XX:-CreateCoredumpOnCrash",
+                "-Djava.io.tmpdir=" + library.getParent(),
+                "-Dsweep.hang.seconds=" + Waiting.HANG.toSeconds(),
+                "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled",
+                "-javaagent:" + agent)
+            .process(SweepWorker.class, library, directory);
     builder.environment().put("LD_PRELOAD", library.toString());
     builder.environment().put("LC_ALL", "C.UTF-8"); // the checks know the causes in English
     process = builder.redirectErrorStream(true).start();

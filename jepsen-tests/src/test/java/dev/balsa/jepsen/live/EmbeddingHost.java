@@ -1,6 +1,7 @@
 package dev.balsa.jepsen.live;
 
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.ChildJvm;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,10 +20,7 @@ final class EmbeddingHost {
   static Path launcherIn(Path directory) throws IOException {
     String script =
         "#!/bin/sh\nexec '%s' $BALSA_JAVA_OPTS -XX:+ExitOnOutOfMemoryError -cp '%s' %s \"$@\"\n"
-            .formatted(
-                Path.of(System.getProperty("java.home"), "bin", "java"),
-                System.getProperty("java.class.path"),
-                EmbeddingHost.class.getName());
+            .formatted(ChildJvm.JAVA, ChildJvm.CLASS_PATH, EmbeddingHost.class.getName());
     Path launcher = Files.writeString(directory.resolve("host"), script);
     return Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
   }

@@ -20,6 +20,7 @@ import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.Txn;
 import dev.balsa.client.Watch;
 import dev.balsa.client.Watcher;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Etcdctl;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
@@ -440,7 +441,7 @@ class FullHeapTest {
   /** The histogram begins with a full collection. */
   private long liveBytes() throws IOException {
     double unused = metric("balsa_heap_used_bytes"); // the first scrape loads classes
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    String jcmd = ChildJvm.tool("jcmd");
     Process process =
         new ProcessBuilder(jcmd, Long.toString(server.pid()), "GC.class_histogram")
             .redirectErrorStream(true)

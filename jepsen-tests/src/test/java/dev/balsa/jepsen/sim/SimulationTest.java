@@ -4,11 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Depth;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -166,29 +165,12 @@ class SimulationTest {
   @Test
   @Tag("extended")
   void anotherProcessRunsASeedTheSameWay() throws Exception {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    Process process =
-        new ProcessBuilder(
-                List.of(
-                    java,
-                    "-Xmx1g",
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UseSerialGC",
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    SimMain.class.getName(),
-                    "--features",
-                    "users,audit,backups",
-                    "--mistakes",
-                    "all",
-                    "--voters",
-                    "3",
-                    "--seed",
-                    "103"))
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), output);
+    String arguments = "--features users,audit,backups --mistakes all --voters 3 --seed 103";
+    ChildJvm.Result other =
+        ChildJvm.quick("-Xmx1g", "-XX:+UseSerialGC")
+            .run(SimMain.class, (Object[]) arguments.split(" "));
+    String output = other.output();
+    assertEquals(0, other.exitCode(), output);
     SimDeployment deployment =
         new SimDeployment(
             Set.of(SimFeature.USERS, SimFeature.AUDIT, SimFeature.BACKUPS),

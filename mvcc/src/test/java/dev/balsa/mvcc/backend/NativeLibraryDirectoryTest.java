@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.io.IOException;
@@ -66,22 +67,12 @@ class NativeLibraryDirectoryTest {
   }
 
   private static String openWith(String mounts, String home, Path store) throws Exception {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    return run(
-        List.of(
-            "sh",
-            "-c",
-            mounts + " && exec \"$@\"",
-            "sh",
-            java,
-            "-XX:TieredStopAtLevel=1",
-            // Without it, Java 24 and newer add a warning to the output.
-            "--enable-native-access=ALL-UNNAMED",
-            "-Duser.home=" + home,
-            "-cp",
-            System.getProperty("java.class.path"),
-            Opener.class.getName(),
-            store.toString()));
+    // Without native access, Java 24 and newer add a warning to the output.
+    List<String> command =
+        ChildJvm.quick("--enable-native-access=ALL-UNNAMED", "-Duser.home=" + home)
+            .command(Opener.class, store);
+    command.addAll(0, List.of("sh", "-c", mounts + " && exec \"$@\"", "sh"));
+    return run(command);
   }
 
   /** Mounts another {@code /tmp}; a checkout inside {@code /tmp} stays accessible. */

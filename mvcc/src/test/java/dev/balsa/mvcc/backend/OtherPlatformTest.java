@@ -3,7 +3,7 @@ package dev.balsa.mvcc.backend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
+import dev.balsa.programs.ChildJvm;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -15,19 +15,10 @@ class OtherPlatformTest {
 
   @Test
   void theErrorNamesThePlatformThatHasNoNativeLibrary(@TempDir Path store) throws Exception {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dos.arch=ppc64",
-                "-cp",
-                System.getProperty("java.class.path"),
-                NativeLibraryDirectoryTest.Opener.class.getName(),
-                store.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(1, process.waitFor(), output);
+    ChildJvm.Result opener =
+        ChildJvm.quick("-Dos.arch=ppc64").run(NativeLibraryDirectoryTest.Opener.class, store);
+    String output = opener.output();
+    assertEquals(1, opener.exitCode(), output);
     assertTrue(output.contains("has no storage engine for Linux on ppc64"), output);
   }
 }

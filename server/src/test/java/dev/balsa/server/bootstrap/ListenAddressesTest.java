@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,13 +35,9 @@ class ListenAddressesTest {
   @Test
   void withoutIpv6TheWildcardMeansIpv4AndOtherAddressesNameTheCause() throws Exception {
     Process jvm =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.net.preferIPv4Stack=true",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ListenAddressesTest.class.getName(),
+        ChildJvm.quick("-Djava.net.preferIPv4Stack=true")
+            .process(
+                ListenAddressesTest.class,
                 "http://[::]:2380,http://0.0.0.0:2380",
                 "http://[::1]:2380")
             .start();

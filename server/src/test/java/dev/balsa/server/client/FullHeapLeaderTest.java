@@ -3,6 +3,7 @@ package dev.balsa.server.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,15 +20,8 @@ class FullHeapLeaderTest extends OnEachServer {
   void aLeaderThatLostItsLeaseOnAFullHeapEndsItsTermAndWinsAnother() throws Exception {
     Path errors = Files.createTempFile("full-heap", ".log");
     Process leader =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx32m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                FullHeapLeader.class.getName(),
-                server.endpoints()[0])
+        ChildJvm.quick("-Xmx32m", "-XX:+UseSerialGC")
+            .process(FullHeapLeader.class, server.endpoints()[0])
             .redirectError(errors.toFile())
             .start();
     try {

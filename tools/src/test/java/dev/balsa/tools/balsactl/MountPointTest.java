@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.server.storage.directory.MemberFiles;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -40,14 +42,8 @@ class MountPointTest {
 
   private static String run(Path mount, String mainClass, String... arguments) throws Exception {
     assumeTrue(withMountPoint(mount, "true").waitFor() == 0, "needs a mount namespace");
-    Stream<String> java =
-        Stream.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp",
-            System.getProperty("java.class.path"),
-            mainClass);
-    Process process =
-        withMountPoint(mount, Stream.concat(java, Stream.of(arguments)).toArray(String[]::new));
+    List<String> java = ChildJvm.with().command(mainClass, (Object[]) arguments);
+    Process process = withMountPoint(mount, java.toArray(String[]::new));
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), output);
     return output;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Etcdctl.Output;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +51,7 @@ class TlsCommandsTest {
     String password = "changeit";
     Path store = directory.resolve("store");
     String keytool =
-        Path.of(System.getProperty("java.home"), "bin", "keytool")
+        ChildJvm.tool("keytool")
             + " -J-XX:TieredStopAtLevel=1"
             + " -genkeypair -keyalg EC -alias own -dname CN=elsewhere -storetype PKCS12 -storepass "
             + password

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.server.BalsaServer;
@@ -80,14 +81,8 @@ class BesideRunningMemberTest extends OwnDirectory {
   }
 
   private String check() throws IOException {
-    Process check =
-        onReadOnlyMount(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp",
-            System.getProperty("java.class.path"),
-            BalsaUtl.class.getName(),
-            "check",
-            data.toString());
+    List<String> java = ChildJvm.with().command(BalsaUtl.class, "check", data);
+    Process check = onReadOnlyMount(java.toArray(String[]::new));
     return new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 

@@ -12,6 +12,7 @@ import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
@@ -423,17 +424,6 @@ class RestoreTest extends OwnDirectory {
   }
 
   private static Process utlProcess(Object... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of(
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            BalsaUtl.class.getName()));
-    for (Object argument : arguments) {
-      command.add(argument.toString());
-    }
-    return new ProcessBuilder(command).redirectErrorStream(true).start();
+    return ChildJvm.quick().process(BalsaUtl.class, arguments).redirectErrorStream(true).start();
   }
 }

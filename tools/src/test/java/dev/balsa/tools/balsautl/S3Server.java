@@ -2,6 +2,7 @@ package dev.balsa.tools.balsautl;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.OutputLines;
 import dev.balsa.programs.Ports;
 import java.io.IOException;
@@ -46,16 +47,10 @@ final class S3Server implements AutoCloseable {
             jclouds.credential=unused
             """
                 .formatted(Ports.url(port)));
+    Path jar = Path.of(System.getProperty("test.build.directory", "target"), "s3proxy.jar");
+    ChildJvm jvm = ChildJvm.quick("-XX:+UseSerialGC");
     process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-jar",
-                Path.of(System.getProperty("test.build.directory", "target"), "s3proxy.jar")
-                    .toString(),
-                "--properties",
-                settings.toString())
+        new ProcessBuilder(jvm.commandWithoutClass("-jar", jar, "--properties", settings))
             .redirectErrorStream(true)
             .start();
     OutputLines output = new OutputLines(100);

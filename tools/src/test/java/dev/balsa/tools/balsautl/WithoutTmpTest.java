@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
@@ -20,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -80,7 +80,7 @@ class WithoutTmpTest {
 
   private void makeCertificate() throws Exception {
     String store = directory.resolve("own.p12").toString();
-    String keytool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+    String keytool = ChildJvm.tool("keytool");
     Process process =
         new ProcessBuilder(
                 List.of(
@@ -138,12 +138,11 @@ class WithoutTmpTest {
   }
 
   private static String[] java(String options, String main, String... arguments) {
-    List<String> start = new ArrayList<>();
-    start.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    start.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xlog:disable"));
-    start.addAll(List.of(options.split(" ")));
-    start.addAll(List.of("-cp", classPath(), main));
-    return Stream.concat(start.stream(), Stream.of(arguments)).toArray(String[]::new);
+    return ChildJvm.quick("-XX:+UseSerialGC", "-Xlog:disable")
+        .options(List.of(options.split(" ")))
+        .classPath(classPath())
+        .command(main, (Object[]) arguments)
+        .toArray(String[]::new);
   }
 
   /** An application with an embedded server, followed by an operator's work on its data. */

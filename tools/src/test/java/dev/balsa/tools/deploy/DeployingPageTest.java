@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
@@ -191,14 +192,13 @@ class DeployingPageTest {
 
   private static void balsactl(Node node, Pod pod, String... arguments) throws Exception {
     List<String> command =
-        new ArrayList<>(List.of(Node.JAVA, "-cp", System.getProperty("java.class.path")));
-    command.addAll(
-        List.of(
-            "dev.balsa.tools.balsactl.BalsaCtl",
-            "--endpoints",
-            pod.address() + ":2379",
-            "--dial-timeout=60s",
-            "--command-timeout=60s"));
+        ChildJvm.with()
+            .command(
+                "dev.balsa.tools.balsactl.BalsaCtl",
+                "--endpoints",
+                pod.address() + ":2379",
+                "--dial-timeout=60s",
+                "--command-timeout=60s");
     command.addAll(List.of(arguments));
     Output output = node.run(command.toArray(String[]::new));
     assertTrue(output.exit() == 0, output.out());

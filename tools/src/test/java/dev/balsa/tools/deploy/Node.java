@@ -9,6 +9,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.OutputLines;
@@ -27,8 +28,6 @@ import java.util.Map;
  * headless Service, and the test that of the controllers.
  */
 final class Node implements AutoCloseable {
-
-  static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
   private static final String BRIDGE =
       "ip link add br0 type bridge; ip addr add 10.244.0.1/24 dev br0; ip link set br0 up";
@@ -121,7 +120,7 @@ final class Node implements AutoCloseable {
         new ArrayList<>(
             List.of("unshare", "--net", "--uts", "--mount", "sh", "-ec", CONTAINER, "-"));
     command.addAll(List.of(Long.toString(namespace.pid()), number, name, name, path));
-    command.addAll(List.of(JAVA, "-XX:TieredStopAtLevel=1", "-jar", jar.toString()));
+    command.addAll(ChildJvm.quick().commandWithoutClass("-jar", jar));
     ((List<?>) container.get("args")).forEach(argument -> command.add((String) argument));
     ProcessBuilder builder = inside(command);
     // By these variables of the kubelet, Spring Boot knows that it should serve the probes.

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.io.IOException;
@@ -114,12 +115,9 @@ class SchedulerExampleTest {
   }
 
   private static List<String> java(List<String> start, String... arguments) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(start);
-    command.addAll(List.of(arguments));
-    return command;
+    return ChildJvm.quick("-Xmx256m", "-XX:+UseSerialGC")
+        .options(start)
+        .commandWithoutClass((Object[]) arguments);
   }
 
   private void build(String... options) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package dev.balsa.tools.localcluster;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.OutputLines;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,16 +29,12 @@ final class ClusterProcess implements AutoCloseable {
     data = directory.resolve("data");
     port = freePort();
     command.addAll(
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-cp",
-            System.getProperty("java.class.path"),
-            LocalCluster.class.getName(),
-            "--data=" + data,
-            "--port=" + port,
-            "--server=" + FakeServer.in(directory)));
+        ChildJvm.quick("-XX:+UseSerialGC")
+            .command(
+                LocalCluster.class,
+                "--data=" + data,
+                "--port=" + port,
+                "--server=" + FakeServer.in(directory)));
     command.addAll(List.of(options));
     launch();
   }

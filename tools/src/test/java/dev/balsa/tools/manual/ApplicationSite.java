@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Scratch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,11 +46,9 @@ final class ApplicationSite implements AutoCloseable {
   }
 
   private static ProcessBuilder java(String... arguments) {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    ProcessBuilder builder =
-        new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
-    builder.command().addAll(List.of(arguments));
-    return builder.redirectErrorStream(true);
+    ChildJvm jvm = ChildJvm.quick("-XX:+UseSerialGC");
+    return new ProcessBuilder(jvm.commandWithoutClass((Object[]) arguments))
+        .redirectErrorStream(true);
   }
 
   /** Follows a section of the runbook for embedded members. */

@@ -36,6 +36,9 @@ class PlantedViolationsTest {
     "Path etcd = Path.of(\"/usr/bin/etcd\");, 1",
     "Process nginx = new ProcessBuilder(\"nginx\").start();, 1",
     "void a() { assumeTrue(Files.isExecutable(etcd)); }, 1",
+    "'Path java = Path.of(System.getProperty(\"java.home\"), \"bin\", \"java\");', 1",
+    "String java = System.getProperty(\"java.home\") + \"/bin/java\";, 1",
+    "String home = System.getProperty(\"java.home\");, 0",
     "@Needs(Program.ETCD) void a() { run(Program.ETCD.path()); }, 0",
   })
   void detectsATestThatLooksForAProgram(String member, int violations) {

@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds tests that look for an installed program themselves, and so skip too late or not at all.
+ * Finds tests that look for an installed program themselves, and so skip too late or not at all,
+ * and those that locate the JDK's programs themselves.
  */
 final class ProgramLookups implements Rule {
 
@@ -21,6 +22,8 @@ final class ProgramLookups implements Rule {
           .map(Pattern::compile)
           .toList();
 
+  private static final Pattern JDK_PROGRAM = Pattern.compile("java\\.home\"\\)\\s*[,+]\\s*\"/?bin");
+
   @Override
   public List<Violation> check(SourceFile file) {
     if (!file.isJava()
@@ -29,6 +32,10 @@ final class ProgramLookups implements Rule {
         || file.packageName().equals(getClass().getPackageName())) {
       return List.of();
     }
-    return file.violations(file.text(), LOOKUPS, "declare the program with @Needs");
+    return Stream.of(
+            file.violations(file.text(), LOOKUPS, "declare the program with @Needs"),
+            file.violations(file.text(), JDK_PROGRAM, "start the JDK's programs with ChildJvm"))
+        .flatMap(List::stream)
+        .toList();
   }
 }

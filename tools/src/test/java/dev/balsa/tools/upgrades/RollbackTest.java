@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.FileDamage;
@@ -335,9 +336,9 @@ class RollbackTest {
     Path script = Files.createTempFile(directory, "application", ".sh");
     Files.writeString(
         script,
-        "#!/bin/sh\nexec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s/*:%s' %s \"$@\"\n"
+        "#!/bin/sh\nexec '%s' -XX:TieredStopAtLevel=1 -cp '%s/*:%s' %s \"$@\"\n"
             .formatted(
-                System.getProperty("java.home"),
+                ChildJvm.JAVA,
                 release.resolve("server/target/launch/lib"),
                 CURRENT.resolve("tools/target/test-classes"),
                 EmbeddedProgram.class.getName()));

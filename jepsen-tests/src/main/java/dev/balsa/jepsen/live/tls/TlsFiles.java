@@ -5,6 +5,7 @@ import dev.balsa.client.Tls;
 import dev.balsa.client.tls.Authorities;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OwnKeys;
+import dev.balsa.programs.ChildJvm;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
@@ -135,7 +136,7 @@ public record TlsFiles(Path directory) {
 
   private void make(String name, String subject) throws IOException, InterruptedException {
     Path store = directory.resolve(name + ".p12");
-    String tool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+    String tool = ChildJvm.tool("keytool");
     String options = "-genkeypair -alias own -keyalg EC -groupname secp256r1 -validity 1";
     String[] command =
         "%s %s -ext san=ip:127.0.0.1 -dname %s -storepass %s -keystore %s"

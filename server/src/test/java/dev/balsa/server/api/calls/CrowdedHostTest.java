@@ -2,12 +2,12 @@ package dev.balsa.server.api.calls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.memory.JvmHeap;
 import java.lang.ref.Reference;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,15 +20,8 @@ class CrowdedHostTest {
   @ValueSource(strings = {"-XX:-DisableExplicitGC", "-XX:+DisableExplicitGC"})
   void aResultIsRefusedBesideLiveDataButNotBesideASoftCache(String option) throws Exception {
     Process jvm =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx96m",
-                "-XX:+UseSerialGC",
-                option,
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Host.class.getName())
+        ChildJvm.quick("-Xmx96m", "-XX:+UseSerialGC", option)
+            .process(Host.class)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     try {

@@ -3,6 +3,7 @@ package dev.balsa.server.platform.logging;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,14 +20,10 @@ class FirstMessageTest {
   void aFirstMessageOnAFullHeapDoesNotMakeLaterOnesThrow(@TempDir Path directory) throws Exception {
     Path output = directory.resolve("output");
     Process host =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx16m",
-                "-XX:+UseSerialGC",
-                "-XX:-UseTLAB",
-                "-cp",
-                String.join(File.pathSeparator, locationOf(Log.class), locationOf(Host.class)),
-                Host.class.getName())
+        ChildJvm.with("-Xmx16m", "-XX:+UseSerialGC", "-XX:-UseTLAB")
+            .classPath(
+                String.join(File.pathSeparator, locationOf(Log.class), locationOf(Host.class)))
+            .process(Host.class)
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();

@@ -3,11 +3,10 @@ package dev.balsa.server.storage.archive;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -47,26 +46,15 @@ class ChunkPackerTest {
 
   @Test
   void garbageIsCollectedWhileEntriesArePacked() throws Exception {
-    Process jvm =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+    ChildJvm.Result jvm =
+        ChildJvm.quick(
                 "-Xmx48m",
                 "-XX:+UseG1GC",
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:GCLockerRetryAllocationCount=0", // or it would take bad luck three times
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Host.class.getName())
-            .redirectErrorStream(true)
-            .start();
-    try {
-      String output = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertEquals(0, jvm.waitFor(), output);
-    } finally {
-      jvm.destroyForcibly();
-    }
+                "-XX:GCLockerRetryAllocationCount=0") // or it would take bad luck three times
+            .run(Host.class);
+    assertEquals(0, jvm.exitCode(), jvm.output());
   }
 
   /** Allocates many times its heap while other threads pack. */

@@ -3,8 +3,8 @@ package dev.balsa.server.storage.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,15 +26,11 @@ class FreeHeapTest {
 
   private static String answers(int referenceMillisPerFreeMebibyte) throws Exception {
     Process jvm =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        ChildJvm.quick(
                 "-Xmx96m",
                 "-XX:+UseSerialGC",
-                "-XX:SoftRefLRUPolicyMSPerMB=" + referenceMillisPerFreeMebibyte,
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Host.class.getName())
+                "-XX:SoftRefLRUPolicyMSPerMB=" + referenceMillisPerFreeMebibyte)
+            .process(Host.class)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     try {

@@ -2,6 +2,7 @@ package dev.balsa.tools.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.balsa.programs.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -9,7 +10,6 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -35,12 +35,13 @@ final class WorkerProcess implements AutoCloseable {
       List<String> jvmFlags,
       Path log)
       throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(jvmFlags);
-    command.addAll(
-        List.of("-cp", classPath, ClientProcess.class.getName(), subject.name(), endpoint));
-    process = new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
+    process =
+        ChildJvm.with()
+            .options(jvmFlags)
+            .classPath(classPath)
+            .process(ClientProcess.class, subject.name(), endpoint)
+            .redirectError(Redirect.appendTo(log.toFile()))
+            .start();
     commands = new PrintWriter(new OutputStreamWriter(process.getOutputStream(), UTF_8), true);
     hear = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
   }

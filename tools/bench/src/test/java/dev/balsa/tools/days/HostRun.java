@@ -1,12 +1,12 @@
 package dev.balsa.tools.days;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Scratch;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -38,19 +38,14 @@ record HostRun(Path home, Path checkout, Path directory, List<String> flags) {
     Path launch = checkout.resolve("server/target/launch");
     Path data = directory.resolve("data");
     Path output = directory.resolve(workload + "-" + members + ".out");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx256m", "-Djava.library.path=" + launch.resolve("native")));
     String options = System.getenv().getOrDefault("BALSA_JAVA_OPTS", "");
-    command.addAll(
-        Pattern.compile("\\s+").splitAsStream(options).filter(o -> !o.isEmpty()).toList());
-    command.add("-cp");
-    command.add(
-        launch.resolve("lib/*")
-            + File.pathSeparator
-            + home.resolve("tools/bench/target/test-classes"));
-    command.addAll(
-        List.of(EmbeddedHost.class.getName(), workload.name(), "" + members, data.toString()));
+    Path classes = home.resolve("tools/bench/target/test-classes");
+    List<String> command =
+        ChildJvm.with("-Xmx256m", "-Djava.library.path=" + launch.resolve("native"))
+            .options(
+                Pattern.compile("\\s+").splitAsStream(options).filter(o -> !o.isEmpty()).toList())
+            .classPath(launch.resolve("lib/*") + File.pathSeparator + classes)
+            .command(EmbeddedHost.class, workload.name(), members, data);
     command.addAll(flags);
     Process host =
         new ProcessBuilder(command)

@@ -2,6 +2,7 @@ package dev.balsa.tools.days;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.balsa.programs.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +22,8 @@ final class PeerCertificate {
   /** Creates its files, and returns the flags that name them. */
   static List<String> create(Path directory) throws IOException {
     Path store = Files.createDirectories(directory).resolve("peer.p12");
-    Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
     List<String> command =
-        new ArrayList<>(List.of(keytool.toString(), "-keystore", store.toString()));
+        new ArrayList<>(List.of(ChildJvm.tool("keytool"), "-keystore", store.toString()));
     command.addAll(List.of(OPTIONS.split(" ")));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -8,6 +8,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.tools.bench.load.ProcessUsage;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -54,10 +55,7 @@ class FirstSecondsTest {
     double before = childrenSeconds();
     for (int i = 0; i < EMPTY_STARTS; i++) {
       Process java =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-XX:+UseSerialGC",
-                  "-version")
+          new ProcessBuilder(ChildJvm.with("-XX:+UseSerialGC").commandWithoutClass("-version"))
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();

@@ -3,6 +3,7 @@ package dev.balsa.tools.bench.compare;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.server.ServerMain;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,13 +22,7 @@ class KubernetesTest {
 
   @Test
   void noRequestFails(@TempDir Path directory) throws Exception {
-    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    String command =
-        java
-            + " -XX:TieredStopAtLevel=1 -cp "
-            + System.getProperty("java.class.path")
-            + " "
-            + ServerMain.class.getName();
+    String command = String.join(" ", ChildJvm.quick().command(ServerMain.class));
     Kubernetes.Size small = new Kubernetes.Size(700, 100);
     List<ServerTurn.Reading> readings = Kubernetes.measure(small, command, "", directory, 2, 1);
     Map<String, Double> values =

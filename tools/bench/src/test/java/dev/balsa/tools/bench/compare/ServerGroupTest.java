@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.balsa.programs.ChildJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -61,8 +62,7 @@ class ServerGroupTest {
 
   private static String command() throws Exception {
     Path classes = Path.of(Busy.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    return java + " -XX:TieredStopAtLevel=1 -cp " + classes + " " + Busy.class.getName();
+    return String.join(" ", ChildJvm.quick().classPath(classes.toString()).command(Busy.class));
   }
 
   @Test
