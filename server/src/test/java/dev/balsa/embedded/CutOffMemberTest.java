@@ -7,7 +7,7 @@ import dev.balsa.client.Watch;
 import dev.balsa.client.WatchIterator;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
-import dev.balsa.server.client.Proxy;
+import dev.balsa.programs.cluster.Relay;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class CutOffMemberTest {
 
   private final int[] ports = Ports.free(6);
 
-  private EmbeddedBalsa start(int index, Proxy toFirst) {
+  private EmbeddedBalsa start(int index, Relay toFirst) {
     String[] urls = {Ports.url(toFirst.port()), Ports.url(ports[1]), Ports.url(ports[2])};
     return EmbeddedBalsa.builder()
         .name("app-" + index)
@@ -34,7 +34,7 @@ class CutOffMemberTest {
 
   @Test
   void itsClientReadsWritesAndWatchesThroughTheOtherMembers() {
-    try (Proxy toFirst = new Proxy(ports[0]);
+    try (Relay toFirst = new Relay(ports[0]);
         EmbeddedBalsa first = start(0, toFirst);
         EmbeddedBalsa second = start(1, toFirst);
         EmbeddedBalsa third = start(2, toFirst);

@@ -9,7 +9,7 @@ import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.MoveLeaderRequest;
-import dev.balsa.server.client.Proxy;
+import dev.balsa.programs.cluster.Relay;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
@@ -25,14 +25,14 @@ class OneWayPeersTest extends ServerCluster {
 
   private static final int UNREACHABLE = 2;
 
-  private Proxy firewall;
+  private Relay firewall;
 
   private TlsConfig.KeyFiles keys;
   private TestAuthority authority;
 
   @Override
   void portsAreChosen() {
-    firewall = new Proxy(peerPort(UNREACHABLE));
+    firewall = new Relay(peerPort(UNREACHABLE));
     firewall.cut();
     authority = TestAuthority.in(directory.resolve("certificates"), "known");
     keys = authority.issue("member", Wish.of("member", "localhost", "127.0.0.1"));

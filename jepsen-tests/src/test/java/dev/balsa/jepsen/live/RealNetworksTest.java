@@ -298,7 +298,7 @@ class RealNetworksTest {
         });
   }
 
-  private Relay slowLink(long bytesPerSecond) throws IOException {
+  private Relay slowLink(long bytesPerSecond) {
     Relay link = open(new Relay(() -> cluster.clientPort(0)));
     link.limit(bytesPerSecond);
     return link;

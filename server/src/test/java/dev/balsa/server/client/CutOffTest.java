@@ -11,6 +11,7 @@ import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.Watch;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.cluster.Relay;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -48,7 +49,7 @@ class CutOffTest {
 
   private EmbeddedBalsa members;
   private BalsaClient near;
-  private List<Proxy> ways;
+  private List<Relay> ways;
   private BalsaClient far;
 
   @BeforeAll
@@ -70,7 +71,7 @@ class CutOffTest {
             .build();
     ways = new ArrayList<>();
     for (String endpoint : members.endpoints()) {
-      ways.add(new Proxy(URI.create(endpoint).getPort()));
+      ways.add(new Relay(URI.create(endpoint).getPort()));
     }
   }
 
@@ -78,12 +79,12 @@ class CutOffTest {
   void disconnect() {
     far.close();
     near.close();
-    ways.forEach(Proxy::close);
+    ways.forEach(Relay::close);
   }
 
   private BalsaClient.Builder throughTheProxies() {
     return BalsaClient.builder()
-        .endpoints(ways.stream().map(Proxy::endpoint).toArray(String[]::new))
+        .endpoints(ways.stream().map(Relay::endpoint).toArray(String[]::new))
         .requestTimeout(TIMEOUT);
   }
 
@@ -95,7 +96,7 @@ class CutOffTest {
     lease.put("alive", "yes").await();
     List<String> expected = new ArrayList<>();
     // The stream of the watch is at one of them, and moves: each is silent once.
-    for (Proxy way : ways) {
+    for (Relay way : ways) {
       way.swallow();
       near.kv().put("silent/" + expected.size(), "1").await();
       expected.add("silent/" + expected.size() + "=1");
@@ -119,7 +120,7 @@ class CutOffTest {
     lives.put("lives", "yes").await();
     Lease ends = far.leases().grant(TTL).await();
     ends.put("ends", "yes").await();
-    ways.forEach(Proxy::cut);
+    ways.forEach(Relay::cut);
     Cost before = Cost.now(attempts());
     LeaseLostException lost = ends.lost().await(TIMEOUT);
     assertTrue(lost.getMessage().contains("in time"), lost.getMessage());
@@ -134,7 +135,7 @@ class CutOffTest {
       assertThrows(OutcomeUnknownException.class, () -> lives.lost().await(left));
     }
     Cost.now(attempts()).checkSince(before);
-    ways.forEach(Proxy::restore);
+    ways.forEach(Relay::restore);
     assertEquals(expected, seen.awaitChanges(expected.size()));
     assertTrue(lives.isAlive());
     Renewals.awaitNext(lives);
@@ -146,7 +147,7 @@ class CutOffTest {
   }
 
   private int attempts() {
-    return ways.stream().mapToInt(Proxy::connections).sum();
+    return ways.stream().mapToInt(Relay::connections).sum();
   }
 
   /** What the clients of this JVM have done so far. */

@@ -10,6 +10,7 @@ import dev.balsa.client.Reply;
 import dev.balsa.client.Watch;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Depth;
+import dev.balsa.programs.cluster.Relay;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ class ExpiringKeysUnderLoadTest {
     CompletableFuture<Void> allExpired = new CompletableFuture<>();
     int count = 6_000;
     try (var server = Server.BALSA.start();
-        Proxy link = new Proxy(URI.create("//" + server.endpoints()[0]).getPort());
+        Relay link = new Relay(URI.create("//" + server.endpoints()[0]).getPort());
         BalsaClient near = BalsaClient.connect(server.endpoints());
         BalsaClient far = BalsaClient.connect(link.endpoint());
         var watcher =
@@ -113,7 +114,7 @@ class ExpiringKeysUnderLoadTest {
                       }
                     })) {
       watcher.started().await();
-      link.throttle(2_000_000);
+      link.throttleRequests(2_000_000);
       IntStream.range(0, count)
           .mapToObj(i -> far.kv().put("queued/" + i, "x".repeat(4_000), ttl))
           .toList()

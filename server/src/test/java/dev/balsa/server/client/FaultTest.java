@@ -18,6 +18,7 @@ import dev.balsa.client.Reply;
 import dev.balsa.client.UnavailableException;
 import dev.balsa.client.Watch;
 import dev.balsa.programs.Eventually;
+import dev.balsa.programs.cluster.Relay;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,12 +35,12 @@ import org.junit.jupiter.api.Timeout;
 /** Broken, refused and silent connections, and what the client does about each. */
 class FaultTest extends OnEachServer {
 
-  private Proxy proxy;
+  private Relay proxy;
   private BalsaClient far;
 
   @BeforeEach
   void connectThroughAProxy() {
-    proxy = new Proxy(server.clientPort());
+    proxy = new Relay(server.clientPort());
     far = shortTimeouts().build();
   }
 
@@ -89,7 +90,7 @@ class FaultTest extends OnEachServer {
   @Test
   void aHostNameIsResolvedAgainWhenItsAddressChanges() {
     try (MovingName name = new MovingName();
-        Proxy elsewhere = new Proxy(server.clientPort())) {
+        Relay elsewhere = new Relay(server.clientPort())) {
       name.leadTo(proxy.port());
       try (BalsaClient named = shortTimeouts().endpoints(name.endpoint()).build()) {
         Recorder seen = Recorder.of(named, Watch.prefix("k"));
@@ -112,7 +113,7 @@ class FaultTest extends OnEachServer {
   @Test
   void oneReachableAddressOfAHostNameIsEnough() {
     try (MovingName name = new MovingName();
-        Proxy dead = new Proxy(server.clientPort())) {
+        Relay dead = new Relay(server.clientPort())) {
       dead.cut();
       name.leadTo(dead.port(), proxy.port());
       try (BalsaClient named = shortTimeouts().endpoints(name.endpoint()).build()) {

@@ -13,6 +13,7 @@ import dev.balsa.client.KeyValue;
 import dev.balsa.client.recipes.KeyRangeCache;
 import dev.balsa.client.recipes.Stm;
 import dev.balsa.programs.Eventually;
+import dev.balsa.programs.cluster.Relay;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -176,7 +177,7 @@ class RecipesTest extends OnEachServer {
 
   @Test
   void aCacheIsReloadedAfterACompaction() throws Exception {
-    Proxy proxy = new Proxy(server.clientPort());
+    Relay proxy = new Relay(server.clientPort());
     List<String> received = Collections.synchronizedList(new ArrayList<>());
     try (BalsaClient far = BalsaClient.connect(proxy.endpoint());
         KeyRangeCache cache = KeyRangeCache.follow(far, KeyRange.prefix("c/"))) {

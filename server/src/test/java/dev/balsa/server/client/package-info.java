@@ -2,7 +2,7 @@
  * Does the Java client keep its promises? The same tests run against one member of Balsa, where it
  * is on the PATH against Debian's etcd, and against three members of Balsa: the classes marked
  * {@link dev.balsa.server.client.AlsoOnThreeMembers} always, all of them with {@code -Pextended}.
- * {@code Proxy} injects network faults. {@code tools/bin/client-bench} compares the client with
+ * {@code Relay} injects network faults. {@code tools/bin/client-bench} compares the client with
  * jetcd.
  *
  * <pre>

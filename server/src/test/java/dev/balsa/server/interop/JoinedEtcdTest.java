@@ -12,7 +12,7 @@ import dev.balsa.programs.Etcdctl;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
-import dev.balsa.server.client.Proxy;
+import dev.balsa.programs.cluster.Relay;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.MemberSettings;
@@ -274,7 +274,7 @@ class JoinedEtcdTest {
   @Test
   @Tag("extended")
   void aMemberThatTheEtcdCannotDialVotesAndTakesWrites() throws Exception {
-    List<Proxy> ways = new ArrayList<>();
+    List<Relay> ways = new ArrayList<>();
     try (EmbeddedBalsa balsa =
         join(
             settings -> {
@@ -288,16 +288,16 @@ class JoinedEtcdTest {
       String[] add = {"member", "add", "third", "--learner", "--peer-urls=http://127.0.0.1:1"};
       assertTrue(invite(through, add).startsWith("Member "), "the two count as connected");
     } finally {
-      ways.forEach(Proxy::close);
+      ways.forEach(Relay::close);
     }
   }
 
   @Test
   @Tag("extended")
   void anEtcdThatCannotWinDoesNotKeepAMemberWithMoreOfTheLogFromLeading() throws Exception {
-    List<Proxy> ways = new ArrayList<>();
+    List<Relay> ways = new ArrayList<>();
     try (EmbeddedBalsa balsa = join(settings -> ways.add(proxied(settings)));
-        Proxy toEtcd = ways.get(0);
+        Relay toEtcd = ways.get(0);
         WireClient there = new WireClient(balsa.clientPort())) {
       run("move-leader", promote(balsa));
       assertTrue(WireClient.await(there.send(PUT)).isOk());
@@ -314,8 +314,8 @@ class JoinedEtcdTest {
   }
 
   /** Other members reach it over a proxy only. */
-  private static Proxy proxied(BalsaConfig.Builder settings) {
-    Proxy proxy = new Proxy(settings.build().listenPeerUrls().get(0).getPort());
+  private static Relay proxied(BalsaConfig.Builder settings) {
+    Relay proxy = new Relay(settings.build().listenPeerUrls().get(0).getPort());
     List<URI> urls = List.of(URI.create("http://127.0.0.1:" + proxy.port()));
     settings.set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, urls);
     return proxy;

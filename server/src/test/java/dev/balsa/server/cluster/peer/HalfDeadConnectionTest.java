@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.cluster.Relay;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
-import dev.balsa.server.client.Proxy;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -46,7 +46,7 @@ class HalfDeadConnectionTest {
   @AutoClose private final PeerTransport from = transport(a, ELECTION_TICKS);
   @AutoClose private final PeerTransport to = transport(b, ELECTION_TICKS);
   private PeerPort port;
-  @AutoClose private Proxy wire;
+  @AutoClose private Relay wire;
   private final CountDownLatch pace = new CountDownLatch(1);
   private long number;
 
@@ -73,7 +73,7 @@ class HalfDeadConnectionTest {
     port =
         PeerPort.open(
             List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)), List.of(), to);
-    wire = new Proxy(port.addresses().get(0).getPort());
+    wire = new Relay(port.addresses().get(0).getPort());
     String url = "http://127.0.0.1:" + wire.port();
     a.members = List.of(new MemberInfo(B, "b", List.of(url), List.of(), false));
     from.setMembers(Members.ofVoters(A, B));

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.HashKv;
+import dev.balsa.programs.cluster.Relay;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
-import dev.balsa.server.client.Proxy;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.HashReply;
 import dev.balsa.server.member.leases.LeaseReply;
@@ -160,7 +160,7 @@ class PeerTransportTest {
     PeerTransport from = join(a, quick);
     PeerTransport to = join(b, quick);
     PeerPort portOfA = listen(from, 0);
-    Proxy firewall = new Proxy(listen(to, 0).addresses().get(0).getPort());
+    Relay firewall = new Relay(listen(to, 0).addresses().get(0).getPort());
     open.add(0, firewall);
     firewall.cut();
     introduce(a, from, firewall.port());
@@ -364,7 +364,7 @@ class PeerTransportTest {
           }
         };
     PeerPort port = listen(join(leader), 0);
-    Proxy wire = new Proxy(port.addresses().get(0).getPort());
+    Relay wire = new Relay(port.addresses().get(0).getPort());
     open.add(0, wire);
     introduce(a, from, wire.port());
     BlockingQueue<CommandOutcome> outcomes = new LinkedBlockingQueue<>();

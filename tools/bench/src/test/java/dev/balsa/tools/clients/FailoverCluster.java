@@ -50,7 +50,7 @@ final class FailoverCluster implements AutoCloseable {
   FailoverCluster(Path program, Path directory) throws IOException {
     members = new LiveCluster(program, directory, MEMBERS, List.of(), null);
     for (int port : members.clientPorts()) {
-      relays.add(new Relay(() -> port));
+      relays.add(new Relay(port));
     }
     balancer = new Relay(() -> relays.get(balancedTo).port());
   }
@@ -90,7 +90,7 @@ final class FailoverCluster implements AutoCloseable {
   String endpoints(Access route, int client) {
     List<Relay> used = new ArrayList<>(route == Access.BALANCER ? List.of(balancer) : relays);
     Collections.rotate(used, client - balancedTo);
-    return used.stream().map(each -> "127.0.0.1:" + each.port()).collect(Collectors.joining(","));
+    return used.stream().map(Relay::endpoint).collect(Collectors.joining(","));
   }
 
   void begin(Fault fault, int member) throws IOException, InterruptedException {
@@ -102,7 +102,7 @@ final class FailoverCluster implements AutoCloseable {
   }
 
   void end(Fault fault, int member) throws IOException, InterruptedException {
-    relays.get(member).release();
+    relays.get(member).restore();
     fault.amongPeers.end(members, member);
   }
 
