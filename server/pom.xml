@@ -680,7 +680,7 @@
                 <configuration>
                   <includes>
                     <include>**/ServerCluster*.class</include>
-                    <include>**/ShiftedClock.class</include>
+                    <include>**/SkewedClock.class</include>
                     <include>**/Calls.class</include>
                   </includes>
                 </configuration>

@@ -262,7 +262,10 @@ public abstract class ServerCluster {
   }
 
   ServerPlatform platformFor(BalsaConfig config) {
-    return new ShiftedClock(clockShift).platformFor(config);
+    Duration shift = clockShift;
+    return shift.isZero()
+        ? ServerPlatform.ofTheMachine(config)
+        : new SkewedClock(shift).platformFor(config);
   }
 
   private void run(BalsaConfig config, Start start) {

@@ -16,7 +16,7 @@ import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Txn;
-import dev.balsa.client.env.SystemEnvironment;
+import dev.balsa.server.SkewedClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,30 +36,14 @@ class ExpiringKeysTest extends OnEachServer {
 
   private static final Duration DAY = Duration.ofDays(1);
 
-  /** Clocks that a test can move ahead. */
-  private static final class Clocks extends SystemEnvironment {
-    volatile Duration monotonic = Duration.ZERO;
-    volatile Duration wall = Duration.ZERO;
-
-    @Override
-    public long nanoTime() {
-      return super.nanoTime() + monotonic.toNanos();
-    }
-
-    @Override
-    public long wallMillis() {
-      return super.wallMillis() + wall.toMillis();
-    }
-  }
-
   private RequestTap tap;
-  private Clocks clocks;
+  private SkewedClock clocks;
   private BalsaClient tapped;
 
   @BeforeEach
   void connectTapped() {
     tap = new RequestTap();
-    clocks = new Clocks();
+    clocks = new SkewedClock(Duration.ZERO);
     BalsaClient.Builder builder =
         BalsaClient.builder()
             .endpoints(server.endpoints())
@@ -114,14 +98,14 @@ class ExpiringKeysTest extends OnEachServer {
   @Test
   void aLeaseWithLessThanTheTimeToLiveLeftGetsNoMoreKeys() {
     long lease = leaseOfPut("a", DAY);
-    clocks.monotonic = Duration.ofSeconds(60);
+    clocks.setMonotonicSkew(Duration.ofSeconds(60));
     assertNotEquals(lease, leaseOfPut("b", DAY));
   }
 
   @Test
   void theTimeThatAMachineHasSleptCounts() {
     long lease = leaseOfPut("a", DAY);
-    clocks.wall = Duration.ofHours(1);
+    clocks.setWallSkew(Duration.ofHours(1));
     assertNotEquals(lease, leaseOfPut("b", DAY));
   }
 

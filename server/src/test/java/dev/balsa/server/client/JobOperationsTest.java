@@ -16,6 +16,7 @@ import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.ScheduledJob;
 import dev.balsa.programs.Eventually;
+import dev.balsa.server.SkewedClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,7 +67,7 @@ class JobOperationsTest extends OnEachServer {
 
   private BalsaClient at(String time) {
     var builder = BalsaClient.builder().endpoints(server.endpoints()).requestTimeout(MAX_REQUEST);
-    new ShiftedClock(time(time)).applyTo(builder);
+    new SkewedClock(time(time)).applyTo(builder);
     BalsaClient own = builder.build();
     opened.push(own);
     return own;

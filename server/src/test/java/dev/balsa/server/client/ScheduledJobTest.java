@@ -17,6 +17,7 @@ import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.server.SkewedClock;
 import dev.balsa.server.platform.logging.LogTap;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -94,10 +96,10 @@ class ScheduledJobTest extends OnEachServer {
   }
 
   private ScheduledJob.Builder at(String time, JobSchedule schedule) {
-    return with(new ShiftedClock(time(time)), schedule);
+    return with(new SkewedClock(time(time)), schedule);
   }
 
-  private ScheduledJob.Builder with(ShiftedClock clock, JobSchedule schedule) {
+  private ScheduledJob.Builder with(SkewedClock clock, JobSchedule schedule) {
     BalsaClient.Builder builder =
         BalsaClient.builder()
             .endpoints(server.endpoints())
@@ -208,10 +210,18 @@ class ScheduledJobTest extends OnEachServer {
 
   @Test
   void aRunThatHoldsUpTheNextOneIsReported() throws Exception {
-    ShiftedClock clock = new ShiftedClock(time("02:30"));
+    List<Runnable> delayed = new CopyOnWriteArrayList<>();
+    SkewedClock clock =
+        new SkewedClock(time("02:30")) {
+          @Override
+          public void runLater(long nanos, Runnable task) {
+            delayed.add(task);
+            super.runLater(nanos, task);
+          }
+        };
     ScheduledJob job = start(with(clock, HOURLY).missed(MissedRuns.ALL), run -> block());
     runs.take();
-    clock.runDelayedTasks();
+    delayed.forEach(Runnable::run);
     job.close(Duration.ZERO);
     assertLogs("is still running for %s, although %s is due", "01:00", "02:00");
   }
