@@ -672,7 +672,7 @@
             <artifactId>maven-jar-plugin</artifactId>
             <executions>
               <execution>
-                <!-- For the tests in tools that need a cluster. -->
+                <!-- For the tests in tools that need a server or a cluster. -->
                 <id>test-jar</id>
                 <goals>
                   <goal>test-jar</goal>
@@ -680,6 +680,7 @@
                 <configuration>
                   <includes>
                     <include>**/ServerCluster*.class</include>
+                    <include>**/SingleServer.class</include>
                     <include>**/SkewedClock.class</include>
                     <include>**/Calls.class</include>
                   </includes>

@@ -29,14 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Where a member's files may be, and when the first one is written. */
 class DataPlacesTest {
 
-  private static final List<URI> ANY_PORT = List.of(URI.create("http://127.0.0.1:0"));
-
   @TempDir private Path root;
 
   private BalsaConfig.Builder config() {
-    return BalsaConfig.builder()
-        .set(MemberSettings.DATA_DIR, root.resolve("data").toString())
-        .set(MemberSettings.LISTEN_CLIENT_URLS, ANY_PORT);
+    return SingleServer.in(root.resolve("data")).settings();
   }
 
   private static void startAndStop(BalsaConfig config) throws IOException {

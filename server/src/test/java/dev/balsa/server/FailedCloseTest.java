@@ -8,15 +8,12 @@ import dev.balsa.programs.Ports;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.StandIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,16 +36,15 @@ class FailedCloseTest {
     Path key = Files.writeString(directory.resolve("key"), "A".repeat(42) + "E=\n");
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
     int[] ports = Ports.free(2);
-    List<String> flags =
-        List.of(
-            "--data-dir=" + directory.resolve("data"),
+    config =
+        SingleServer.parse(
+            directory.resolve("data"),
             "--listen-client-urls=https://127.0.0.1:" + ports[0],
             "--advertise-client-urls=https://127.0.0.1:" + ports[0],
             "--auto-tls",
             "--listen-metrics-urls=" + Ports.url(ports[1]),
             "--balsa-encryption-key-file=" + key,
             "--balsa-backup-dir=" + directory.resolve("backups"));
-    config = CommandLine.parse(flags, Map.of()).config();
   }
 
   private BalsaServer start(Interference interference) throws IOException {

@@ -6,16 +6,13 @@ import dev.balsa.programs.Ports;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.StandIn;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.WalConfig;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,12 +37,9 @@ class FailedStartTest {
   void aLateStartupFailureReleasesThePortAndTheDataDirectory(@TempDir Path directory)
       throws IOException {
     BalsaConfig config =
-        BalsaConfig.builder()
-            .set(MemberSettings.DATA_DIR, directory.resolve("data").toString())
+        SingleServer.in(directory.resolve("data"))
+            .listen(Ports.url(Ports.free()))
             .set(BackupSettings.DIRECTORY, directory.resolve("backups").toString())
-            .set(
-                MemberSettings.LISTEN_CLIENT_URLS,
-                List.of(URI.create("http://127.0.0.1:" + Ports.free())))
             .build();
     Environment poor = withoutThreadForBackups(new SystemEnvironment("poor"));
     ServerPlatform platform =

@@ -18,14 +18,11 @@ import dev.balsa.programs.Ports;
 import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
-import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +30,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,12 +53,8 @@ class JwtServerTest {
   }
 
   private BalsaConfig config(String authToken) {
-    List<URI> peer = List.of(URI.create(Ports.url(Ports.free())));
-    return BalsaConfig.builder()
-        .set(MemberSettings.DATA_DIR, directory.resolve("data").toString())
-        .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:0")))
-        .set(MemberSettings.LISTEN_PEER_URLS, peer)
-        .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, peer)
+    return SingleServer.in(directory.resolve("data"))
+        .peerUrl(Ports.url(Ports.free()))
         .set(AuthSettings.AUTH_TOKEN, authToken)
         .set(AuthSettings.BCRYPT_COST, 4L)
         .build();

@@ -5,14 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.ClusterSettings;
-import dev.balsa.server.config.MemberSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,16 +18,10 @@ class LonePeerPortTest {
   @TempDir Path directory;
 
   private BalsaServer start(int peerPort) throws IOException {
-    List<URI> peer = List.of(URI.create("http://127.0.0.1:" + peerPort));
     BalsaConfig config =
-        BalsaConfig.builder()
-            .set(MemberSettings.DATA_DIR, directory.toString())
-            .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:0")))
-            .set(
-                ClusterSettings.ADVERTISE_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:2379")))
-            .set(MemberSettings.LISTEN_PEER_URLS, peer)
-            .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, peer)
-            .set(ClusterSettings.INITIAL_CLUSTER, "default=" + peer.get(0))
+        SingleServer.in(directory)
+            .advertise("http://127.0.0.1:2379")
+            .onlyMemberAt(Ports.url(peerPort))
             .build();
     return BalsaServer.startStandalone(config, ServerPlatform.ofTheMachine(config));
   }

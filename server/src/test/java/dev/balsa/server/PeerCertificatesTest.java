@@ -12,8 +12,6 @@ import dev.balsa.programs.Ports;
 import dev.balsa.server.bootstrap.TlsConfigFactory;
 import dev.balsa.server.cluster.peer.ClusterLookup;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.ClusterSettings;
-import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.tls.TestAuthority;
@@ -23,7 +21,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,13 +50,9 @@ class PeerCertificatesTest {
     peer = URI.create("https://127.0.0.1:" + Ports.free());
   }
 
-  private BalsaConfig.Builder as(KeyFiles files) {
-    return BalsaConfig.builder()
-        .set(MemberSettings.DATA_DIR, directory.resolve("data").toString())
-        .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:0")))
-        .set(MemberSettings.LISTEN_PEER_URLS, List.of(peer))
-        .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, List.of(peer))
-        .set(ClusterSettings.INITIAL_CLUSTER, "default=" + peer)
+  private SingleServer as(KeyFiles files) {
+    return SingleServer.in(directory.resolve("data"))
+        .onlyMemberAt(peer.toString())
         .set(PeerTlsSettings.PEER_CERT_FILE, files.certificate().toString())
         .set(PeerTlsSettings.PEER_KEY_FILE, files.key().toString())
         .set(PeerTlsSettings.PEER_TRUSTED_CA_FILE, authority.certificate().toString())
@@ -115,7 +108,7 @@ class PeerCertificatesTest {
             127.0.0.1 m1 m1.peers.db.test # m1.other.db.test
             127.0.0.2 m2.other.db.test
             """);
-    try (BalsaServer server = BalsaServer.start(as(own).build())) {
+    try (BalsaServer server = as(own).start()) {
       expectAnother(server);
       // The JVM has chosen its resolver by now, so this does not affect other tests.
       String before = System.setProperty(HOSTS_FILE, hosts.toString());

@@ -38,11 +38,8 @@ class RootPasswordTest {
   private BalsaConfig config(String name, Map<String, String> variables, String... more) {
     List<String> flags = new ArrayList<>(List.of(more));
     flags.add("--name=" + name);
-    flags.add("--data-dir=" + directory.resolve(name));
-    flags.add("--listen-client-urls=http://127.0.0.1:0");
-    flags.add("--advertise-client-urls=http://127.0.0.1:0");
     flags.add("--bcrypt-cost=4");
-    return CommandLine.parse(flags, variables).config();
+    return SingleServer.parse(directory.resolve(name), variables, flags.toArray(String[]::new));
   }
 
   private static BalsaClient root(BalsaServer server, String password) {

@@ -12,11 +12,8 @@ import dev.balsa.programs.Ports;
 import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.LoggingSettings;
-import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.platform.logging.LogTap;
-import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -76,13 +73,9 @@ class SecretsTest {
   }
 
   private BalsaConfig config(String authToken) {
-    List<URI> peer = List.of(URI.create(Ports.url(Ports.free())));
     // With this setting every request counts as slow and is logged.
-    return BalsaConfig.builder()
-        .set(MemberSettings.DATA_DIR, directory.resolve(authToken.substring(0, 3)).toString())
-        .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:0")))
-        .set(MemberSettings.LISTEN_PEER_URLS, peer)
-        .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, peer)
+    return SingleServer.in(directory.resolve(authToken.substring(0, 3)))
+        .peerUrl(Ports.url(Ports.free()))
         .set(LoggingSettings.LOG_LEVEL, "debug")
         .set(LoggingSettings.WARNING_APPLY_DURATION, Duration.ofNanos(1))
         .set(LoggingSettings.WARNING_UNARY_REQUEST_DURATION, Duration.ofNanos(1))

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
-import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.DiscoverySettings;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
@@ -111,17 +110,13 @@ class SrvClusterTest extends ServerCluster {
 
   private String refusal(DnsServer records, String domain) {
     BalsaConfig config =
-        CommandLine.parse(
-                List.of(
-                    "--name=m0",
-                    "--data-dir=" + directory.resolve(domain),
-                    "--listen-client-urls=http://127.0.0.1:0",
-                    "--advertise-client-urls=http://127.0.0.1:2379",
-                    "--listen-peer-urls=http://127.0.0.1:0",
-                    "--discovery-srv=" + domain,
-                    "--balsa-discovery-dns=" + records.address()),
-                Map.of())
-            .config();
+        SingleServer.parse(
+            directory.resolve(domain),
+            "--name=m0",
+            "--advertise-client-urls=http://127.0.0.1:2379",
+            "--listen-peer-urls=http://127.0.0.1:0",
+            "--discovery-srv=" + domain,
+            "--balsa-discovery-dns=" + records.address());
     return assertThrows(IOException.class, () -> BalsaServer.start(config)).getMessage();
   }
 }

@@ -4,13 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Ports;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.LimitSettings;
-import dev.balsa.server.config.MemberSettings;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,13 +15,9 @@ class TokenMemoryTest {
 
   @Test
   void manyTokensLeaveLessMemoryForRequests(@TempDir Path directory) throws IOException {
-    List<URI> peer = List.of(URI.create(Ports.url(Ports.free())));
     BalsaConfig config =
-        BalsaConfig.builder()
-            .set(MemberSettings.DATA_DIR, directory.resolve("data").toString())
-            .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:0")))
-            .set(MemberSettings.LISTEN_PEER_URLS, peer)
-            .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, peer)
+        SingleServer.in(directory.resolve("data"))
+            .peerUrl(Ports.url(Ports.free()))
             .set(LimitSettings.MEMORY_BUDGET_BYTES, 64L << 20)
             .build();
     try (BalsaServer server = BalsaServer.start(config)) {

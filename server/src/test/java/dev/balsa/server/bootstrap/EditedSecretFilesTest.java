@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.pem.PemFile;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.cluster.join.JoinSecret;
 import dev.balsa.server.cluster.join.JoinSecret.Proof;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.platform.logging.LogTap;
@@ -25,7 +25,6 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,16 +44,11 @@ class EditedSecretFilesTest {
   }
 
   private BalsaConfig withPassword(Path file) {
-    return CommandLine.parse(
-            List.of(
-                "--root-password-file=" + file,
-                "--data-dir=" + directory.resolve("data"),
-                "--listen-client-urls=http://127.0.0.1:0",
-                "--advertise-client-urls=http://127.0.0.1:0",
-                "--bcrypt-cost=4",
-                "--unsafe-no-fsync"),
-            Map.of())
-        .config();
+    return SingleServer.parse(
+        directory.resolve("data"),
+        "--root-password-file=" + file,
+        "--bcrypt-cost=4",
+        "--unsafe-no-fsync");
   }
 
   private static JoinSecret joinSecret(Path file) {

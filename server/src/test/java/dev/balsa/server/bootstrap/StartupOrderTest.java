@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerPlatform;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
@@ -38,15 +39,12 @@ class StartupOrderTest {
 
   @TempDir Path directory;
 
-  private BalsaConfig.Builder member(int peerPort, String others) {
-    List<URI> peer = List.of(URI.create(Ports.url(peerPort)));
-    return BalsaConfig.builder()
-        .set(MemberSettings.DATA_DIR, directory.toString())
-        .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:0")))
-        .set(ClusterSettings.ADVERTISE_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:2379")))
-        .set(MemberSettings.LISTEN_PEER_URLS, peer)
-        .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, peer)
-        .set(ClusterSettings.INITIAL_CLUSTER, "default=" + peer.get(0) + others);
+  private SingleServer member(int peerPort, String others) {
+    String peer = Ports.url(peerPort);
+    return SingleServer.in(directory)
+        .advertise("http://127.0.0.1:2379")
+        .peerUrl(peer)
+        .set(ClusterSettings.INITIAL_CLUSTER, "default=" + peer + others);
   }
 
   private static int status(int port, String path) {
@@ -114,7 +112,7 @@ class StartupOrderTest {
     String other = Ports.url(ports[3]);
     BalsaConfig config =
         member(ports[2], ",other=" + other)
-            .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create(Ports.url(ports[0]))))
+            .listen(Ports.url(ports[0]))
             .set(MonitoringSettings.LISTEN_METRICS_URLS, List.of(URI.create(Ports.url(ports[1]))))
             .set(MemberSettings.DATA_DIR, directory.resolve("first").toString())
             .build();

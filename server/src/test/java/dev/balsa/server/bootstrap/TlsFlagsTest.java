@@ -9,8 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.api.transport.TestKeys;
-import dev.balsa.server.config.CommandLine;
+import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
@@ -28,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
@@ -69,21 +69,18 @@ class TlsFlagsTest {
             .issue("alice", Wish.of("alice", "client.test"));
     server =
         BalsaServer.start(
-            CommandLine.parse(
-                    List.of(
-                        "--data-dir=" + directory.resolve("data"),
-                        "--listen-client-urls=https://127.0.0.1:0",
-                        "--advertise-client-urls=https://127.0.0.1:2379",
-                        "--listen-client-http-urls=https://127.0.0.1:0",
-                        "--listen-metrics-urls=https://127.0.0.1:0,http://127.0.0.1:0",
-                        "--cert-file=" + own.certificate(),
-                        "--key-file=" + own.key(),
-                        "--trusted-ca-file=" + authority.certificate(),
-                        "--client-cert-auth",
-                        "--client-crl-file=" + list,
-                        "--cipher-suites=" + String.join(",", CHOSEN)),
-                    Map.of())
-                .config());
+            SingleServer.parse(
+                directory.resolve("data"),
+                "--listen-client-urls=https://127.0.0.1:0",
+                "--advertise-client-urls=https://127.0.0.1:2379",
+                "--listen-client-http-urls=https://127.0.0.1:0",
+                "--listen-metrics-urls=https://127.0.0.1:0,http://127.0.0.1:0",
+                "--cert-file=" + own.certificate(),
+                "--key-file=" + own.key(),
+                "--trusted-ca-file=" + authority.certificate(),
+                "--client-cert-auth",
+                "--client-crl-file=" + list,
+                "--cipher-suites=" + String.join(",", CHOSEN)));
   }
 
   private static List<InetSocketAddress> secured() {
@@ -196,16 +193,13 @@ class TlsFlagsTest {
   void aNameThatGoDoesNotKnowIsRefusedAtTheStartEvenWhereNobodySpeaksTls() {
     for (String name :
         List.of("TLS_MADE_UP", "ECDHE-RSA-AES128-GCM-SHA256", "tls_aes_128_gcm_sha256")) {
-      CommandLine line =
-          CommandLine.parse(
-              List.of(
-                  "--data-dir=" + directory.resolve("refused"),
-                  "--listen-client-urls=http://127.0.0.1:0",
-                  "--advertise-client-urls=http://127.0.0.1:2379",
-                  "--cipher-suites=" + CHOSEN.get(0) + "," + name),
-              Map.of());
+      BalsaConfig config =
+          SingleServer.parse(
+              directory.resolve("refused"),
+              "--advertise-client-urls=http://127.0.0.1:2379",
+              "--cipher-suites=" + CHOSEN.get(0) + "," + name);
       ConfigException refused =
-          assertThrows(ConfigException.class, () -> BalsaServer.start(line.config()).close());
+          assertThrows(ConfigException.class, () -> BalsaServer.start(config).close());
       assertEquals("unexpected TLS cipher suite \"" + name + "\"", refused.getMessage());
     }
   }

@@ -14,10 +14,9 @@ import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
-import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.HttpSettings;
-import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
@@ -71,15 +70,14 @@ class CausesTest {
 
   private static BalsaServer server(
       Path directory, String scheme, TlsConfig.KeyFiles shown, Path ca) throws IOException {
-    return BalsaServer.start(config(directory, scheme, shown, ca).build());
+    return config(directory, scheme, shown, ca).start();
   }
 
-  private static BalsaConfig.Builder config(
+  private static SingleServer config(
       Path directory, String scheme, TlsConfig.KeyFiles shown, Path ca) {
-    return BalsaConfig.builder()
-        .set(MemberSettings.DATA_DIR, directory.toString())
-        .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create(scheme + "://127.0.0.1:0")))
-        .set(MemberSettings.LISTEN_PEER_URLS, List.of(URI.create("http://127.0.0.1:0")))
+    return SingleServer.in(directory)
+        .listen(scheme + "://127.0.0.1:0")
+        .listenForPeers(SingleServer.ANY_PORT)
         .set(ClientTlsSettings.CERT_FILE, shown.certificate().toString())
         .set(ClientTlsSettings.KEY_FILE, shown.key().toString())
         .set(ClientTlsSettings.TRUSTED_CA_FILE, ca.toString())

@@ -25,13 +25,11 @@ import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Program;
 import dev.balsa.server.BalsaServer;
-import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.ClientTlsSettings;
-import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import dev.balsa.server.platform.tls.TlsConfig;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -120,14 +118,12 @@ class RestrictedRecipesTest {
     TestAuthority authority = TestAuthority.in(directory.resolve("keys"), "known");
     TlsConfig.KeyFiles shown = authority.issue("server", Wish.of("server", "127.0.0.1"));
     try (BalsaServer server =
-        BalsaServer.start(
-            BalsaConfig.builder()
-                .set(MemberSettings.DATA_DIR, directory.resolve("data").toString())
-                .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create("https://127.0.0.1:0")))
-                .set(MemberSettings.LISTEN_PEER_URLS, List.of(URI.create("http://127.0.0.1:0")))
-                .set(ClientTlsSettings.CERT_FILE, shown.certificate().toString())
-                .set(ClientTlsSettings.KEY_FILE, shown.key().toString())
-                .build())) {
+        SingleServer.in(directory.resolve("data"))
+            .listen("https://127.0.0.1:0")
+            .listenForPeers(SingleServer.ANY_PORT)
+            .set(ClientTlsSettings.CERT_FILE, shown.certificate().toString())
+            .set(ClientTlsSettings.KEY_FILE, shown.key().toString())
+            .start()) {
       assertServesANarrowUser(
           BalsaClient.builder()
               .endpoints("https://127.0.0.1:" + server.clientPort())

@@ -9,15 +9,13 @@ import dev.balsa.client.Tls;
 import dev.balsa.client.UnavailableException;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
-import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.ClientTlsSettings;
-import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import dev.balsa.server.platform.tls.TlsConfig;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyFactory;
@@ -59,21 +57,14 @@ class SecuredClientTest {
     TlsConfig.KeyFiles shown = authority.issue("server", Wish.of("server", "127.0.0.1"));
     alice = authority.issue("alice", Wish.of("alice", "client.test"));
     server =
-        BalsaServer.start(
-            BalsaConfig.builder()
-                .set(MemberSettings.DATA_DIR, directory.resolve("data").toString())
-                .set(
-                    MemberSettings.LISTEN_CLIENT_URLS,
-                    List.of(
-                        URI.create("https://127.0.0.1:0"),
-                        URI.create("unix://" + socket),
-                        URI.create("unixs://" + securedSocket)))
-                .set(MemberSettings.LISTEN_PEER_URLS, List.of(URI.create("http://127.0.0.1:0")))
-                .set(ClientTlsSettings.CERT_FILE, shown.certificate().toString())
-                .set(ClientTlsSettings.KEY_FILE, shown.key().toString())
-                .set(ClientTlsSettings.TRUSTED_CA_FILE, authority.certificate().toString())
-                .set(ClientTlsSettings.CLIENT_CERT_AUTH, true)
-                .build());
+        SingleServer.in(directory.resolve("data"))
+            .listen("https://127.0.0.1:0", "unix://" + socket, "unixs://" + securedSocket)
+            .listenForPeers(SingleServer.ANY_PORT)
+            .set(ClientTlsSettings.CERT_FILE, shown.certificate().toString())
+            .set(ClientTlsSettings.KEY_FILE, shown.key().toString())
+            .set(ClientTlsSettings.TRUSTED_CA_FILE, authority.certificate().toString())
+            .set(ClientTlsSettings.CLIENT_CERT_AUTH, true)
+            .start();
     secured = "https://127.0.0.1:" + server.clientPort();
   }
 

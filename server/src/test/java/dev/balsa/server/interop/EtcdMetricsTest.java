@@ -40,7 +40,7 @@ class EtcdMetricsTest {
           "etcd_debugging_mvcc_txn_total",
           "process_virtual_memory_max_bytes");
 
-  @AutoClose private static EmbeddedBalsa balsa;
+  @AutoClose private static BalsaSubject balsa;
   private static Exposition page;
 
   /** Not before all tests, because that would also run if all of them are skipped. */
@@ -52,7 +52,7 @@ class EtcdMetricsTest {
   }
 
   private static void load() throws Exception {
-    balsa = EmbeddedBalsa.start(Duration.ofMillis(100), Duration.ofSeconds(1));
+    balsa = BalsaSubject.start(Duration.ofMillis(100), Duration.ofSeconds(1));
     GatewayScript.play(balsa);
     String alarm = "{\"action\":\"ACTIVATE\",\"alarm\":\"NOSPACE\"}";
     HttpCalls.post("http://" + balsa.endpoint() + "/v3/maintenance/alarm", alarm, "");

@@ -68,12 +68,12 @@ class JoinedEtcdTest {
     etcd.close();
   }
 
-  private EmbeddedBalsa join() {
+  private BalsaSubject join() {
     return join(settings -> {});
   }
 
-  private EmbeddedBalsa join(Consumer<BalsaConfig.Builder> further) {
-    return EmbeddedBalsa.start(
+  private BalsaSubject join(Consumer<BalsaConfig.Builder> further) {
+    return BalsaSubject.start(
         HEARTBEAT,
         ELECTION_TIMEOUT,
         settings -> {
@@ -137,7 +137,7 @@ class JoinedEtcdTest {
     // What was there before it joined comes as the log has it, from the first entry on.
     RandomLoad before = new RandomLoad(seed, List.of(client));
     before.run(REQUESTS);
-    try (EmbeddedBalsa balsa = join();
+    try (BalsaSubject balsa = join();
         WireClient copy = new WireClient(balsa.clientPort())) {
       assertAlike(etcd, balsa);
       try (EtcdUsers users = EtcdUsers.make(etcd)) {
@@ -166,7 +166,7 @@ class JoinedEtcdTest {
       puts.add(client.send(PutRequest.newBuilder().setKey(key).setValue(key).build()));
     }
     puts.forEach(put -> assertTrue(WireClient.await(put).isOk()));
-    try (EmbeddedBalsa balsa = join()) {
+    try (BalsaSubject balsa = join()) {
       assertAlike(etcd, balsa);
       new RandomLoad(seed + 1, List.of(client)).run(REQUESTS);
       assertAlike(etcd, balsa);
@@ -198,7 +198,7 @@ class JoinedEtcdTest {
   @Test
   @Tag("extended")
   void aMemberLeadsEtcdsAndBringsAFreshOneUpToDate() throws Exception {
-    try (EmbeddedBalsa balsa =
+    try (BalsaSubject balsa =
             join(
                 settings ->
                     settings
@@ -234,7 +234,7 @@ class JoinedEtcdTest {
     etcdctl = new Etcdctl(etcd.endpoint());
     client = new WireClient(etcd.clientPort());
     String etcdId = run("member", "list").split(",", -1)[0];
-    try (EmbeddedBalsa balsa = join();
+    try (BalsaSubject balsa = join();
         BalsaClient there = BalsaClient.builder().endpoints(balsa.endpoint()).build()) {
       String balsaId = promote(balsa);
       run("move-leader", balsaId);
@@ -275,7 +275,7 @@ class JoinedEtcdTest {
   @Tag("extended")
   void aMemberThatTheEtcdCannotDialVotesAndTakesWrites() throws Exception {
     List<Relay> ways = new ArrayList<>();
-    try (EmbeddedBalsa balsa =
+    try (BalsaSubject balsa =
         join(
             settings -> {
               ways.add(proxied(settings));
@@ -296,7 +296,7 @@ class JoinedEtcdTest {
   @Tag("extended")
   void anEtcdThatCannotWinDoesNotKeepAMemberWithMoreOfTheLogFromLeading() throws Exception {
     List<Relay> ways = new ArrayList<>();
-    try (EmbeddedBalsa balsa = join(settings -> ways.add(proxied(settings)));
+    try (BalsaSubject balsa = join(settings -> ways.add(proxied(settings)));
         Relay toEtcd = ways.get(0);
         WireClient there = new WireClient(balsa.clientPort())) {
       run("move-leader", promote(balsa));
@@ -353,7 +353,7 @@ class JoinedEtcdTest {
 
   @Test
   void aPromotedMemberTakesWritesReadsLeasesAndChangesOfMembers() throws Exception {
-    try (EmbeddedBalsa balsa = join();
+    try (BalsaSubject balsa = join();
         WireClient there = new WireClient(balsa.clientPort())) {
       promote(balsa);
       Etcdctl through = new Etcdctl(balsa.endpoint());

@@ -86,8 +86,8 @@ class JoinedOverTlsTest {
             "--peer-trusted-ca-file=" + trusted,
             "--peer-client-cert-auth")) {
       Etcdctl there = new Etcdctl(etcd.endpoint());
-      try (EmbeddedBalsa balsa =
-          EmbeddedBalsa.start(
+      try (BalsaSubject balsa =
+          BalsaSubject.start(
               HEARTBEAT,
               ELECTION_TIMEOUT,
               settings -> join(settings, there, etcd.peerPort(), trusted, own))) {

@@ -109,7 +109,7 @@ class OriginsAndHostsTest {
       expected = responsesOf(etcd);
     }
     try (Subject balsa =
-        EmbeddedBalsa.start(
+        BalsaSubject.start(
             Subjects.HEARTBEAT,
             Subjects.ELECTION_TIMEOUT,
             settings ->

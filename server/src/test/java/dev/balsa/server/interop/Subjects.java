@@ -34,7 +34,7 @@ public final class Subjects {
 
   /** Balsa with a limit to the size of its store. */
   static Subject balsaWithQuota(long bytes, boolean autoDisarm) {
-    return EmbeddedBalsa.start(
+    return BalsaSubject.start(
         HEARTBEAT,
         ELECTION_TIMEOUT,
         settings ->
@@ -50,6 +50,6 @@ public final class Subjects {
 
   /** Balsa, whoever else may stand in its place elsewhere. */
   public static Subject newest() {
-    return EmbeddedBalsa.start(HEARTBEAT, ELECTION_TIMEOUT);
+    return BalsaSubject.start(HEARTBEAT, ELECTION_TIMEOUT);
   }
 }

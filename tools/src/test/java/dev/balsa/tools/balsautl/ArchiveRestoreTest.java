@@ -21,6 +21,7 @@ import dev.balsa.mvcc.Store;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
@@ -92,13 +93,12 @@ class ArchiveRestoreTest extends OwnDirectory {
 
   private BalsaServer member(Path data, String recipient, String command) throws IOException {
     BalsaServer member =
-        BalsaServer.start(
-            Balsa.config(data)
-                .set(BackupSettings.DIRECTORY, backups.toString())
-                .set(BackupSettings.LAG, Duration.ofSeconds(1))
-                .set(BackupSettings.RECIPIENT, recipient)
-                .set(BackupSettings.COMMAND, command)
-                .build());
+        SingleServer.onFreePort(data)
+            .set(BackupSettings.DIRECTORY, backups.toString())
+            .set(BackupSettings.LAG, Duration.ofSeconds(1))
+            .set(BackupSettings.RECIPIENT, recipient)
+            .set(BackupSettings.COMMAND, command)
+            .start();
     Eventually.until(
         "a backup",
         () -> names(backups).stream().anyMatch(name -> name.matches(".*-r\\d+\\.db(\\.age)?")));
@@ -136,7 +136,7 @@ class ArchiveRestoreTest extends OwnDirectory {
           then.revision(),
           "--data-dir",
           restored);
-      try (BalsaServer balsa = Balsa.start(restored);
+      try (BalsaServer balsa = SingleServer.onFreePort(restored).start();
           HeldState state = new HeldState(balsa.clientPort(), KEYS)) {
         same(then, Seen.of(state));
       }
@@ -148,7 +148,7 @@ class ArchiveRestoreTest extends OwnDirectory {
     var method = WriteMethods.aliasOf(KVGrpc.getPutMethod());
     PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
     PutRequest inBackup;
-    try (BalsaServer member = Balsa.start(directory.resolve("member"));
+    try (BalsaServer member = SingleServer.onFreePort(directory.resolve("member")).start();
         BalsaClient client = BalsaClient.connect(member.endpoint())) {
       inBackup = (PutRequest) member.memberApi().cluster().ticket().orElseThrow().addTo(put);
       client.raw().write(method, inBackup).await();
@@ -162,7 +162,7 @@ class ArchiveRestoreTest extends OwnDirectory {
     }
     Path restored = directory.resolve("restored");
     UtlRun.ok("snapshot restore --backup-dir", backups, "--data-dir", restored);
-    try (BalsaServer member = Balsa.start(restored);
+    try (BalsaServer member = SingleServer.onFreePort(restored).start();
         BalsaClient client = BalsaClient.connect(member.endpoint())) {
       assertEquals(
           WriteMethods.EXPIRED,

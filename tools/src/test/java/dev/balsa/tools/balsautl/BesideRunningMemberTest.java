@@ -10,6 +10,7 @@ import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.DirectoryStore;
 import dev.balsa.server.storage.archive.Identities;
@@ -70,7 +71,7 @@ class BesideRunningMemberTest extends OwnDirectory {
   @Tag("extended")
   @Needs({Program.MOUNT, Program.UNSHARE})
   void aCheckThroughAReadOnlyMountNoticesTheMember() throws Exception {
-    try (BalsaServer running = Balsa.start(data)) {
+    try (BalsaServer running = SingleServer.onFreePort(data).start()) {
       assumeTrue(onReadOnlyMount("true").waitFor() == 0, "needs a mount namespace");
       String output = check();
       assertTrue(output.contains("a server is running on"), output);

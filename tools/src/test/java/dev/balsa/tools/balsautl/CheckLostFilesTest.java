@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ class CheckLostFilesTest extends OwnDirectory {
   void theCheckReportsDamageExactlyIfAStartIsRefusedAndAStartLosesNothing() throws Exception {
     Path image = directory.resolve("image");
     long revision;
-    try (BalsaServer balsa = BalsaServer.start(Balsa.config(directory.resolve("data")).build());
+    try (BalsaServer balsa = SingleServer.onFreePort(directory.resolve("data")).start();
         HeldState state = new HeldState(balsa.clientPort())) {
       for (int i = 0; i < 18; i++) { // more than one segment
         state.put("large", "x".repeat(1_000_000), 0);
@@ -37,7 +38,7 @@ class CheckLostFilesTest extends OwnDirectory {
       Scratch.delete(data.resolve(image.relativize(lost)));
       UtlRun check = UtlRun.of("check", data);
       String what = image.relativize(lost) + ": " + check;
-      try (BalsaServer balsa = BalsaServer.start(Balsa.config(data).build())) {
+      try (BalsaServer balsa = SingleServer.onFreePort(data).start()) {
         assertEquals(revision, balsa.memberApi().reads().view().revision(), what);
         assertEquals(0, check.exit(), what);
       } catch (IOException refused) {

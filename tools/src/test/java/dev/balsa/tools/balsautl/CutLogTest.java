@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.EncryptionSettings;
 import java.io.IOException;
@@ -20,14 +21,14 @@ class CutLogTest extends OwnDirectory {
 
   @Test
   void theCheckReportsTheDamageForWhichAStartIsRefused() throws Exception {
-    assertCutIsFound(Balsa.config(directory).build(), "check");
+    assertCutIsFound(SingleServer.onFreePort(directory).build(), "check");
   }
 
   @Test
   void theCutIsFoundInAnEncryptedLogToo() throws Exception {
     Path key = Files.writeString(directory.resolve("key"), "a0".repeat(32));
     BalsaConfig config =
-        Balsa.config(directory.resolve("data"))
+        SingleServer.onFreePort(directory.resolve("data"))
             .set(EncryptionSettings.KEY_FILE, key.toString())
             .build();
     assertCutIsFound(config, "check", "--balsa-encryption-key-file", key);

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ class DefragTest extends OwnDirectory {
 
   @Test
   void reclaimsTheSpaceOfCompactedRevisionsAndKeepsTheRest() throws Exception {
-    try (BalsaServer balsa = Balsa.start(data);
+    try (BalsaServer balsa = SingleServer.onFreePort(data).start();
         HeldState state = new HeldState(balsa.clientPort())) {
       state.put("greeting", "hello", 0);
       String running = UtlRun.refused("defrag --data-dir", data);

@@ -10,7 +10,7 @@ import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
-import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.wal.disk.Disk;
@@ -38,13 +38,12 @@ class DirectoryInUseTest extends OwnDirectory {
     return Files.writeString(directory.resolve(name), (name + "0").repeat(32)).toString();
   }
 
-  private BalsaConfig.Builder encrypted() throws IOException {
-    return Balsa.config(data).set(EncryptionSettings.KEY_FILE, key("a"));
+  private SingleServer encrypted() throws IOException {
+    return SingleServer.onFreePort(data).set(EncryptionSettings.KEY_FILE, key("a"));
   }
 
-  private static void assertRefused(BalsaConfig.Builder config) {
-    IOException refusal =
-        assertThrows(IOException.class, () -> BalsaServer.start(config.build()).close());
+  private static void assertRefused(SingleServer config) {
+    IOException refusal = assertThrows(IOException.class, () -> config.start().close());
     assertTrue(refusal.getMessage().contains(IN_USE), refusal.getMessage());
   }
 
@@ -74,10 +73,10 @@ class DirectoryInUseTest extends OwnDirectory {
 
   @Test
   void aSecondServerWithANewKeyChangesNothingAndReleasesNoLock() throws IOException {
-    try (BalsaServer running = BalsaServer.start(encrypted().build())) {
+    try (BalsaServer running = encrypted().start()) {
       Map<String, Object> before = logFiles();
       assertRefused(
-          Balsa.config(data)
+          SingleServer.onFreePort(data)
               .set(EncryptionSettings.KEY_FILE, key("b"))
               .set(EncryptionSettings.PREVIOUS_KEY_FILE, key("a")));
       assertEquals(before, logFiles());
@@ -88,12 +87,12 @@ class DirectoryInUseTest extends OwnDirectory {
         assertEquals(name.endsWith(".wal"), isLocked(member.resolve("wal").resolve(name)), name);
       }
     }
-    BalsaServer.start(encrypted().build()).close();
+    encrypted().start().close();
   }
 
   @Test
   void everyToolRefusesARunningMemberAndReleasesNoLock() throws IOException {
-    try (BalsaServer running = Balsa.start(data)) {
+    try (BalsaServer running = SingleServer.onFreePort(data).start()) {
       for (String command :
           List.of("check", "hashkv", "defrag --data-dir", "convert-to-etcd --data-dir")) {
         String message = UtlRun.refused(command, data);
@@ -107,10 +106,9 @@ class DirectoryInUseTest extends OwnDirectory {
   @Test
   void aLogInAnotherPlaceIsOwnedByOneMember() throws IOException {
     String wal = directory.resolve("wal").toString();
-    try (BalsaServer running =
-        BalsaServer.start(encrypted().set(MemberSettings.WAL_DIR, wal).build())) {
+    try (BalsaServer running = encrypted().set(MemberSettings.WAL_DIR, wal).start()) {
       assertRefused(
-          Balsa.config(directory.resolve("other"))
+          SingleServer.onFreePort(directory.resolve("other"))
               .set(MemberSettings.WAL_DIR, wal)
               .set(EncryptionSettings.PREVIOUS_KEY_FILE, key("a")));
       assertFalse(running.hasEnded());
@@ -146,7 +144,7 @@ class DirectoryInUseTest extends OwnDirectory {
   @Test
   void aStartOnAnUnfinishedRestoreCreatesNothing() throws IOException {
     Files.createDirectories(data.resolve("member.unfinished"));
-    assertThrows(IOException.class, () -> BalsaServer.start(encrypted().build()).close());
+    assertThrows(IOException.class, () -> encrypted().start().close());
     assertFalse(Files.exists(member));
   }
 }

@@ -16,6 +16,7 @@ import dev.balsa.mvcc.backend.Space;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.EncryptionSettings;
@@ -54,8 +55,8 @@ class EncryptedDataTest extends OwnDirectory {
     return Files.writeString(directory.resolve(name), (name + "0").repeat(32));
   }
 
-  private static BalsaConfig.Builder config(Path data) throws IOException {
-    return Balsa.config(data)
+  private static SingleServer config(Path data) throws IOException {
+    return SingleServer.onFreePort(data)
         .set(AuthSettings.BCRYPT_COST, 4L)
         .set(MemberSettings.SNAPSHOT_COUNT, 50L);
   }
@@ -144,7 +145,7 @@ class EncryptedDataTest extends OwnDirectory {
   }
 
   /** Runs a member on marked words, and returns the files that contained the mark meanwhile. */
-  private SortedSet<String> run(BalsaConfig.Builder settings) throws Exception {
+  private SortedSet<String> run(SingleServer settings) throws Exception {
     BalsaConfig config = settings.build();
     MarkSearch search = new MarkSearch(config.dataDir(), MARK);
     TreeSet<String> found = new TreeSet<>();

@@ -12,6 +12,7 @@ import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ class EtcdSwapTest extends OwnDirectory {
       }
       etcd.terminate();
     }
-    try (BalsaServer balsa = Balsa.start(data);
+    try (BalsaServer balsa = SingleServer.onFreePort(data).start();
         HeldState state = new HeldState(balsa.clientPort(), KEYS)) {
       state.put("a", "balsa", 0);
     }
@@ -111,7 +112,7 @@ class EtcdSwapTest extends OwnDirectory {
     copy(data, copy);
     try (ServerProcess etcd = start(copy);
         HeldState expected = new HeldState(etcd.clientPort(), KEYS);
-        BalsaServer balsa = Balsa.start(data);
+        BalsaServer balsa = SingleServer.onFreePort(data).start();
         HeldState state = new HeldState(balsa.clientPort(), KEYS)) {
       HeldState.same(expected, state, expected.hashKv(0).compactRevision());
       assertEquals(members, members(balsa.clientPort()));
@@ -127,7 +128,7 @@ class EtcdSwapTest extends OwnDirectory {
     assertTrue(output.contains(data.toString()), output);
     try (ServerProcess etcd = start(data);
         HeldState state = new HeldState(etcd.clientPort(), KEYS);
-        BalsaServer balsa = Balsa.start(data.resolveSibling("again"));
+        BalsaServer balsa = SingleServer.onFreePort(data.resolveSibling("again")).start();
         HeldState expected = new HeldState(balsa.clientPort(), KEYS)) {
       HeldState.same(expected, state, expected.hashKv(0).compactRevision());
       assertEquals(members, members(etcd));

@@ -8,6 +8,7 @@ import dev.balsa.programs.Etcdctl;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
+import dev.balsa.server.SingleServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ class FileOwnersTest extends OwnDirectory {
       Etcdctl.output(etcd.clientPort(), "snapshot", "save", backup.toString());
       etcd.terminate();
     }
-    Balsa.start(data).close();
+    SingleServer.onFreePort(data).start().close();
     for (Path path : all()) {
       Files.setAttribute(path, "unix:uid", SERVICE);
     }

@@ -10,6 +10,7 @@ import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerCluster;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -216,7 +217,7 @@ class FinishMoveTest extends ServerCluster {
         "move from etcd was unfinished",
         UtlRun.refused(restore, backups, "--at", unfinished, "--data-dir", restored));
     UtlRun.ok(restore, backups, "--at", good, "--data-dir", restored);
-    try (BalsaServer balsa = Balsa.start(restored)) {
+    try (BalsaServer balsa = SingleServer.onFreePort(restored).start()) {
       assertEquals("key\ngood", Etcdctl.output(balsa.clientPort(), "get", "key").strip());
     }
 

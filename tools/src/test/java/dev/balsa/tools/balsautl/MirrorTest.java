@@ -14,6 +14,7 @@ import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.tools.mirror.Mirror;
 import dev.balsa.tools.mirror.MirrorConfig;
 import dev.balsa.tools.mirror.MirrorException;
@@ -116,7 +117,7 @@ class MirrorTest extends OwnDirectory {
   void aRepeatedlyKilledMirrorReplicatesEveryEtcdChangeOnceAndInOrder() throws Exception {
     System.out.println("mirror: -Dfuzz.seed=" + seed);
     try (ServerProcess etcd = ServerProcess.etcd(directory.resolve("etcd"));
-        BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
+        BalsaServer balsa = SingleServer.onFreePort(directory.resolve("balsa")).start();
         HeldState source = new HeldState(etcd.clientPort());
         HeldState target = new HeldState(balsa.clientPort())) {
       source.change(random, 20);
@@ -178,7 +179,7 @@ class MirrorTest extends OwnDirectory {
   @Tag("extended")
   void copiesAgainIntoEtcdAfterMissedChangesWereCompacted() throws Exception {
     System.out.println("mirror: -Dfuzz.seed=" + seed);
-    try (BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
+    try (BalsaServer balsa = SingleServer.onFreePort(directory.resolve("balsa")).start();
         ServerProcess etcd = ServerProcess.etcd(directory.resolve("etcd"));
         HeldState source = new HeldState(balsa.clientPort());
         HeldState target = new HeldState(etcd.clientPort())) {

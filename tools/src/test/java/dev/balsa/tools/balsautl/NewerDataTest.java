@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Eventually;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.state.apply.ClusterFormat;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,15 +26,14 @@ class NewerDataTest extends OwnDirectory {
   void aDirectoryOfANewerFormatIsRefusedUnchanged() throws IOException {
     Path data = directory.resolve("data");
     Path mark = data.resolve("member/wal/cluster-format-" + ClusterFormat.LATEST);
-    try (BalsaServer server = BalsaServer.start(Balsa.config(data).build())) {
+    try (BalsaServer server = SingleServer.onFreePort(data).start()) {
       Eventually.until("the format is marked", () -> Files.exists(mark));
     }
     Files.move(mark, mark.resolveSibling("cluster-format-" + (ClusterFormat.LATEST + 1)));
     List<String> before = describe(data);
 
     String refusal =
-        assertThrows(IOException.class, () -> BalsaServer.start(Balsa.config(data).build()))
-            .getMessage();
+        assertThrows(IOException.class, () -> SingleServer.onFreePort(data).start()).getMessage();
     assertTrue(refusal.contains("too new for this release"), refusal);
     assertEquals(before, describe(data));
   }

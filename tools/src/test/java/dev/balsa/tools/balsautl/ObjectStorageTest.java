@@ -11,6 +11,7 @@ import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
@@ -63,8 +64,8 @@ class ObjectStorageTest extends OwnDirectory {
     return BackupLocation.open(url, new FileDisk());
   }
 
-  private BalsaConfig.Builder member(String url) throws IOException {
-    return Balsa.config(directory.resolve("member"))
+  private SingleServer member(String url) throws IOException {
+    return SingleServer.onFreePort(directory.resolve("member"))
         .set(BackupSettings.DIRECTORY, url)
         .set(BackupSettings.LAG, Duration.ofSeconds(1));
   }
@@ -102,7 +103,7 @@ class ObjectStorageTest extends OwnDirectory {
           seen -> seen == 1);
       assertTrue(store.list().contains("not-ours.txt"));
     }
-    try (BalsaServer server = BalsaServer.start(member(url).build());
+    try (BalsaServer server = member(url).start();
         BalsaClient client = BalsaClient.connect(server.endpoint());
         BackupStore store = open(url)) {
       client.kv().put("greeting", "only in the log").await();
@@ -118,7 +119,7 @@ class ObjectStorageTest extends OwnDirectory {
     assertTrue(UtlRun.ok("snapshot verify --backup-dir", url).contains(" revisions"));
     Path restored = directory.resolve("restored");
     UtlRun.ok("snapshot restore --backup-dir", url, "--data-dir", restored);
-    try (BalsaServer server = Balsa.start(restored);
+    try (BalsaServer server = SingleServer.onFreePort(restored).start();
         BalsaClient client = BalsaClient.connect(server.endpoint())) {
       assertEquals(
           "only in the log", client.kv().get("greeting").await().orElseThrow().value().utf8());
@@ -131,7 +132,7 @@ class ObjectStorageTest extends OwnDirectory {
     String url = s3.newBucket("glacier");
     List<String> old;
     try (BackupStore store = open(url)) {
-      try (BalsaServer server = BalsaServer.start(member(url).build());
+      try (BalsaServer server = member(url).start();
           BalsaClient client = BalsaClient.connect(server.endpoint())) {
         Eventually.until("a backup", () -> !backups(store).isEmpty());
         client.kv().put("greeting", "cold").await();
@@ -160,7 +161,7 @@ class ObjectStorageTest extends OwnDirectory {
               "snapshot restore --revision 2 --backup-dir", cold, "--data-dir", restored);
       assertTrue(error.contains("cold storage"), error);
       UtlRun.ok("snapshot restore --backup-dir", cold, "--data-dir", restored);
-      try (BalsaServer server = Balsa.start(restored);
+      try (BalsaServer server = SingleServer.onFreePort(restored).start();
           BalsaClient client = BalsaClient.connect(server.endpoint())) {
         assertEquals(5, client.kv().put("next", "key").await().revision());
       }
@@ -245,8 +246,7 @@ class ObjectStorageTest extends OwnDirectory {
               hanging.incrementAndGet();
               return Fault.HANG;
             })) {
-      try (BalsaServer server =
-              BalsaServer.start(member(S3Server.url("silent", proxy.port())).build());
+      try (BalsaServer server = member(S3Server.url("silent", proxy.port())).start();
           BalsaClient client = BalsaClient.connect(server.endpoint())) {
         Eventually.value("both agents hang", hanging::get, seen -> seen >= 2);
         assertEquals(2, client.kv().put("greeting", "hello").await().revision());

@@ -8,6 +8,7 @@ import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerCluster;
+import dev.balsa.server.SingleServer;
 import dev.balsa.tools.balsactl.Operator;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class RecoveredEtcdTest extends ServerCluster {
 
     Path migrated = directory.resolve("migrated");
     UtlRun.ok("migrate --from-data-dir", data(0), "--data-dir", migrated);
-    try (BalsaServer balsa = Balsa.start(migrated)) {
+    try (BalsaServer balsa = SingleServer.onFreePort(migrated).start()) {
       assertEquals("key\ncommitted", Etcdctl.output(balsa.clientPort(), "get", "key").strip());
     }
     startBalsa(0);

@@ -8,9 +8,8 @@ import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.BalsaServer;
-import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.EncryptionSettings;
-import dev.balsa.server.config.MemberSettings;
 import dev.balsa.tools.balsactl.BalsaCtlRun;
 import java.io.IOException;
 import java.net.URI;
@@ -131,14 +130,12 @@ class ReleasedDataTest extends OwnDirectory {
   }
 
   private void assertSameAnswers(Path data, boolean restored) throws IOException {
-    BalsaConfig.Builder config =
-        Balsa.config(data)
-            .set(MemberSettings.LISTEN_PEER_URLS, List.of(URI.create(Ports.url(Ports.free()))));
+    SingleServer config = SingleServer.onFreePort(data).listenForPeers(Ports.url(Ports.free()));
     Path key = directory.resolve("data-key.txt");
     if (!restored && Files.exists(key)) {
       config.set(EncryptionSettings.KEY_FILE, key.toString());
     }
-    try (BalsaServer balsa = BalsaServer.start(config.build())) {
+    try (BalsaServer balsa = config.start()) {
       assertSameAnswers("127.0.0.1:" + balsa.clientPort(), restored, restored);
     }
   }

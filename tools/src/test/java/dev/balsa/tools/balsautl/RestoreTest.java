@@ -16,6 +16,7 @@ import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.MemberSettings;
@@ -23,7 +24,6 @@ import dev.balsa.server.storage.backup.StateFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,12 +100,10 @@ class RestoreTest extends OwnDirectory {
           cluster,
           "--initial-advertise-peer-urls",
           peers.get(i));
-      List<URI> peer = List.of(URI.create(peers.get(i)));
       BalsaConfig config =
-          Balsa.config(data)
+          SingleServer.onFreePort(data)
               .set(MemberSettings.NAME, names.get(i))
-              .set(MemberSettings.LISTEN_PEER_URLS, peer)
-              .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, peer)
+              .peerUrl(peers.get(i))
               .set(ClusterSettings.INITIAL_CLUSTER, cluster)
               .build();
       FutureTask<BalsaServer> start = new FutureTask<>(() -> BalsaServer.start(config));
@@ -134,11 +132,10 @@ class RestoreTest extends OwnDirectory {
     Path data = directory.resolve("m1");
     UtlRun.ok("snapshot restore", snapshot(5), "--data-dir", data, "--name", "m1");
     String peer = "http://127.0.0.1:" + Ports.free();
-    BalsaConfig.Builder config =
-        Balsa.config(data)
+    SingleServer config =
+        SingleServer.onFreePort(data)
             .set(MemberSettings.NAME, "m1")
-            .set(MemberSettings.LISTEN_PEER_URLS, List.of(URI.create(peer)))
-            .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, List.of(URI.create(peer)))
+            .peerUrl(peer)
             .set(ClusterSettings.INITIAL_CLUSTER_STATE, "existing");
     String others = ",m2=http://127.0.0.1:" + Ports.free() + ",m3=http://127.0.0.1:" + Ports.free();
     BalsaConfig three = config.set(ClusterSettings.INITIAL_CLUSTER, "m1=" + peer + others).build();
@@ -149,7 +146,7 @@ class RestoreTest extends OwnDirectory {
     String name = assertThrows(IOException.class, () -> BalsaServer.start(misnamed)).getMessage();
     assertTrue(name.contains("does not contain this member's name m1"), name);
     String alone = why.substring(why.lastIndexOf("--initial-cluster ") + 18);
-    BalsaServer.start(config.set(ClusterSettings.INITIAL_CLUSTER, alone).build()).close();
+    config.set(ClusterSettings.INITIAL_CLUSTER, alone).start().close();
     // A member that has served may have lost contact with the others since.
     BalsaServer.start(three).close();
   }
@@ -160,7 +157,7 @@ class RestoreTest extends OwnDirectory {
     Path data = directory.resolve("bumped");
     UtlRun.ok(
         "snapshot restore", file, "--data-dir", data, "--bump-revision", 1_000, "--mark-compacted");
-    try (BalsaServer server = Balsa.start(data);
+    try (BalsaServer server = SingleServer.onFreePort(data).start();
         HeldState state = new HeldState(server.clientPort())) {
       assertEquals(1_101, state.revision());
       assertEquals(100, state.keys(0).size());
@@ -358,14 +355,14 @@ class RestoreTest extends OwnDirectory {
         cutOff++;
         IOException refusal =
             org.junit.jupiter.api.Assertions.assertThrows(
-                IOException.class, () -> Balsa.start(data).close());
+                IOException.class, () -> SingleServer.onFreePort(data).start().close());
         assertTrue(refusal.getMessage().contains("is unfinished"), refusal.getMessage());
       }
     }
     assertTrue(cutOff > 0, "no restore was caught in the middle");
     UtlRun.ok("snapshot restore", file, "--data-dir", data);
     assertFalse(Files.exists(unfinished));
-    try (BalsaServer server = Balsa.start(data);
+    try (BalsaServer server = SingleServer.onFreePort(data).start();
         HeldState state = new HeldState(server.clientPort())) {
       assertEquals(30_001, state.revision());
     }

@@ -10,6 +10,7 @@ import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ class RoundTripTest extends OwnDirectory {
       statusIsEtcdctls(first);
       UtlRun.ok("snapshot verify", first);
       UtlRun.ok("snapshot restore", first, "--data-dir", directory.resolve("balsa"));
-      try (BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
+      try (BalsaServer balsa = SingleServer.onFreePort(directory.resolve("balsa")).start();
           HeldState moved = new HeldState(balsa.clientPort(), KEYS)) {
         log("Balsa runs");
         log(HeldState.same(state, moved, state.hashKv(0).compactRevision()));
@@ -148,7 +149,7 @@ class RoundTripTest extends OwnDirectory {
     UtlRun.ok("check", directory.resolve("balsa"));
     try (ServerProcess etcd = ServerProcess.etcd(data);
         HeldState state = new HeldState(etcd.clientPort(), KEYS);
-        BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
+        BalsaServer balsa = SingleServer.onFreePort(directory.resolve("balsa")).start();
         HeldState moved = new HeldState(balsa.clientPort(), KEYS)) {
       log(HeldState.same(state, moved, state.hashKv(0).compactRevision()));
     }
@@ -175,7 +176,7 @@ class RoundTripTest extends OwnDirectory {
       etcd.kill();
     }
     UtlRun.ok("migrate --from-data-dir", data, "--data-dir", directory.resolve("balsa"));
-    try (BalsaServer balsa = Balsa.start(directory.resolve("balsa"))) {
+    try (BalsaServer balsa = SingleServer.onFreePort(directory.resolve("balsa")).start()) {
       assertEquals("b\nann's", Etcdctl.output(balsa.clientPort(), "get", "b", "--user=ann:secret"));
       assertEquals("z\nroot's", Etcdctl.output(balsa.clientPort(), "get", "z", ROOT));
     }

@@ -12,6 +12,7 @@ import dev.balsa.programs.Ports;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.MemberSettings;
 import java.io.IOException;
@@ -54,7 +55,7 @@ class TakeoverFilesTest extends OwnDirectory {
   @Test
   void aCopyOfEtcdsStoreFailsAndSoDoesEtcdUntilTheDirectoryIsConverted() throws Exception {
     Files.writeString(snap.resolve("db.bak"), "the operator's");
-    Balsa.start(data).close();
+    SingleServer.onFreePort(data).start().close();
     assertNoStoreToCopy();
     assertEquals("the operator's", Files.readString(data.resolve("member/snap.etcd/db.bak")));
     assertThrows(IOException.class, () -> etcd().close());
@@ -63,7 +64,7 @@ class TakeoverFilesTest extends OwnDirectory {
     // As earlier releases left it.
     Path marker = Files.move(snap, data.resolve("marker"));
     Files.move(marker, Files.createDirectory(snap).resolve("db"));
-    Balsa.start(data).close();
+    SingleServer.onFreePort(data).start().close();
     assertNoStoreToCopy();
 
     UtlRun.ok("convert-to-etcd --data-dir", data);
@@ -85,12 +86,14 @@ class TakeoverFilesTest extends OwnDirectory {
       assertEquals(HttpURLConnection.HTTP_CREATED, put.getResponseCode());
       etcd.terminate();
     }
-    String refusal = assertThrows(IOException.class, () -> Balsa.start(data).close()).getMessage();
+    String refusal =
+        assertThrows(IOException.class, () -> SingleServer.onFreePort(data).start().close())
+            .getMessage();
     assertTrue(refusal.contains("v2 API") && refusal.contains("balsautl migrate"), refusal);
 
     Path copy = directory.resolve("copy");
     UtlRun.ok("migrate --from-data-dir", data, "--data-dir", copy);
-    try (BalsaServer balsa = Balsa.start(copy)) {
+    try (BalsaServer balsa = SingleServer.onFreePort(copy).start()) {
       assertEquals("a\n" + MARK, Etcdctl.output(balsa.clientPort(), "get", "a").strip());
     }
   }
@@ -104,13 +107,13 @@ class TakeoverFilesTest extends OwnDirectory {
     // A refusal leaves the directory to etcd, or to a takeover without a key.
     String elsewhere = directory.resolve("no-log").toString();
     var refused =
-        Balsa.config(data)
+        SingleServer.onFreePort(data)
             .set(EncryptionSettings.KEY_FILE, key)
             .set(MemberSettings.WAL_DIR, elsewhere);
-    assertThrows(IOException.class, () -> BalsaServer.start(refused.build()).close());
+    assertThrows(IOException.class, () -> refused.start().close());
     assertFalse(Files.exists(data.resolve("member/encryption-keys")));
 
-    var config = Balsa.config(data).set(EncryptionSettings.KEY_FILE, key).build();
+    var config = SingleServer.onFreePort(data).set(EncryptionSettings.KEY_FILE, key).build();
     try (BalsaServer balsa = BalsaServer.start(config)) {
       assertEquals("a\n" + MARK, Etcdctl.output(balsa.clientPort(), "get", "a").strip());
     }
