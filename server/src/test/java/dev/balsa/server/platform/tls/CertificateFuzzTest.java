@@ -191,11 +191,16 @@ class CertificateFuzzTest {
       if ((type == GeneralName.rfc822Name || type == GeneralName.uniformResourceIdentifier)
           && names.stream()
               .filter(name -> name.get(0).equals(type))
-              .anyMatch(name -> name.get(1).toString().toLowerCase(Locale.ROOT).contains(below))) {
+              .anyMatch(name -> upToHost(name.get(1).toString()).endsWith(below))) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Returns an email address, or a URI without what follows its host, in lower case. */
+  private static String upToHost(String name) {
+    return name.toLowerCase(Locale.ROOT).replaceFirst("(?s)(//[^/?#]*?)(:\\d*)?([/?#].*)?$", "$1");
   }
 
   private static List<GeneralSubtree> constraints(X509Certificate certificate) throws IOException {
