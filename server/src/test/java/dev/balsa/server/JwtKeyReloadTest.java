@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.pem.PemFile;
 import dev.balsa.programs.Eventually;
-import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.state.auth.TestPem;
 import dev.balsa.server.state.auth.TokenProvider;
@@ -17,8 +16,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -57,13 +54,8 @@ class JwtKeyReloadTest {
   private TokenProvider tokens;
 
   private void start(String options) throws IOException {
-    List<String> flags =
-        List.of(
-            "--data-dir=" + directory.resolve("data"),
-            "--listen-client-urls=http://127.0.0.1:0",
-            "--advertise-client-urls=http://127.0.0.1:0",
-            "--auth-token=jwt," + options.replace("-key=", "-key=" + directory + "/"));
-    server = BalsaServer.start(CommandLine.parse(flags, Map.of()).config());
+    String flag = "--auth-token=jwt," + options.replace("-key=", "-key=" + directory + "/");
+    server = BalsaServer.start(SingleServer.parse(directory.resolve("data"), flag));
     tokens = server.memberApi().authority().tokens();
   }
 
