@@ -2,11 +2,11 @@ package dev.balsa.tools.manual;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.OutputLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -29,15 +29,8 @@ final class BucketServer implements AutoCloseable {
   /** Starts anew with these keys only; the key {@code X} is {@code X_ID} with {@code X_SECRET}. */
   void accept(String... keys) throws IOException, InterruptedException {
     close();
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-jar",
-                Path.of(System.getProperty("test.build.directory", "target"), "s3proxy.jar")
-                    .toString()));
+    Path jar = Path.of(System.getProperty("test.build.directory", "target"), "s3proxy.jar");
+    List<String> command = ChildJvm.quick("-XX:+UseSerialGC").commandWithoutClass("-jar", jar);
     for (String key : keys) {
       String settings =
           """
