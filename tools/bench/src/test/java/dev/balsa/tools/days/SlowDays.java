@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -76,7 +76,7 @@ public final class SlowDays implements Callable<Integer> {
   @Option(
       names = "--parallel",
       paramLabel = "N",
-      description = "How many conditions run at once (default: ${DEFAULT-VALUE}).")
+      description = "How many days with slow disks run at once (default: ${DEFAULT-VALUE}).")
   private int parallel = 3;
 
   /** The checkout with the Go driver. */
@@ -104,23 +104,22 @@ public final class SlowDays implements Callable<Integer> {
     }
     String goDriver = Library.buildGoDriver(home);
     SlowTable table = new SlowTable(spec.commandLine().getOut());
-    List<SlowCondition> days = new ArrayList<>(EnumSet.copyOf(conditions));
-    // The throttled members of one day already need two cores, so that day runs alone.
-    boolean throttles = days.remove(SlowCondition.FIFTH_OF_A_CORE);
     ExecutorService threads = Executors.newFixedThreadPool(parallel);
     try {
       Map<SlowCondition, Future<Map<Kind, Map<String, SlowResult>>>> running =
           new EnumMap<>(SlowCondition.class);
-      days.forEach(day -> running.put(day, threads.submit(() -> runSideBySide(day, goDriver))));
-      for (var day : running.entrySet()) {
-        table.add(day.getKey(), day.getValue().get());
+      Set<SlowCondition> days = EnumSet.copyOf(conditions);
+      for (SlowCondition day : days) {
+        if (day.slowsDisks()) {
+          running.put(day, threads.submit(() -> runSideBySide(day, goDriver)));
+        }
+      }
+      // The other days come last and run alone: proxies and throttled members need the processors.
+      for (SlowCondition day : days) {
+        table.add(day, day.slowsDisks() ? running.get(day).get() : runSideBySide(day, goDriver));
       }
     } finally {
       threads.shutdownNow();
-    }
-    if (throttles) {
-      SlowCondition day = SlowCondition.FIFTH_OF_A_CORE;
-      table.add(day, runSideBySide(day, goDriver));
     }
     return table.finish();
   }
