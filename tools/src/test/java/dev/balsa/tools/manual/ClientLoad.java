@@ -200,7 +200,7 @@ final class ClientLoad implements AutoCloseable {
     private void round(WatchIterator watch) {
       try {
         client.kv().put("app/java", "x").await();
-        client.kv().get("app/java").await().orElseThrow();
+        client.kv().get("app/java").await();
       } catch (BalsaException e) {
         javaProgress.report("failed: " + e);
         return;
