@@ -222,8 +222,11 @@ class PoolStarvationTest {
       Runnable work =
           () -> {
             lock.lock();
-            full.set(true);
-            lock.unlock();
+            try {
+              full.set(true);
+            } finally {
+              lock.unlock();
+            }
           };
       FutureTask<?> task = new FutureTask<>(work, null);
       pool.execute(task);
