@@ -125,11 +125,8 @@ public final class SlowDays implements Callable<Integer> {
   }
 
   private void checkPrerequisites() {
-    etcd = etcd == null ? Program.ETCD.find().orElse(null) : etcd.toAbsolutePath();
-    require(
-        etcd != null && etcd.endsWith("etcd") && Files.isRegularFile(etcd),
-        "put etcd on the PATH, or pass a file of that name with --etcd");
-    require(Program.GO.find().isPresent(), "etcd's Go client needs go on the PATH");
+    etcd = etcd == null ? Program.ETCD.path() : etcd.toAbsolutePath();
+    require(etcd.endsWith("etcd") && Files.isRegularFile(etcd), "--etcd must be a file named etcd");
     require(
         Files.isDirectory(tested.resolve("server/target/launch")),
         tested + " is not a built checkout");
@@ -140,7 +137,6 @@ public final class SlowDays implements Callable<Integer> {
   }
 
   private void buildSlowDisk() throws IOException, InterruptedException {
-    require(Program.GCC.find().isPresent(), "slow disks need gcc on the PATH");
     String source = home.resolve("tools/bench/src/test/c/slow-disk.c").toString();
     ProcessBuilder gcc =
         new ProcessBuilder(
