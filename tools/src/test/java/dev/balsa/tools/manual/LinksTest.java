@@ -27,11 +27,20 @@ class LinksTest {
   }
 
   @Test
-  void theReadmeLinksToEveryPageOfTheManual() throws IOException {
-    Page readme = Page.read(Page.ROOT.resolve("README.md"));
-    List<Path> linked = readme.links().stream().map(readme::target).toList();
-    List<Path> pages = Page.below(Page.MANUAL).stream().map(Page::file).toList();
-    assertEquals(List.of(), pages.stream().filter(page -> !linked.contains(page)).toList());
+  void theReadmeLinksToAnIndexOfEveryPageOfTheManual() throws IOException {
+    Page index = Page.read(Page.MANUAL.resolve("README.md"));
+    assertTrue(targets(Page.read(Page.ROOT.resolve("README.md"))).contains(index.file()));
+    List<Path> linked = targets(index);
+    assertEquals(
+        List.of(index.file()),
+        Page.below(Page.MANUAL).stream()
+            .map(Page::file)
+            .filter(page -> !linked.contains(page))
+            .toList());
+  }
+
+  private static List<Path> targets(Page page) {
+    return page.links().stream().map(page::target).toList();
   }
 
   @Test
