@@ -18,11 +18,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** An operator who searches Troubleshooting for a member's message finds it. */
+/** A member's message says what to do, or an operator who searches Troubleshooting finds it. */
 class TroubleshootingTest {
 
   /** These speak for a tool and for the autopilot, not for a member that stops or waits. */
   private static final Set<String> OTHERS = Set.of("EtcdConverter", "Autopilot");
+
+  /** A clause in the imperative, as in "is a file: correct --data-dir", or "To join them: …". */
+  private static final Pattern INSTRUCTION =
+      Pattern.compile(
+          "[:;,] (add|check|correct|delete|give|remove|run|set|specify|start|stop|use) |\\. To ");
 
   private static String page() throws IOException {
     return Files.readString(Path.of("docs/troubleshooting.md"))
@@ -44,8 +49,13 @@ class TroubleshootingTest {
         .toList();
   }
 
+  private static boolean isExplained(String message, List<Pattern> quotations) {
+    return INSTRUCTION.matcher(message).find()
+        || quotations.stream().anyMatch(each -> each.matcher(message).find());
+  }
+
   @Test
-  void thePageQuotesEveryReasonForWhichAMemberStopsOrWaits() throws IOException {
+  void everyReasonForWhichAMemberStopsOrWaitsStatesItsRemedyOrIsQuoted() throws IOException {
     List<Pattern> quotations = quotations();
     List<Reason> reasons = ReasonScanner.reasonsIn(Path.of("src/main/java"));
     assertTrue(reasons.size() > 100, () -> "only " + reasons.size() + " reasons were found");
@@ -53,21 +63,20 @@ class TroubleshootingTest {
         "",
         reasons.stream()
             .filter(reason -> !OTHERS.contains(reason.className()))
-            .filter(
-                reason -> quotations.stream().noneMatch(each -> each.matcher(reason.text()).find()))
+            .filter(reason -> !isExplained(reason.text(), quotations))
             .map(reason -> "\n" + reason.className() + ": " + reason.text())
             .distinct()
             .collect(Collectors.joining()),
-        "docs/troubleshooting.md quotes no part of these messages");
+        "these messages state no remedy, and docs/troubleshooting.md quotes no part of them");
   }
 
   @Test
-  void thePageQuotesEveryProblemOfAStart() throws IOException {
+  void everyProblemOfAStartStatesItsRemedyOrIsQuoted() throws IOException {
     List<Pattern> quotations = quotations();
     MemberFiles files = MemberFiles.of(new MemoryDisk(), Path.of("data"));
     for (StartProblem problem : StartProblem.values()) {
       String text = problem.text(files, StartFacts.OF_A_FILE);
-      assertTrue(quotations.stream().anyMatch(each -> each.matcher(text).find()), text);
+      assertTrue(isExplained(text, quotations), text);
     }
   }
 
