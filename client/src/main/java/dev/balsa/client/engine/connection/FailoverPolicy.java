@@ -19,6 +19,10 @@ package dev.balsa.client.engine.connection;
  *   <li>None of this fails a call. Only a connection without life is closed under its calls.
  * </ol>
  *
+ * <p>So a write is copied only after a sign of its loss: the member fails the write, stops
+ * answering while another one answers, sees an election, or has answered a later write. Copies of
+ * queued writes would add to an overload.
+ *
  * <p>For example, a member freezes with a read under way. After 0.3 s its connection is doubted and
  * gets no new work. After 0.6 s it is suspect, and another member gets the read. After 2.5 s it is
  * pinged, and after 5 s it is closed.
