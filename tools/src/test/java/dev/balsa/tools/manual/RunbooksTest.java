@@ -135,7 +135,11 @@ class RunbooksTest {
     startWithGreeting("balsa", 1);
     site.follow("backup.md", "Take a backup");
     site.ctl(M1, "del greeting");
-    site.follow("backup.md", "Restore a single member");
+    for (Runbook.Step step : Runbook.of("backup.md", "Restore a cluster").steps()) {
+      if (step.machine() == 1) {
+        site.take(step);
+      }
+    }
     assertEquals("hello", value(M1, "greeting"));
     assertTrue(revision() > 1_000_000_000);
   }
@@ -145,7 +149,11 @@ class RunbooksTest {
     startWithGreeting("balsa", 1, 2, 3);
     site.follow("backup.md", "Take a backup");
     site.ctl(M1, "del greeting");
-    site.follow("backup.md", "Restore a cluster");
+    // The first two steps, on three machines each.
+    for (Runbook.Step step : Runbook.of("backup.md", "Restore a cluster").steps().subList(0, 6)) {
+      site.take(step);
+    }
+    site.follow("backup.md", "Restore a cluster with a fixed member list");
     assertEquals("hello", value(M3, "greeting"));
     assertVoters(M3, "m1", "m2", "m3");
   }
@@ -159,7 +167,7 @@ class RunbooksTest {
     startWithGreeting("balsa", 1, 2, 3);
     site.follow("backup.md", "Take a backup");
     site.ctl(M1, "del greeting");
-    site.follow("backup.md", "Restore a self-managing cluster");
+    site.follow("backup.md", "Restore a cluster");
     assertEquals("hello", value(M3, "greeting"));
     site.awaitOutput(M3, "member list", "(.*, false\\n?){3}");
     assertVoters(M3, "m1", "m2", "m3");
