@@ -262,9 +262,10 @@ public final class EmbeddedBalsa implements AutoCloseable {
 
     /**
      * Sets the port for etcd clients, and for other instances whose member is down: 0 for a free
-     * one, -1 for none. The default is 2379 if the peer port is 2380, and otherwise a free port;
-     * with a join secret but without {@link #tls} there is none, because it would not ask for the
-     * secret.
+     * one, -1 for none. The default is 2379 if the peer port is 2380, and otherwise a free port.
+     * With a join secret or peer TLS, the default is none, unless clients need a certificate
+     * ({@link #tls}) or a password (the flag {@code root-password-file}): the port would let in
+     * callers whom the peer port keeps out.
      */
     public Builder clientPort(int port) {
       draft.clientPort = checked("clientPort", port, -1);

@@ -14,7 +14,8 @@ public final class ClusterSettings {
           "advertise-client-urls",
           ValueTypes.urls(),
           "http://localhost:2379",
-          "Client URLs to advertise; required if --listen-client-urls is set.");
+          "Client URLs to advertise; required if --listen-client-urls is set, except with"
+              + " --balsa-join.");
 
   public static final Setting<List<URI>> INITIAL_ADVERTISE_PEER_URLS =
       Setting.of(

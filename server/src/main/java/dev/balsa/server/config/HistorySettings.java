@@ -29,7 +29,8 @@ public final class HistorySettings {
   public static final Setting<Boolean> EARLY_COMPACTION =
       Setting.off(
           "balsa-early-compaction",
-          "Compact retained history when the store nears its quota or heap share.");
+          "Compact retained history when the store nears its quota or heap share. An explicit"
+              + " false forbids that, even when the heap share fills up.");
 
   /** 0 for the default of 1000. */
   public static final Setting<Long> COMPACTION_BATCH_LIMIT =

@@ -58,7 +58,8 @@ public final class LimitSettings {
           "max-concurrent-streams",
           ValueTypes.number("N", 0, 4_294_967_295L),
           "4294967295",
-          "Maximum concurrent requests and streams per client connection; at most 32768.");
+          "Maximum concurrent requests and streams per client connection. A value above 32768,"
+              + " such as the default, counts as 32768.");
 
   /** Connections of clients that ping more often than this are closed. */
   public static final Setting<Duration> GRPC_KEEPALIVE_MIN_TIME =

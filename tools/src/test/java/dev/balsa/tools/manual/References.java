@@ -32,6 +32,7 @@ final class References {
         help.substring(help.indexOf("Flags are written"), help.indexOf(WITHOUT_EFFECT))
             .split("\n\n", -1);
     StringBuilder page = new StringBuilder(GENERATED + "# Flags\n\n" + prose(parts[0]) + "\n");
+    page.append("\n").append(FlagDefaults.EXPLANATION);
     for (String group : List.of(parts).subList(1, parts.length)) {
       String[] flags = group.split("\n  (?=--)", -1);
       page.append("\n## ").append(flags[0].replace(":", "")).append("\n\n");
@@ -58,7 +59,10 @@ final class References {
     String usage = flag.group("name") + (opposite == null ? " " + flag.group("value") : "");
     String byDefault =
         opposite == null ? flag.group("default") : String.valueOf(opposite.equals("false"));
-    return row(code(usage), byDefault == null ? "" : code(byDefault), prose(flag.group("help")));
+    return row(
+        code(usage),
+        FlagDefaults.cell(flag.group("name"), byDefault == null ? "" : code(byDefault)),
+        prose(flag.group("help")));
   }
 
   static String files() {

@@ -16,11 +16,12 @@ import org.springframework.util.StringUtils;
  *     the member is a cluster of its own
  * @param directory where the member keeps its data, on a volume that outlasts the instance; without
  *     it they end with the process
- * @param port the port at which the other members reach this one; by default 2380
+ * @param port the port at which the other members reach this one; by default the first free one
+ *     that balsa.embedded.join lists for this host, or 2380
  * @param clientPort the port for etcd clients and for instances whose member is down; 0 for a free
- *     one, -1 for none. The default is 2379 if balsa.embedded.port is 2380, and otherwise a free
- *     port. With a join secret, the default is no port, unless clients need a certificate or a
- *     password
+ *     one, -1 for none. The default is 2379 if the other members reach this one at 2380, and
+ *     otherwise a free port. With a join secret or peer TLS, the default is no port, unless clients
+ *     need a certificate or a password
  * @param name the member's name; by default that of the host
  * @param clusterName the name of the cluster; members of other clusters are ignored
  * @param voters how many members of a new cluster vote; by default 3

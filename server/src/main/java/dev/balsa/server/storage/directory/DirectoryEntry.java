@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public enum DirectoryEntry {
   MEMBER(Place.DATA, "member", "the member's files"),
   UNFINISHED(Place.DATA, "member.unfinished", "a member that `balsautl` is creating"),
-  UNFINISHED_OLD(Place.DATA, "THIS-DIRECTORY-IS-INCOMPLETE", "the same, from early releases"),
+  UNFINISHED_OLD(Place.DATA, "THIS-DIRECTORY-IS-INCOMPLETE", "marks an unfinished directory"),
   FIXTURES(Place.DATA, "fixtures", "the certificates of `--auto-tls`"),
   SET_ASIDE(
       Place.DATA,

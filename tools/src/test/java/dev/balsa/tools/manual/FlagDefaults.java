@@ -1,0 +1,62 @@
+package dev.balsa.tools.manual;
+
+import static java.util.Map.entry;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What the reference says about defaults beyond the server's help. {@code EmbeddedDefaultsPageTest}
+ * in the server compares the page with the settings of embedded members.
+ */
+final class FlagDefaults {
+
+  static final String EXPLANATION =
+      """
+      Where an [embedded member](embedding.md) has another default, the table gives it after "embedded". It applies to a member with
+      `join`, unless the table says otherwise. With `--balsa-join`, a server also takes its name and URLs
+      [from its machine](self-managing.md).
+      """;
+
+  /** Setting one of these to its default value differs from leaving it out. */
+  private static final Set<String> UNSET =
+      Set.of("--auto-compaction-retention", "--balsa-early-compaction");
+
+  private static final String PORTS = "[see its ports](embedding.md#ports-and-access)";
+
+  private static final Map<String, String> EMBEDDED =
+      Map.ofEntries(
+          entry("--name", "the host's name"),
+          entry("--data-dir", "[see its storage](embedding.md#lasting-or-temporary-storage)"),
+          entry("--listen-client-urls", PORTS),
+          entry("--listen-peer-urls", PORTS),
+          entry("--advertise-client-urls", PORTS),
+          entry("--initial-advertise-peer-urls", PORTS),
+          entry("--heartbeat-interval", "`100`, or `50` without `join` or `observerOf`"),
+          entry("--election-timeout", "`3000`, or `500` without `join` or `observerOf`"),
+          entry("--balsa-ephemeral", "true unless it has a `directory`"),
+          entry("--quota-backend-bytes", "[a quarter of the heap](memory.md#disk)"),
+          entry("--balsa-auto-disarm", "`true`, also on the heap unless you set a quota"),
+          entry("--balsa-memory-budget-bytes", "[half of the heap](memory.md#the-budget)"),
+          entry("--balsa-heap-share-bytes", "[a quarter of the heap](memory.md#the-budget)"),
+          entry("--enable-grpc-gateway", "`false`, unless you turn `--balsa-console` on"),
+          entry("--balsa-console", "[off until you set it](console.md)"),
+          entry("--auto-compaction-retention", "`10m`, unless you set a mode"),
+          entry(
+              "--balsa-early-compaction",
+              "`true`, unless you set a retention or a mode; on the heap, too, unless you set a"
+                  + " retention or a quota"),
+          entry("--warning-apply-duration", "`2s`"),
+          entry("--warning-unary-request-duration", "`2s`"));
+
+  private FlagDefaults() {}
+
+  /** Returns the cell for a flag, given the default that the help shows. */
+  static String cell(String flag, String inHelp) {
+    String server = UNSET.contains(flag) ? "not set" : inHelp;
+    if (!EMBEDDED.containsKey(flag)) {
+      return server;
+    }
+    return (server.isEmpty() ? "" : server + "; ") + "embedded: " + EMBEDDED.get(flag);
+  }
+}
