@@ -243,17 +243,18 @@ class OtherVersionsTest {
   }
 
   @Test
-  void jsonWebTokensWithoutTheirLibraryAreRefusedWithItsName() throws Exception {
+  void jsonWebTokensWithoutTheirLibraryAreRefusedWithItsName(@TempDir Path directory)
+      throws Exception {
+    Path key = Files.write(directory.resolve("key"), new byte[1]);
     String path = String.join(File.pathSeparator, ownClassPath());
     try (URLClassLoader loader = new LastingLoader(path)) {
       Method jwt =
           loader
               .loadClass(AuthConfig.TokenKind.class.getName())
-              .getMethod("jwt", String.class, byte[].class, byte[].class, long.class);
+              .getMethod("jwt", String.class, Path.class, Path.class, long.class);
       Throwable refusal =
           assertThrows(
-                  InvocationTargetException.class,
-                  () -> jwt.invoke(null, "HS256", new byte[0], new byte[1], 60))
+                  InvocationTargetException.class, () -> jwt.invoke(null, "HS256", null, key, 60))
               .getCause();
       assertTrue(refusal.getMessage().contains("org.bitbucket.b_c:jose4j"), refusal::toString);
     }
