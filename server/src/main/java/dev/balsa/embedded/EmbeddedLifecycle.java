@@ -20,24 +20,24 @@ import java.util.concurrent.CompletableFuture;
  * EmbeddedPhase}, and {@code EmbeddedPhaseTest} has every transition. Thread-safe.
  *
  * <pre>
- *             startOnRequest                      stop, kill
- *   STOPPED ------------------> STARTING ----------------------> STOPPED
- *                                |  |  |      the start fails
- *                        READY   |  |  +-----------------------> FAILED, REMOVED
+ *             startOnRequest                stop, kill
+ *   STOPPED ------------------> STARTING ------------------> STOPPED
+ *                                |  |  |  the start fails
+ *                        READY   |  |  +-------------------> FAILED, REMOVED
  *                                v  v  READY_AGAIN
- *                          RUNNING  RESTARTED -----------------> STOPPED
- *                                |  |             stop, kill
- *        the server ends by itself  |
- *          +-----------+---------+--+--------+
+ *                          RUNNING  RESTARTED -------------> STOPPED
+ *                                |  |       stop, kill
+ *          +-----------+---------+--+--------+     the server ends by itself
  *          v           v         v           v
- *        FAILED     DAMAGED   REJOINING   REMOVED        the supervisor's restartAfterFailure:
- *          |           |         |
- *          | delay     | at once +-----> RESTARTED, or REMOVED if it may not join again
+ *        FAILED     DAMAGED   REJOINING   REMOVED
+ *          |           |         |                 the supervisor's restartAfterFailure
+ *          | delay     | at once +-----> RESTARTED; REMOVED if it may not join again; or FAILED
  *          +-----------+---------------> STARTING
  * </pre>
  *
- * <p>The application can also start a member that has ended by itself. A stop leaves such a member
- * {@code FAILED} or {@code REMOVED}, so that it keeps its cause.
+ * <p>A new member is {@code STARTING}. The application can also start a member that has ended by
+ * itself. A stop leaves such a member {@code FAILED} or {@code REMOVED}, so that it keeps its
+ * cause, unless a restart has already made it {@code STARTING}.
  *
  * <p>Starts, restarts and stops hold this object's monitor, and a start may wait for a majority for
  * ever. So {@link #stop} first cancels the supervisor and, through the {@link StartStopLock}, any
