@@ -260,9 +260,13 @@ final class RemoteMember {
     countedActive = up;
   }
 
-  /** Whether an attempt ended like one to a port on which no process listens. */
-  private static boolean isConnectionRefused(Status status) {
-    return status.getCode() == Status.Code.UNAVAILABLE && !status.equals(PeerStream.SILENT);
+  /**
+   * Whether an attempt ended like one to a port on which no process listens, or one whose member is
+   * still starting, and ends the stream without an error.
+   */
+  private static boolean findsNoMember(Status status) {
+    return status.isOk()
+        || (status.getCode() == Status.Code.UNAVAILABLE && !status.equals(PeerStream.SILENT));
   }
 
   private final class Watcher implements PeerStream.Listener {
@@ -340,7 +344,7 @@ final class RemoteMember {
       if (wasUp) {
         boolean endedHere = status.equals(PeerStream.SILENT) || status.equals(PeerStream.MOVED);
         missed = reportsGone && !endedHere;
-      } else if (missed && isConnectionRefused(status)) {
+      } else if (missed && findsNoMember(status)) {
         missed = false;
         host.gone(id);
       }

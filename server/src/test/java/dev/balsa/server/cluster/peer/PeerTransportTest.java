@@ -54,12 +54,17 @@ class PeerTransportTest {
   }
 
   private PeerTransport join(StubHost host, PeerTiming timing) {
+    PeerTransport transport = withoutMember(timing);
+    transport.join(host);
+    return transport;
+  }
+
+  private PeerTransport withoutMember(PeerTiming timing) {
     Environment environment = new SystemEnvironment("test");
     open.add(environment);
     PeerTransport transport =
         new PeerTransport(
             new Metrics().network, environment, timing, whenDone -> whenDone.accept(true));
-    transport.join(host);
     open.add(0, transport);
     return transport;
   }
@@ -293,6 +298,20 @@ class PeerTransportTest {
     b.received.clear();
     knock(from, b);
     assertTrue(a.gone.isEmpty());
+  }
+
+  @Test
+  void reportsAPeerAsGoneIfAProcessThatIsStillStartingHasItsPort() throws Exception {
+    PeerPort port = listen(to, 0);
+    introduce(a, from, port);
+    while (!from.isConnected(B)) {
+      knock(from, b);
+    }
+    port.close();
+    listen(withoutMember(TIMING), portOf(a)); // no attempt since: the backoff is counted in ticks
+    tryInVain();
+    tryInVain();
+    assertEquals(B, a.gone.poll());
   }
 
   @Test
