@@ -18,6 +18,9 @@ final class OutageLog {
 
   private static final String UNREACHABLE = "cannot reach peer";
 
+  /** The kind of warning for a failed handshake. */
+  private static final String TLS = "tls";
+
   /** Enough for the restart of an application. */
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -69,7 +72,8 @@ final class OutageLog {
   /** A stream could not be opened. No wait cures a failed TLS handshake. */
   synchronized void notOpened(Status status) {
     boolean tls = status.getCause() != null && HandshakeErrors.isTlsFailure(status.getCause());
-    report(tls ? "tls" : UNREACHABLE, UNREACHABLE, reasonOf(status), !tls);
+    // Attempts may fail in both ways by turns, as with two addresses; that is no news.
+    report(tls || warnedOf.equals(TLS) ? TLS : UNREACHABLE, UNREACHABLE, reasonOf(status), !tls);
   }
 
   /**

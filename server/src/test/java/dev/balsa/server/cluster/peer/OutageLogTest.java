@@ -85,4 +85,17 @@ class OutageLogTest {
     log.notOpened(Status.UNAVAILABLE.withCause(new SSLHandshakeException("bad certificate")));
     assertEquals("WARNING cannot reach peer error=bad certificate for=5s", tap.lines.get(1));
   }
+
+  @Test
+  void addressesThatFailInDifferentWaysCauseOneWarningInTenMinutes() {
+    while (seconds < 700) {
+      log.notOpened(Status.UNAVAILABLE.withCause(new SSLHandshakeException("bad certificate")));
+      refuseUntil(seconds + 5);
+    }
+    assertEquals(
+        List.of(
+            "WARNING cannot reach peer error=bad certificate",
+            "WARNING cannot reach peer error=bad certificate for=600s"),
+        tap.lines);
+  }
 }
