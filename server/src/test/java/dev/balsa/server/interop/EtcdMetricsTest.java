@@ -7,6 +7,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Watch;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
+import dev.balsa.programs.Ports;
 import dev.balsa.programs.Program;
 import dev.balsa.server.api.transport.HttpCalls;
 import java.io.IOException;
@@ -54,6 +55,9 @@ class EtcdMetricsTest {
   private static void load() throws Exception {
     balsa = BalsaSubject.start(Duration.ofMillis(100), Duration.ofSeconds(1));
     GatewayScript.play(balsa);
+    // The script removes its learner. etcd keeps the series about it, but Balsa needs a peer.
+    String learner = "{\"peerURLs\":[\"" + Ports.url(Ports.free()) + "\"],\"isLearner\":true}";
+    HttpCalls.post("http://" + balsa.endpoint() + "/v3/cluster/member/add", learner, "");
     String alarm = "{\"action\":\"ACTIVATE\",\"alarm\":\"NOSPACE\"}";
     HttpCalls.post("http://" + balsa.endpoint() + "/v3/maintenance/alarm", alarm, "");
     try (BalsaClient client = BalsaClient.connect(balsa.endpoint())) {
@@ -73,6 +77,7 @@ class EtcdMetricsTest {
 
   private static boolean hasCountedEverything() {
     return page.total("etcd_debugging_mvcc_watcher_total") > 0
+        && !page.labelsOf("etcd_network_peer_sent_failures_total").isEmpty()
         && table().stream()
             .filter(row -> row.seen().equals("above0"))
             .allMatch(row -> page.total(row.name()) > 0);
