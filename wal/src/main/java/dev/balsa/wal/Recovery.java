@@ -78,11 +78,14 @@ final class Recovery {
 
   /**
    * A crash at the end of a segment usually leaves the prepared next one. Without that, a release
-   * that keeps no {@link NewestSegment} may as well have written a next one that is lost.
+   * that keeps no {@link NewestSegment} may as well have written a next one that is lost. A segment
+   * with a sync mark at its end was the last one: on a slow disk, a log may be closed in a full
+   * one.
    */
   private void noteUnexplainedEnd() throws IOException {
     Path file = last().file().path();
     if (scanner.end() >= config.segmentBytes()
+        && !endsInSyncMark
         && scanner.isFinished()
         && !disk.exists(
             LogDirectory.preparedFile(file.getParent(), last().name().sequence() + 1))) {

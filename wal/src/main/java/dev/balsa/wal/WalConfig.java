@@ -4,7 +4,7 @@ package dev.balsa.wal;
  * The settings of a log. Immutable.
  *
  * @param segmentBytes the length at which a new segment starts; a segment may exceed it by one
- *     batch
+ *     batch, or reach twice that length {@link Wal#saveSyncsWhile while the disk is slow}
  * @param maxSegments the maximum number of segments to keep once their content is released; 0 keeps
  *     all
  * @param allocateAheadBytes how far {@link Wal#doWork} preallocates ahead of the writes

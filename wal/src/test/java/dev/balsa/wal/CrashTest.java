@@ -23,13 +23,16 @@ class CrashTest {
       WalConfig.DEFAULT.withSegmentBytes(5000).withAllocateAheadBytes(2000).withMaxSegments(2);
   private static final int STEPS = 60;
   private static final long ENCRYPTED = 100;
+  private static final long SLOW = 60;
 
   /** The gate takes every third seed. */
   static LongStream seeds() {
     return Stream.of(
             LongStream.rangeClosed(1, 10),
             LongStream.rangeClosed(31, 48),
-            LongStream.rangeClosed(101, 106))
+            LongStream.rangeClosed(61, 66),
+            LongStream.rangeClosed(101, 106),
+            LongStream.rangeClosed(161, 166))
         .flatMapToLong(range -> range)
         .filter(seed -> Boolean.getBoolean("test.all.variants") || seed % 3 == 0);
   }
@@ -53,7 +56,7 @@ class CrashTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {11, 12, 13, 111})
+  @ValueSource(longs = {11, 12, 13, 71, 111, 171})
   void aFailedOperationStopsTheLogAndLosesNothingAcknowledged(long seed) throws IOException {
     long operations = count(seed);
     for (long at = 1; at <= operations; at++) {
@@ -65,7 +68,7 @@ class CrashTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {21, 22, 23, 121})
+  @ValueSource(longs = {21, 22, 23, 81, 121, 181})
   void aFullDiskStopsTheLogAndLosesNothingAcknowledged(long seed) throws IOException {
     for (long capacity = 0; capacity < 20_000; capacity += 512) {
       SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(seed * 1000 + capacity));
@@ -80,7 +83,7 @@ class CrashTest {
    * nothing, and a power failure loses them.
    */
   @ParameterizedTest
-  @ValueSource(longs = {51, 52, 53, 54, 55, 56, 57, 58, 151, 152, 153})
+  @ValueSource(longs = {51, 52, 53, 54, 55, 56, 57, 58, 91, 151, 152, 153, 191})
   void aRestartAfterAFailedOperationTreatsOnlySyncedDataAsDurable(long seed) throws IOException {
     long operations = count(seed);
     for (long at = 1; at <= operations; at++) {
@@ -113,10 +116,14 @@ class CrashTest {
     }
   }
 
-  /** Seeds from {@link #ENCRYPTED} on write an encrypted log. */
+  /**
+   * Seeds from {@link #ENCRYPTED} on write an encrypted log. Those that end in {@link #SLOW} or
+   * more have a slow disk.
+   */
   private static Workload workload(SimulatedDisk disk, long seed) {
     Disk used = seed < ENCRYPTED ? disk : new EncryptedDisk(disk, new TestKeys(1));
-    return new Workload(used, SMALL, new SplittableRandom(seed));
+    Workload workload = new Workload(used, SMALL, new SplittableRandom(seed));
+    return seed % ENCRYPTED < SLOW ? workload : workload.onSlowDisk();
   }
 
   private static long count(long seed) throws IOException {

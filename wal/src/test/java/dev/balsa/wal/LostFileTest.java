@@ -127,6 +127,17 @@ class LostFileTest {
   }
 
   @Test
+  void aLogThatWasClosedInAFullSegmentOnASlowDiskOpensWithoutAWarning() throws IOException {
+    try (Wal wal = Wal.create(disk, DIR, SMALL, Workload.METADATA)) {
+      wal.saveSyncsWhile(() -> true);
+      Entry filling = new Entry(1, 1, EntryType.NORMAL, new byte[3_000]);
+      wal.append(new HardState(1, 1, 0), List.of(filling), true);
+    }
+    assertEquals(1, segments().size());
+    assertEquals(List.of(), open().repairs());
+  }
+
+  @Test
   void aRecordThatAnEarlierLogHasLeftInTheDirectoryIsNoLoss() throws IOException {
     logOfSegments(3).close();
     for (String name : segments()) {

@@ -271,9 +271,8 @@ class RecoveryTest {
   @ValueSource(booleans = {true, false})
   void aFullLastSegmentCausesAWarningUnlessTheNextOneWasBeingPrepared(boolean prepared)
       throws IOException {
-    try (Wal wal = logWithOneEntry()) {
-      wal.append(null, List.of(entry(2, 1_500)), true);
-    }
+    logWithOneEntry().append(null, List.of(entry(2, 1_500)), true);
+    disk.kill();
     int end = (contentEnd() + 7) / 8 * 8;
     cutTo(end);
     if (prepared) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -26,6 +27,7 @@ final class Workload {
   private final WalConfig config;
   private final RandomGenerator random;
   private final List<LogState> possible = new ArrayList<>();
+  private BooleanSupplier diskIsSlow = () -> false;
   private Wal wal;
   private boolean created;
   private boolean inUse;
@@ -35,6 +37,12 @@ final class Workload {
     this.config = config;
     this.random = random;
     possible.add(LogState.NEW);
+  }
+
+  /** Makes the disk count as slow most of the time, so that segments grow beyond their length. */
+  Workload onSlowDisk() {
+    diskIsSlow = () -> random.nextInt(4) > 0;
+    return this;
   }
 
   boolean created() {
@@ -56,6 +64,7 @@ final class Workload {
 
   void create() throws IOException {
     wal = Wal.create(disk, DIR, config, METADATA);
+    wal.saveSyncsWhile(diskIsSlow);
     created = true;
     inUse = true;
   }
@@ -69,6 +78,7 @@ final class Workload {
       throw new AssertionError("found " + found + "\n instead of one of " + possible);
     }
     wal = recovered.wal();
+    wal.saveSyncsWhile(diskIsSlow);
     created = true;
     inUse = true;
     possible.clear();
