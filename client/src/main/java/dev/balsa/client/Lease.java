@@ -251,10 +251,12 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Revokes the lease, and keeps trying until the cluster answers or the client is closed. Its time
-   * to live is no limit for that: the cluster does not count the time of an outage.
+   * Revokes the lease, which deletes its keys, like {@link #close} but without waiting. Unlike
+   * {@link #revoke}, it keeps trying in the background until the cluster answers or the client is
+   * closed. Leases do not expire during an outage, so the keys would otherwise stay for up to the
+   * time to live after it.
    *
-   * @return the result of the first attempt
+   * @return the result of the first attempt only; if an outage fails it, the client still retries
    */
   public Reply<@Nullable Void> revokeEventually() {
     Reply<Void> first = revoke();
