@@ -458,7 +458,7 @@ public final class Member implements AutoCloseable {
    */
   public CompletableFuture<Void> transferLeadership() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    node.transferLeadership(health.beginStop(), outcome -> done.complete(null));
+    node.transferLeadershipToStop(health.beginStop(), outcome -> done.complete(null));
     return done;
   }
 

@@ -1,6 +1,8 @@
 package dev.balsa.server.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.bootstrap.Lifecycle;
 import dev.balsa.server.storage.directory.MemberFiles;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,5 +46,20 @@ class SlowStopTest {
         },
         () -> {});
     assertEquals(List.of(waitMillis), waits);
+  }
+
+  @Test
+  void aStoppingLeaderDoesNotWaitForASuccessorThatStopsToo() throws Exception {
+    SimulatedCluster cluster = SimulatedCluster.formed(1, 3);
+    int leader = cluster.leader();
+    List<Integer> others = List.of((leader + 1) % 3, (leader + 2) % 3);
+    others.forEach(cluster::pause);
+    CompletableFuture<Void> done = cluster.machine(leader).member.transferLeadership();
+    cluster.pass(100_000_000L);
+    assertFalse(done.isDone(), "a successor that is only slow");
+
+    others.forEach(cluster::crash);
+    cluster.pass(200_000_000L);
+    assertTrue(done.isDone(), "long before the election timeout");
   }
 }

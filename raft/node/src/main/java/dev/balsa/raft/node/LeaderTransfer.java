@@ -14,7 +14,8 @@ import java.util.function.Consumer;
  */
 final class LeaderTransfer {
 
-  private record Waiting(long target, long deadlineTick, Consumer<Failure> whenDone) {}
+  private record Waiting(
+      NodeInbox.Event.TransferRequest request, long successor, long deadlineTick) {}
 
   private final RaftCore core;
   private final Transport peers;
@@ -33,11 +34,11 @@ final class LeaderTransfer {
 
   void start(NodeInbox.Event.TransferRequest request) {
     if (!request.asksLeader() || core.isLeader()) {
-      start(request.target(), request.whenDone());
+      startHere(request);
     } else if (core.leaderId() == request.target()) {
       request.whenDone().accept(null);
     } else {
-      await(request.target(), request.target(), request.whenDone());
+      await(request.target(), request);
     }
   }
 
@@ -48,6 +49,12 @@ final class LeaderTransfer {
    * @param whenDone gets null as soon as another member leads, or if there is no other candidate
    */
   void start(long target, Consumer<Failure> whenDone) {
+    startHere(new NodeInbox.Event.TransferRequest(target, false, false, whenDone));
+  }
+
+  private void startHere(NodeInbox.Event.TransferRequest request) {
+    long target = request.target();
+    Consumer<Failure> whenDone = request.whenDone();
     if (!core.isLeader()) {
       whenDone.accept(target == 0 ? null : Failure.NOT_LEADER);
       return;
@@ -57,12 +64,12 @@ final class LeaderTransfer {
       whenDone.accept(null);
       return;
     }
-    await(successor, target, whenDone);
+    await(successor, request);
   }
 
-  private void await(long successor, long target, Consumer<Failure> whenDone) {
+  private void await(long successor, NodeInbox.Event.TransferRequest request) {
     core.transferLeadership(successor);
-    waiting.add(new Waiting(target, ticks + timeoutTicks, whenDone));
+    waiting.add(new Waiting(request, successor, ticks + timeoutTicks));
   }
 
   /** The reachable voter with the most of the log; 0 if there is none. */
@@ -92,9 +99,10 @@ final class LeaderTransfer {
     ticks++;
     for (Iterator<Waiting> each = waiting.iterator(); each.hasNext(); ) {
       Waiting next = each.next();
-      if (ticks >= next.deadlineTick()) {
+      boolean futile = next.request().stops() && !peers.isConnected(next.successor());
+      if (futile || ticks >= next.deadlineTick()) {
         each.remove();
-        next.whenDone().accept(Failure.TRANSFER_TIMEOUT);
+        next.request().whenDone().accept(Failure.TRANSFER_TIMEOUT);
       }
     }
   }
@@ -103,10 +111,11 @@ final class LeaderTransfer {
   void leaderIs(long leaderId) {
     for (Iterator<Waiting> each = waiting.iterator(); each.hasNext(); ) {
       Waiting next = each.next();
-      boolean there = next.target() == 0 ? leaderId != core.memberId() : leaderId == next.target();
+      long target = next.request().target();
+      boolean there = target == 0 ? leaderId != core.memberId() : leaderId == target;
       if (there) {
         each.remove();
-        next.whenDone().accept(null);
+        next.request().whenDone().accept(null);
       }
     }
   }
@@ -115,6 +124,6 @@ final class LeaderTransfer {
   void close() {
     List<Waiting> left = List.copyOf(waiting);
     waiting.clear();
-    CloseSteps.forEach(left, each -> each.whenDone().accept(Failure.STOPPED));
+    CloseSteps.forEach(left, each -> each.request().whenDone().accept(Failure.STOPPED));
   }
 }

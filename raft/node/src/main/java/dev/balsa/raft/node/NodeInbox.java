@@ -204,9 +204,12 @@ final class NodeInbox<V> {
      *
      * @param target 0 for the most up-to-date voter
      * @param asksLeader whether a follower passes the request on
+     * @param stops whether this member stops afterwards, and so waits only for a connected
+     *     successor
      * @param whenDone gets null when the transfer is complete, else the error
      */
-    record TransferRequest(long target, boolean asksLeader, Consumer<Failure> whenDone)
+    record TransferRequest(
+        long target, boolean asksLeader, boolean stops, Consumer<Failure> whenDone)
         implements Event {}
 
     /**

@@ -222,7 +222,15 @@ public final class RaftNode<R, V> implements AutoCloseable {
    * @param whenDone gets null as soon as another member leads, or if there is no other candidate
    */
   public void transferLeadership(long target, Consumer<Failure> whenDone) {
-    transfer(new NodeInbox.Event.TransferRequest(target, false, whenDone));
+    transfer(new NodeInbox.Event.TransferRequest(target, false, false, whenDone));
+  }
+
+  /**
+   * As {@link #transferLeadership}, but gives up as soon as the connection to the successor is
+   * lost. When a whole cluster stops, the leader would otherwise wait for an election timeout.
+   */
+  public void transferLeadershipToStop(long target, Consumer<Failure> whenDone) {
+    transfer(new NodeInbox.Event.TransferRequest(target, false, true, whenDone));
   }
 
   /**
@@ -231,7 +239,7 @@ public final class RaftNode<R, V> implements AutoCloseable {
    * @param whenDone gets null as soon as that voter leads
    */
   public void requestLeader(long voter, Consumer<Failure> whenDone) {
-    transfer(new NodeInbox.Event.TransferRequest(voter, true, whenDone));
+    transfer(new NodeInbox.Event.TransferRequest(voter, true, false, whenDone));
   }
 
   private void transfer(NodeInbox.Event.TransferRequest request) {
