@@ -36,6 +36,9 @@ public final class PeerPort implements AutoCloseable {
 
   private static final long FORCE_MILLIS = 300;
 
+  /** Time for other members to read the ends of their streams, before a write of theirs fails. */
+  static final long HANG_UP_MILLIS = 100;
+
   /** Interval of keep-alive pings, which detect connections that the other side has abandoned. */
   private static final long KEEP_ALIVE_SECONDS = 10;
 
@@ -101,7 +104,12 @@ public final class PeerPort implements AutoCloseable {
     boolean inProcess = addresses.get(0) instanceof LocalAddress;
     EventLoopGroup loop = inProcess ? loops.inProcess() : loops.messages();
     PeerService service = new PeerService(transport);
-    streamEnds.add(() -> loop.execute(service::endStreams));
+    Runnable end =
+        () -> {
+          service.endStreams();
+          var unused = loop.schedule(sockets::hangUp, HANG_UP_MILLIS, TimeUnit.MILLISECONDS);
+        };
+    streamEnds.add(() -> loop.execute(end));
     return GrpcPorts.listen(addresses, loop, sockets)
         .protocolNegotiator(new Negotiator(transport, tls))
         .directExecutor()

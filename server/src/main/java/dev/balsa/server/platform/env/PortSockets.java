@@ -126,6 +126,22 @@ public final class PortSockets {
     }
   }
 
+  /**
+   * Closes the sockets of the calling event loop, bypassing their handlers. Once a graceful
+   * shutdown has begun, gRPC keeps even an idle connection open for a while, also if it is forced.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // it fails only if the connection has ended
+  public void hangUp() {
+    for (Channel channel : open) {
+      if (channel.isRegistered() && channel.eventLoop().inEventLoop()) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null) {
+          first.close();
+        }
+      }
+    }
+  }
+
   private static void closeDirectly(Channel channel) {
     try {
       if (channel instanceof UnixChannel epoll) {
