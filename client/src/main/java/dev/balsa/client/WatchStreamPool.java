@@ -41,6 +41,10 @@ final class WatchStreamPool extends StreamOpener {
   private final Deque<Watcher> unassigned = new ArrayDeque<>();
   private final Set<Watcher> all = new LinkedHashSet<>();
   private final RouteCheck routes = new RouteCheck();
+
+  /** Whether a stream has reached a member. A missing route then means that a member is down. */
+  private boolean routed;
+
   private boolean closed;
 
   /** Whether a new stream sends one create request at a time; see {@link WatchIds}. */
@@ -233,13 +237,13 @@ final class WatchStreamPool extends StreamOpener {
 
   /** Notes the first response on a stream. */
   void reachedMember() {
-    routes.reset();
+    routed = true;
   }
 
   /** Handles the status of a stream that the client has not ended. The caller holds the monitor. */
   void ended(SharedWatchStream stream, Status status) {
     RetryDecision decision = RetryDecision.of(status, true);
-    boolean unrouted = RetryDecision.isMissingRoute(status);
+    boolean unrouted = !routed && RetryDecision.isMissingRoute(status);
     lost(stream, unrouted ? routes.judge(stream.connection(), decision.failure()) : decision);
   }
 

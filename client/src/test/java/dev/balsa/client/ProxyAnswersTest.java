@@ -149,6 +149,20 @@ class ProxyAnswersTest {
     assertTrue(failure.getMessage().contains("404"), failure.getMessage());
   }
 
+  /** A member that keeps restarting can answer a probe between two refusals of its proxy. */
+  @Test
+  void aWatchThatHasBeenRoutedOutlastsRefusalsBetweenWhichTheMemberAnswers() {
+    connect(cluster.urls()[0]);
+    Watcher watcher = client.watches().listen(Watch.key("k"), batch -> {});
+    within(400, watcher.started());
+    cluster.unrouted = Set.of("Watch");
+    cluster.call("Watch").end(Status.UNAVAILABLE);
+    time.pass(5_000);
+    cluster.unrouted = Set.of();
+    time.pass(5_000);
+    assertFalse(watcher.ended().isDone());
+  }
+
   @Test
   void writesWithoutIdsLeaveAConnectionBeforeNginxEndsIt() {
     cluster.serverHeader = "nginx/1.22.1";

@@ -26,9 +26,4 @@ public final class RouteCheck {
     }
     return new RetryDecision(Advice.UNKNOWN, refusal.as(Kind.OUTCOME_UNKNOWN));
   }
-
-  /** Forgets the refusals, because the work has reached a member. */
-  public void reset() {
-    refusing.clear();
-  }
 }
