@@ -22,7 +22,7 @@ public final class Comparison {
         --keep     keep the members' logs and data
       With the defaults, it takes up to 20 minutes. BALSA_CHECKOUT names another build of Balsa;
       the rows from update to create need one that has SharedMap.
-      For the comparison with RheaKV, see run stores --help.""";
+      For RheaKV, see run stores --help; for a failing instance, run failover --help.""";
 
   private Set<Product> products = EnumSet.allOf(Product.class);
   private Set<Row> rows = EnumSet.allOf(Row.class);
