@@ -13,6 +13,9 @@ import org.springframework.util.StringUtils;
 /**
  * A member that starts to be read before all its settings are known. Its secret or certificates may
  * be among the missing ones, so it founds no cluster, serves no clients, and gives up in time.
+ *
+ * <p>Only a member that has data and no peers starts before the remote imports are loaded. Any
+ * other starts early only after one of them has failed, to look for the values that it lacked.
  */
 record EarlyMember(EmbeddedProperties known) {
 

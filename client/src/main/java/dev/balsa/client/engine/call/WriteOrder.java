@@ -13,6 +13,9 @@ import dev.balsa.client.engine.connection.FailoverPolicy;
  * because they are copied. Without IDs, nothing may rescue them, so the wait is short.
  *
  * <p>A write with a new token waits in the same way, because the earlier ones may yet be refused.
+ *
+ * <p>Even one connection keeps the order only for small requests, because HTTP/2 may interleave the
+ * frames of larger ones.
  */
 final class WriteOrder {
 

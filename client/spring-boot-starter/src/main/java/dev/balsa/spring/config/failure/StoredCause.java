@@ -21,7 +21,17 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.core.convert.ConversionFailedException;
 import org.springframework.util.PlaceholderResolutionException;
 
-/** Decides whether a stored value, or a missing one, may have caused a failed start. */
+/**
+ * Decides whether a stored value, or a missing one, may have caused a failed start.
+ *
+ * <p>A failure that begins in a driver or client is not blamed on a value. It counts as such if no
+ * binding has failed, and its innermost exception is neither an {@link IllegalArgumentException},
+ * nor from {@code java.lang} or {@code java.time}, nor from Spring's wiring or binding.
+ *
+ * <p>The failed code is the bean, its configuration class, the beans that it gets by injection or
+ * from a provider, and the processors of bean definitions. If the bean has the application context,
+ * all beans count.
+ */
 record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwable failure) {
 
   /** A chain of causes may be circular. */

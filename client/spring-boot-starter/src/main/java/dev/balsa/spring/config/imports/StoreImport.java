@@ -32,6 +32,10 @@ import org.springframework.core.env.PropertySource;
  * one. So the store is read first, and a failure is postponed until the others have been loaded. A
  * member waits for them instead: with half of its settings, it could found a cluster without its
  * secret, or wait for peers that refuse it.
+ *
+ * <p>A first read with settings that a remote import may yet replace must do no harm. So a
+ * malformed file fails the start only once the settings are final, endpoints that refuse
+ * connections cause no delay, and silent ones cost one timeout for all imports together.
  */
 final class StoreImport extends EnumerablePropertySource<Object> implements OriginLookup<String> {
 
