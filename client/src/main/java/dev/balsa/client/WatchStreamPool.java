@@ -37,13 +37,19 @@ final class WatchStreamPool extends StreamOpener {
    */
   static final long STABLE_STREAM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /**
+   * A member that keeps restarting can answer a probe between two refusals of its proxy, so a route
+   * that has worked counts as gone only after this many refusals beside such answers.
+   */
+  private static final int TOLERATED_REFUSALS = 20;
+
   private final List<SharedWatchStream> streams = new ArrayList<>();
   private final Deque<Watcher> unassigned = new ArrayDeque<>();
   private final Set<Watcher> all = new LinkedHashSet<>();
   private final RouteCheck routes = new RouteCheck();
 
-  /** Whether a stream has reached a member. A missing route then means that a member is down. */
-  private boolean routed;
+  /** What is left of {@link #TOLERATED_REFUSALS}; none until a stream has reached a member. */
+  private int toleratedRefusals;
 
   private boolean closed;
 
@@ -237,13 +243,17 @@ final class WatchStreamPool extends StreamOpener {
 
   /** Notes the first response on a stream. */
   void reachedMember() {
-    routed = true;
+    toleratedRefusals = TOLERATED_REFUSALS;
   }
 
   /** Handles the status of a stream that the client has not ended. The caller holds the monitor. */
   void ended(SharedWatchStream stream, Status status) {
     RetryDecision decision = RetryDecision.of(status, true);
-    boolean unrouted = !routed && RetryDecision.isMissingRoute(status);
+    boolean refused = RetryDecision.isMissingRoute(status);
+    if (refused && toleratedRefusals > 0 && stream.connection().isHealthy()) {
+      toleratedRefusals--;
+    }
+    boolean unrouted = refused && toleratedRefusals == 0;
     lost(stream, unrouted ? routes.judge(stream.connection(), decision.failure()) : decision);
   }
 

@@ -164,6 +164,18 @@ class ProxyAnswersTest {
   }
 
   @Test
+  void aWatchWhoseRouteIsGoneForGoodEndsWithTheProxysAnswer() {
+    connect(cluster.urls()[0]);
+    Watcher watcher = client.watches().listen(Watch.key("k"), batch -> {});
+    within(400, watcher.started());
+    cluster.unrouted = Set.of("Watch");
+    cluster.call("Watch").end(Status.UNAVAILABLE);
+    var failure =
+        assertThrows(InvalidRequestException.class, () -> within(30_000, watcher.ended()));
+    assertTrue(failure.getMessage().contains("404"), failure.getMessage());
+  }
+
+  @Test
   void writesWithoutIdsLeaveAConnectionBeforeNginxEndsIt() {
     cluster.serverHeader = "nginx/1.22.1";
     connect(cluster.urls()[0]);
