@@ -257,7 +257,7 @@ final class UpdateRound implements SharedTransactions.Part, Consumer<Throwable> 
 
   /** After a restore, the same revision may hold another value. */
   private boolean comparesValue() {
-    return base.value() != null && Math.max(base.value().size(), size(value)) <= MAX_COMPARED_BYTES;
+    return base.value() != null && base.value().size() <= MAX_COMPARED_BYTES;
   }
 
   @Override

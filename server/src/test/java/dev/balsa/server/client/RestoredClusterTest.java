@@ -161,8 +161,10 @@ class RestoredClusterTest {
     assertEquals(Map.of("limit", "saved again"), cache.snapshot());
   }
 
-  @Test
-  void anUpdateOfAMapLosesNoWriteThatHasTheRevisionOfTheValueThatItHasRead() {
+  @ParameterizedTest
+  @ValueSource(ints = {10, 2_000})
+  void anUpdateOfAMapLosesNoWriteThatHasTheRevisionOfTheValueThatItHasRead(int addedBytes) {
+    String added = "+".repeat(addedBytes);
     SharedMap<String> config = connect().kv().map("config/", ValueCodec.text());
     config.put("limit", "lost").await();
     EmbeddedBalsa restored = fromBackup();
@@ -172,10 +174,10 @@ class RestoredClusterTest {
           if (old.equals("lost")) {
             switchTo(restored.member(0));
           }
-          return old + " and updated";
+          return old + added;
         };
 
-    assertEquals("newer and updated", config.compute("limit", update).await());
+    assertEquals("newer" + added, config.compute("limit", update).await());
   }
 
   @Test
