@@ -35,8 +35,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MapCache<V> implements AutoCloseable {
 
-  /** A value, or why the codec cannot read it. */
-  private record Cached<V>(String id, V value, InvalidRequestException unreadable) {}
+  /**
+   * A value, or the stored record if the codec has failed. Each reader then tries again, because the
+   * cause may have been a full heap.
+   */
+  private record Cached<V>(String id, V value, KeyValue undecoded) {}
 
   /** Waits for a revision of the history that the client knew after so many restores. */
   private record Waiter(long epoch, long revision, Reply<@Nullable Void> reply) {}
@@ -94,8 +97,8 @@ public final class MapCache<V> implements AutoCloseable {
       requireLive();
       cached = content.get(key);
     }
-    if (cached != null && cached.unreadable() != null) {
-      throw cached.unreadable().copy();
+    if (cached != null && cached.undecoded() != null) {
+      return Optional.of(map.entry(cached.undecoded()).value());
     }
     return Optional.ofNullable(cached).map(Cached::value);
   }
@@ -104,15 +107,29 @@ public final class MapCache<V> implements AutoCloseable {
    * Returns a copy of all records, in the order of {@link SharedMap#page}. It lacks those that the
    * codec cannot read, each of which the cache has logged.
    */
-  public synchronized Map<String, V> snapshot() {
-    requireLive();
+  public Map<String, V> snapshot() {
+    List<Cached<V>> all;
+    synchronized (this) {
+      requireLive();
+      all = new ArrayList<>(content.values());
+    }
     Map<String, V> copy = new LinkedHashMap<>();
-    for (Cached<V> each : content.values()) {
-      if (each.unreadable() == null) {
+    for (Cached<V> each : all) {
+      if (each.undecoded() == null) {
         copy.put(each.id(), each.value());
+      } else {
+        decodedAgain(each.undecoded()).ifPresent(entry -> copy.put(entry.id(), entry.value()));
       }
     }
     return Collections.unmodifiableMap(copy);
+  }
+
+  private Optional<SharedMap.Entry<V>> decodedAgain(KeyValue stored) {
+    try {
+      return Optional.of(map.entry(stored));
+    } catch (InvalidRequestException alreadyLogged) {
+      return Optional.empty();
+    }
   }
 
   private void requireLive() {
@@ -201,13 +218,11 @@ public final class MapCache<V> implements AutoCloseable {
       SharedMap.Entry<V> entry = map.entry(stored);
       return new Cached<>(entry.id(), entry.value(), null);
     } catch (InvalidRequestException unreadable) {
-      Throwable thrown = unreadable.getCause(); // by the codec
-      if (thrown != null && thrown.getCause() instanceof OutOfMemoryError full) {
-        throw full; // the record may be valid, so the cache loads again
-      }
       SharedMap.warn("a cache leaves out a record: " + unreadable.getMessage());
-      return new Cached<>(null, null, unreadable);
+    } catch (OutOfMemoryError full) { // loading again would never end if the record is the cause
+      SharedMap.warn("a cache cannot decode the value of the key " + stored.key() + ": " + full);
     }
+    return new Cached<>(null, null, stored);
   }
 
   private void releaseWaiters() {

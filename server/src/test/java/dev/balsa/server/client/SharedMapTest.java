@@ -327,6 +327,30 @@ class SharedMapTest extends OnEachServer {
   }
 
   @Test
+  void aRecordForWhichTheCodecAlwaysLacksMemoryDoesNotHoldUpTheCache() {
+    ValueCodec<String> greedy =
+        ValueCodec.ofText(
+            text -> text,
+            text ->
+                switch (text) {
+                  case "plain" -> throw new OutOfMemoryError("thrown by the test");
+                  case "wrapped" -> throw new IllegalStateException(new OutOfMemoryError(text));
+                  default -> text;
+                });
+    SharedMap<String> map = client.kv().map("greedy/", greedy);
+    try (MapCache<String> cache = map.cache().await()) {
+      client.kv().put("greedy/a", "plain").await();
+      client.kv().put("greedy/b", "wrapped").await();
+      map.put("c", "small").await();
+      cache.awaitOwnWrites().await();
+
+      assertEquals(Optional.of("small"), cache.get("c"));
+      var failure = assertThrows(InvalidRequestException.class, () -> cache.get("b"));
+      assertTrue(failure.getMessage().contains("greedy/b"), failure.getMessage());
+    }
+  }
+
+  @Test
   void aCacheHasLoadedWhenYouGetItAndCanWaitForYourWrites() {
     Map<String, Integer> records = new TreeMap<>();
     IntStream.range(0, 2_500).forEach(i -> records.put("id" + i, i));
