@@ -46,6 +46,20 @@ choose_locale() {
 }
 choose_locale
 
+# The commands that the JVM starts get the standard directories that the caller's PATH lacks, because cron jobs rely on that: their PATH
+# has no /usr/local/bin. The launcher has appended all three for its own use.
+complete_path() {
+  own=${PATH%/usr/local/bin:/usr/bin:/bin} && own=${own%:} && full=$own
+  for each in /usr/local/bin /usr/bin /bin; do
+    case :$own: in
+      *:$each:*) ;;
+      *) full=${full:+$full:}$each ;;
+    esac
+  done
+  [ "$full" = "$own" ] || { quote "PATH=$full" && jvm_variables=$jvm_variables$quoted; }
+}
+complete_path
+
 # Sets version (0 if unknown), build and vendor for a java command, from the release file of its installation. A shim (jenv, asdf,
 # macOS) or a runtime without that file is asked instead, which costs the start of a JVM.
 describe_java() { # command

@@ -68,7 +68,7 @@ class CallerEnvironmentTest {
     }
     assertTrue(exported.keySet().containsAll(Set.of("work_dir", "compiler", "classpath")));
     exported.put("JAVA_HOME", System.getProperty("java.home"));
-    exported.put("PATH", "/bin:/usr/bin");
+    exported.put("PATH", "/bin:/usr/bin:/usr/local/bin");
     exported.put("BALSA_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Downer=O'Brien");
   }
 
@@ -140,6 +140,15 @@ class CallerEnvironmentTest {
       Process lock = start("tools/bin/balsactl", endpoint(balsa), "lock", "l", recorder("locked"));
       assertEquals(0, lock.waitFor(), Files.readString(directory.resolve("log")));
       assertUntouched("locked", "ETCD_LOCK_");
+    }
+  }
+
+  @Test
+  void aCronJobUnderALockFindsTheProgramsInUsrLocalBin() throws Exception {
+    exported.put("PATH", "/usr/bin:/bin");
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
+      var unused = start("tools/bin/balsactl", endpoint(balsa), "lock", "l", recorder("job"));
+      assertTrue(recordedBy("job").contains("PATH=/usr/bin:/bin:/usr/local/bin"));
     }
   }
 
