@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class MapCache<V> implements AutoCloseable {
 
   /**
-   * A value, or the stored record if the codec has failed. Each reader then tries again, because the
-   * cause may have been a full heap.
+   * A value, or the stored record if the codec has failed. Each reader then tries again, because
+   * the cause may have been a full heap.
    */
   private record Cached<V>(String id, V value, KeyValue undecoded) {}
 
