@@ -339,6 +339,17 @@ class RestoreAtFoundingTest extends ServerCluster {
   }
 
   @Test
+  void theCommandThatAnEncryptedMemberPrintsHasItsKeyAndRoomToWrite() throws Exception {
+    Path key = directory.resolve("key");
+    Files.write(key, Base64.getEncoder().encode(keyBytes()));
+    flags.add("--balsa-encryption-key-file=" + key);
+    loseAClusterOfOne();
+    start("a", 0);
+    awaitReason("a", "member away, run balsautl snapshot restore");
+    awaitReason("a", " --balsa-encryption-key-file '" + key + "' --name a");
+  }
+
+  @Test
   void damagedOrUnnamedBackupsAreLeftToAnOperator() throws Exception {
     flags.add(RESTORE);
     loseAClusterOfOne();

@@ -5,6 +5,7 @@ import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
@@ -141,26 +142,43 @@ final class FoundingBackups implements Backups, AutoCloseable {
   }
 
   private Finding waitFor(String found, String startEmpty, String otherWay) {
+    boolean walElsewhere = !config.walDir().startsWith(config.memberDir());
+    String key = keyFlag();
+    // An encrypted member has already written its keys, and a restore overwrites nothing.
+    String own = config.memberDir() + (walElsewhere ? " and the files in " + config.walDir() : "");
     return Finding.waitFor(
-        ("%s %s, so no empty cluster is founded. To restore them, %sstop one member, run balsautl"
-                + " snapshot restore --backup-dir '%s' --data-dir %s%s --name %s"
+        ("%s %s, so no empty cluster is founded. To restore them, %sstop one member, %srun balsautl"
+                + " snapshot restore --backup-dir '%s' --data-dir %s%s%s --name %s"
                 + " --initial-advertise-peer-urls %s --bump-revision %d --mark-compacted, and"
                 + " start it again. To start empty, %s")
             .formatted(
                 store,
                 found,
                 otherWay,
+                key.isEmpty() ? "" : "move " + own + " away, ",
                 config.get(BackupSettings.DIRECTORY),
                 config.dataDir(),
-                config.walDir().startsWith(config.memberDir())
-                    ? ""
-                    : " --wal-dir " + config.walDir(),
+                walElsewhere ? " --wal-dir " + config.walDir() : "",
+                key,
                 config.name(),
                 config.initialAdvertisePeerUrls().stream()
                     .map(URI::toString)
                     .collect(Collectors.joining(",")),
                 MIN_BUMP,
                 startEmpty));
+  }
+
+  /**
+   * Without it, a restore writes plain text. A key command may hold a secret, so it is not shown.
+   */
+  private String keyFlag() {
+    String file = config.get(EncryptionSettings.KEY_FILE);
+    if (!file.isEmpty()) {
+      return " " + EncryptionSettings.KEY_FILE + " '" + file + "'";
+    }
+    return config.get(EncryptionSettings.COMMAND).isEmpty()
+        ? ""
+        : " " + EncryptionSettings.COMMAND + " YOUR-COMMAND";
   }
 
   @Override
