@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It shows the map as of one revision, usually a few milliseconds ago. While no server can be
  * reached, it keeps its content. It catches up afterwards, and loads the map again if the history
- * was compacted or the cluster restored. If it can never be updated again, because it or the client
+ * was compacted or the cluster restored. If it can never be updated again, as when it or the client
  * is closed or the user may no longer read the map, its methods throw the reason.
  *
  * @param <V> the type of the values
@@ -105,7 +105,8 @@ public final class MapCache<V> implements AutoCloseable {
 
   /**
    * Returns a copy of all records, in the order of {@link SharedMap#page}. It lacks those that the
-   * codec cannot read, each of which the cache has logged.
+   * codec cannot read, each of which the cache has logged. An {@link OutOfMemoryError} of the codec
+   * reaches the caller, here and in {@link #get}, because that record may be valid.
    */
   public Map<String, V> snapshot() {
     List<Cached<V>> all;
