@@ -107,6 +107,17 @@ class QuotaGuardTest {
   }
 
   @Test
+  void aWriteRightAfterSpaceWasFreedAndTheAlarmDisarmedRaisesNoNewAlarm() {
+    QuotaGuard guard = guard(GIB);
+    sizeBytes = GIB;
+    assertFalse(guard.admits(1, cluster, writes));
+    replies.get(0).done(new CommandOutcome.Failed(EtcdError.TIMEOUT));
+    sizeBytes = GIB / 2;
+    assertTrue(guard.admits(1, cluster, writes));
+    assertEquals(1, alarms.size());
+  }
+
+  @Test
   void theLogSaysOnceWhyWritesAreRefused() {
     QuotaGuard guard = guard(GIB);
     sizeBytes = GIB;
