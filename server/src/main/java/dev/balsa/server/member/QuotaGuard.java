@@ -22,7 +22,7 @@ public final class QuotaGuard {
 
   private final Log log = Log.of(QuotaGuard.class).boundToThisThread();
 
-  /** Except before a new alarm, the size is never asked for more often than this. */
+  /** Except before an alarm, the size is never asked for more often than this. */
   private static final long MIN_AGE_NANOS = 100_000_000L;
 
   private static final long MAX_AGE_NANOS = 10_000_000_000L;
@@ -72,12 +72,13 @@ public final class QuotaGuard {
     if (reserve(costBytes)) {
       return true;
     }
-    if (!raising.get() && !cluster.alarms().contains(new Alarm(memberId, Alarm.NOSPACE))) {
-      // An alarm lasts, so a new one must not rest on a size from before a compaction.
-      sizeBytes.accumulateAndGet(store.sizeBytes(), Math::min);
-      if (reserve(costBytes)) {
-        return true;
-      }
+    if (raising.get()) {
+      return false;
+    }
+    // An alarm lasts, so it must not rest on a size from before a compaction.
+    sizeBytes.accumulateAndGet(store.sizeBytes(), Math::min);
+    if (reserve(costBytes)) {
+      return true;
     }
     raise(cluster, writes);
     return false;

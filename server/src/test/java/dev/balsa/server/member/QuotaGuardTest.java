@@ -118,6 +118,18 @@ class QuotaGuardTest {
   }
 
   @Test
+  void aWriteDoesNotRenewAnAlarmWhoseDisarmIsUnderWay() {
+    QuotaGuard guard = guard(GIB);
+    sizeBytes = GIB;
+    assertFalse(guard.admits(1, cluster, writes));
+    active = List.of(new Alarm(MEMBER_ID, Alarm.NOSPACE));
+    replies.get(0).done(new CommandOutcome.Failed(EtcdError.TIMEOUT));
+    sizeBytes = GIB / 2;
+    assertTrue(guard.admits(1, cluster, writes));
+    assertEquals(1, alarms.size());
+  }
+
+  @Test
   void theLogSaysOnceWhyWritesAreRefused() {
     QuotaGuard guard = guard(GIB);
     sizeBytes = GIB;
