@@ -339,14 +339,15 @@ class RestoreAtFoundingTest extends ServerCluster {
   }
 
   @Test
-  void theCommandThatAnEncryptedMemberPrintsHasItsKeyAndRoomToWrite() throws Exception {
+  void theCommandThatAnEncryptedMemberPrintsHasItsKeysAndRoomToWrite() throws Exception {
     Path key = directory.resolve("key");
     Files.write(key, Base64.getEncoder().encode(keyBytes()));
     flags.add("--balsa-encryption-key-file=" + key);
+    flags.add("--balsa-backup-recipient=" + PUBLIC_KEY);
     loseAClusterOfOne();
     start("a", 0);
     awaitReason("a", "member away, run balsautl snapshot restore");
-    awaitReason("a", " --balsa-encryption-key-file '" + key + "' --name a");
+    awaitReason("a", " --balsa-encryption-key-file '" + key + "' --identity ");
   }
 
   @Test

@@ -145,7 +145,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
     boolean walElsewhere = !config.walDir().startsWith(config.memberDir());
     String key = keyFlag();
     // An encrypted member has already written its keys, and a restore overwrites nothing.
-    String own = config.memberDir() + (walElsewhere ? " and the files in " + config.walDir() : "");
+    String own = config.memberDir() + (walElsewhere ? " and " + config.walDir() : "");
     return Finding.waitFor(
         ("%s %s, so no empty cluster is founded. To restore them, %sstop one member, %srun balsautl"
                 + " snapshot restore --backup-dir '%s' --data-dir %s%s%s --name %s"
@@ -155,11 +155,11 @@ final class FoundingBackups implements Backups, AutoCloseable {
                 store,
                 found,
                 otherWay,
-                key.isEmpty() ? "" : "move " + own + " away, ",
+                key.isEmpty() ? "" : "move the files in " + own + " away, ",
                 config.get(BackupSettings.DIRECTORY),
                 config.dataDir(),
                 walElsewhere ? " --wal-dir " + config.walDir() : "",
-                key,
+                key + identityFlag(),
                 config.name(),
                 config.initialAdvertisePeerUrls().stream()
                     .map(URI::toString)
@@ -179,6 +179,14 @@ final class FoundingBackups implements Backups, AutoCloseable {
     return config.get(EncryptionSettings.COMMAND).isEmpty()
         ? ""
         : " " + EncryptionSettings.COMMAND + " YOUR-COMMAND";
+  }
+
+  private String identityFlag() {
+    String file = config.get(BackupSettings.IDENTITY);
+    if (!file.isEmpty()) {
+      return " --identity '" + file + "'";
+    }
+    return config.get(BackupSettings.RECIPIENT).isEmpty() ? "" : " --identity YOUR-AGE-KEY-FILE";
   }
 
   @Override
