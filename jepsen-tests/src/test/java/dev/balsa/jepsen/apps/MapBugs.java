@@ -145,7 +145,7 @@ final class MapBugs {
   /** Whether a request is a compare-and-set that shares its transaction with no other key. */
   private static boolean isUpdate(Object request) {
     return request instanceof TxnRequest txn
-        && txn.getCompareCount() == 1
+        && txn.getCompareList().stream().map(Compare::getKey).distinct().count() == 1
         && txn.getCompare(0).getTarget() == Compare.CompareTarget.MOD;
   }
 }
