@@ -189,19 +189,25 @@ final class SpaceReclaimer {
 
   /** The current files; those that have waited longest for an examination come first. */
   private synchronized List<Table> listTables() throws RocksDBException {
-    Map<String, Table> byName = new HashMap<>();
     List<Table> all = new ArrayList<>();
-    for (LiveFileMetaData file : files()) {
-      Table table = tables.get(file.fileName());
-      if (table == null) {
-        table = read(file, reader -> new Table(file, reader.getTableProperties()));
+    List<LiveFileMetaData> files;
+    // If a merge replaces a file before it is read, its deletions are in a file that is not listed.
+    do {
+      files = files();
+      all.clear();
+      Map<String, Table> byName = new HashMap<>();
+      for (LiveFileMetaData file : files) {
+        Table table = tables.get(file.fileName());
+        if (table == null) {
+          table = read(file, reader -> new Table(file, reader.getTableProperties()));
+        }
+        if (table != null) {
+          byName.put(file.fileName(), table);
+          all.add(table);
+        }
       }
-      if (table != null) {
-        byName.put(file.fileName(), table);
-        all.add(table);
-      }
-    }
-    tables = byName;
+      tables = byName;
+    } while (all.size() < files.size());
     all.sort(Comparator.comparingLong(table -> table.examinedAt));
     return all;
   }
