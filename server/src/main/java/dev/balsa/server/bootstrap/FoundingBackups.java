@@ -155,7 +155,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
                 store,
                 found,
                 otherWay,
-                key.isEmpty() ? "" : "move the files in " + own + " away, ",
+                key.isEmpty() ? "" : "move everything in " + own + " away, ",
                 config.get(BackupSettings.DIRECTORY),
                 config.dataDir(),
                 walElsewhere ? " --wal-dir " + config.walDir() : "",
