@@ -232,6 +232,12 @@ class SweepTest {
 
   @Test
   @Tag("extended")
+  void aSocketWhoseHandlersRunOutOfMemoryIsClosed() throws Exception {
+    check(Scenario.REBUILD, Variant.STANDALONE, "OOM-lasting .*ConnectGate.observer");
+  }
+
+  @Test
+  @Tag("extended")
   void aSnapshotThatCannotBeCreatedNamesTheFile() throws Exception {
     check(
         Scenario.SEND_SNAPSHOT,

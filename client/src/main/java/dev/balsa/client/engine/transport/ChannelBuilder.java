@@ -118,8 +118,8 @@ public final class ChannelBuilder implements AutoCloseable {
       Address address, ChannelCredentials credentials, int firstAddress) {
     if (!address.isSocket()) {
       String target = new HostPort(address.host(), address.port()).target();
-      ChannelFactory<Channel> socket =
-          address.secure() ? () -> oddServers.observe(sockets.create()) : sockets::create;
+      Consumer<Channel> prepare = address.secure() ? oddServers::observe : plain -> {};
+      ChannelFactory<Channel> socket = () -> sockets.create(prepare);
       return names
           .startingAt(firstAddress)
           .into(eventLoops().into(NettyChannelBuilder.forTarget(target, credentials), socket));

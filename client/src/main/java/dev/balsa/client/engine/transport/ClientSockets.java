@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * A client's TCP sockets. An event loop that dies for lack of memory leaves its sockets open, and
@@ -25,11 +26,16 @@ final class ClientSockets {
     open = environment.newConcurrentSet();
   }
 
-  /** Creates a socket that is not connected yet. */
-  Channel create() {
+  /**
+   * Creates a socket that is not connected yet.
+   *
+   * @param prepare adds handlers; the socket is closed if that runs out of memory
+   */
+  Channel create(Consumer<Channel> prepare) {
     Channel socket = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
     try {
       DirectMemory.conserve(socket);
+      prepare.accept(socket);
       open.add(socket);
       var unused = socket.closeFuture().addListener(closed -> open.remove(socket));
     } catch (OutOfMemoryError e) {

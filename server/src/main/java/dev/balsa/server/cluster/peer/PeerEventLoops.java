@@ -35,6 +35,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -129,7 +130,7 @@ public final class PeerEventLoops implements AutoCloseable {
 
   /** Creates the sockets for calls to this kind of address, which end with the loops. */
   public ChannelFactory<Channel> calling(SocketAddress address) {
-    return sockets.calling(address);
+    return sockets.calling(address, socket -> {});
   }
 
   /** Keeps track of the sockets of a new port, which end with the loops at the latest. */
@@ -152,9 +153,7 @@ public final class PeerEventLoops implements AutoCloseable {
     SocketAddress socketAddress = file ? SocketFiles.of(url) : INTERNET;
     NettyChannelBuilder builder = file ? toFile(url, socketAddress) : toHost(url);
     ConnectGate gate = new ConnectGate(threads);
-    ChannelFactory<Channel> unobserved = calling(socketAddress);
-    ChannelFactory<Channel> plain =
-        () -> unobserved.newChannel().pipeline().addFirst(gate.observer()).channel();
+    Consumer<Channel> observe = socket -> socket.pipeline().addFirst(gate.observer());
     builder
         .eventLoopGroup(threads)
         .directExecutor()
@@ -164,7 +163,8 @@ public final class PeerEventLoops implements AutoCloseable {
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (url.getScheme().equals("http") || url.getScheme().equals("unix")) {
-      return gate.build(builder.channelFactory(plain).usePlaintext());
+      return gate.build(
+          builder.channelFactory(sockets.calling(socketAddress, observe)).usePlaintext());
     }
     String name = serverName.isEmpty() ? tls.serverName() : serverName;
     if (!name.isEmpty()) {
@@ -173,7 +173,7 @@ public final class PeerEventLoops implements AutoCloseable {
     TlsClient secure = outgoing();
     return gate.build(
         builder
-            .channelFactory(() -> secure.observe(plain.newChannel()))
+            .channelFactory(sockets.calling(socketAddress, observe.andThen(secure::observe)))
             .sslContext(secure.context()));
   }
 

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * The listening sockets of a port and their connections, or outgoing ones. An event loop that dies
@@ -58,13 +59,18 @@ public final class PortSockets {
     };
   }
 
-  /** Returns a factory of outgoing connections to this kind of address. */
-  public ChannelFactory<Channel> calling(SocketAddress address) {
+  /**
+   * Returns a factory of outgoing connections to this kind of address.
+   *
+   * @param prepare adds handlers; the socket is closed if that runs out of memory
+   */
+  public ChannelFactory<Channel> calling(SocketAddress address, Consumer<Channel> prepare) {
     ChannelFactory<Channel> factory = new ReflectiveChannelFactory<>(ChannelTypes.calling(address));
     return () -> {
       Channel connection = factory.newChannel();
       try {
         DirectMemory.conserve(connection);
+        prepare.accept(connection);
         add(connection);
       } catch (OutOfMemoryError e) {
         connection.unsafe().closeForcibly();
