@@ -46,6 +46,11 @@ enum SlowCondition {
     return part != Part.LINKS && part != Part.PROCESSORS;
   }
 
+  /** Whether the members mostly wait for their disks, and leave the processors to other days. */
+  boolean isMostlyIdle() {
+    return slowsDisks() && millis >= 1_000;
+  }
+
   Duration delay() {
     return Duration.ofMillis(millis);
   }

@@ -76,7 +76,8 @@ public final class SlowDays implements Callable<Integer> {
   @Option(
       names = "--parallel",
       paramLabel = "N",
-      description = "How many days with slow disks run at once (default: ${DEFAULT-VALUE}).")
+      description =
+          "How many days with syncs of 1 s or more run at once (default: ${DEFAULT-VALUE}).")
   private int parallel = 3;
 
   /** The checkout with the Go driver. */
@@ -110,13 +111,13 @@ public final class SlowDays implements Callable<Integer> {
           new EnumMap<>(SlowCondition.class);
       Set<SlowCondition> days = EnumSet.copyOf(conditions);
       for (SlowCondition day : days) {
-        if (day.slowsDisks()) {
+        if (day.isMostlyIdle()) {
           running.put(day, threads.submit(() -> runSideBySide(day, goDriver)));
         }
       }
-      // The other days come last and run alone: proxies and throttled members need the processors.
+      // The other days come last and run alone, because they need the processors.
       for (SlowCondition day : days) {
-        table.add(day, day.slowsDisks() ? running.get(day).get() : runSideBySide(day, goDriver));
+        table.add(day, day.isMostlyIdle() ? running.get(day).get() : runSideBySide(day, goDriver));
       }
     } finally {
       threads.shutdownNow();
