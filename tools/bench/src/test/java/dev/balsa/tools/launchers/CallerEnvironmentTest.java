@@ -1,4 +1,4 @@
-package dev.balsa.tools.deploy;
+package dev.balsa.tools.launchers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -32,11 +32,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A command that one of our programs starts gets the environment that it would get from the
  * launcher's caller, although that caller has exported every lowercase word of the launchers.
+ *
+ * <p>The launchers need the packaged tools, which the tests of that module cannot have yet.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "records the environment with env -0")
 class CallerEnvironmentTest {
 
-  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final Pattern WORD = Pattern.compile("\\b[a-z][a-z0-9_]*\\b");
 
   /** The variables that the launchers set for the JVM or for themselves. */
