@@ -12,12 +12,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -36,7 +30,7 @@ final class ConnectGate implements ClientInterceptor {
   private final ScheduledExecutorService loop;
   private volatile ManagedChannel channel;
 
-  /** Why the last socket did not connect; null if it did, and has ended since. */
+  /** Why the last socket reached no member; null if only gRPC knows why it has ended. */
   private volatile Throwable notConnected;
 
   /**
@@ -53,32 +47,8 @@ final class ConnectGate implements ClientInterceptor {
   }
 
   /** Returns the handler for a new socket. Only a call would learn from gRPC why it has failed. */
-  @SuppressWarnings("FutureReturnValueIgnored") // they return the futures that they were given
-  ChannelOutboundHandlerAdapter observer() {
-    return new ChannelOutboundHandlerAdapter() {
-      @Override
-      public void connect(
-          ChannelHandlerContext context,
-          SocketAddress to,
-          SocketAddress from,
-          ChannelPromise done) {
-        done.addListener(
-            attempt -> {
-              if (attempt.isSuccess()) { // until its handshake ends, gRPC has the old failure, too
-                done.channel().closeFuture().addListener(closed -> notConnected = null);
-              } else if (to instanceof InetSocketAddress named && named.isUnresolved()) {
-                notConnected =
-                    new UnknownHostException(named.getHostString() + " does not resolve");
-              } else {
-                notConnected = attempt.cause();
-              }
-            });
-        context.connect(to, from, done);
-        if (!context.isRemoved()) {
-          context.pipeline().remove(this);
-        }
-      }
-    };
+  ConnectObserver observer(boolean secure) {
+    return new ConnectObserver(secure, cause -> notConnected = cause);
   }
 
   @Override

@@ -153,7 +153,8 @@ public final class PeerEventLoops implements AutoCloseable {
     SocketAddress socketAddress = file ? SocketFiles.of(url) : INTERNET;
     NettyChannelBuilder builder = file ? toFile(url, socketAddress) : toHost(url);
     ConnectGate gate = new ConnectGate(threads);
-    Consumer<Channel> observe = socket -> socket.pipeline().addFirst(gate.observer());
+    boolean plain = url.getScheme().equals("http") || url.getScheme().equals("unix");
+    Consumer<Channel> observe = socket -> socket.pipeline().addFirst(gate.observer(!plain));
     builder
         .eventLoopGroup(threads)
         .directExecutor()
@@ -162,7 +163,7 @@ public final class PeerEventLoops implements AutoCloseable {
         .proxyDetector(address -> null)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    if (url.getScheme().equals("http") || url.getScheme().equals("unix")) {
+    if (plain) {
       return gate.build(
           builder.channelFactory(sockets.calling(socketAddress, observe)).usePlaintext());
     }

@@ -18,6 +18,9 @@ public final class HandshakeErrors {
   /** The error for a client that does not use TLS. */
   public static final String NO_TLS = "tls: first record does not look like a TLS handshake";
 
+  /** The error for a handshake that the other side has ended without a reason. */
+  public static final String CLOSED = "tls: connection closed during handshake";
+
   /** A received alert: BoringSSL has {@code SSLV3_ALERT_X}, the JDK {@code fatal alert: x}. */
   private static final Pattern ALERT =
       Pattern.compile("(?:(?:SSLV3|TLSV1)_ALERT_|fatal alert: )(\\w+)");
@@ -44,7 +47,6 @@ public final class HandshakeErrors {
           + TlsLibrary.REMEDY;
 
   private static final String BAD_RECORD = "local error: tls: bad record MAC";
-  private static final String CLOSED = "tls: connection closed during handshake";
 
   /** Alerts with which a peer ends a connection without an error; the libraries' spellings. */
   private static final Set<String> CLOSING =

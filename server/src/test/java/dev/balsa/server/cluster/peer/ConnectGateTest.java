@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Eventually;
@@ -13,16 +14,25 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.grpc.stub.ClientCalls;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls to a member that is down fail as usual, but tracers see none of them. */
 @Timeout(60)
@@ -80,6 +90,77 @@ class ConnectGateTest {
     } finally {
       server.shutdownNow();
     }
+  }
+
+  /** As Docker's port forwarding, a sidecar or a TCP balancer does for a stopped member. */
+  @ParameterizedTest
+  @CsvSource({
+    "http, false, the connection was closed without an answer",
+    "http, true, the connection was closed without an answer",
+    "https, false, tls: connection closed during handshake",
+    "https, true, tls: connection closed during handshake"
+  })
+  void callsLeaveNoTraceIfAProxyDropsTheirConnections(String scheme, boolean reset, String reason)
+      throws Exception {
+    ManagedChannel proxied =
+        loops.open(URI.create(scheme + "://127.0.0.1:" + port), loops.messages(), 10_000);
+    try (ServerSocket proxy = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      Status status = callOver(proxied, proxy, socket -> socket.setSoLinger(reset, 0));
+      assertEquals(Status.Code.UNAVAILABLE, status.getCode());
+      assertEquals(reason, OutageLog.reasonOf(status));
+      assertEquals(0, traced.get());
+    } finally {
+      proxied.shutdownNow();
+    }
+  }
+
+  @Test
+  void aFailedTlsHandshakeKeepsItsReason() throws Exception {
+    ManagedChannel secure =
+        loops.open(URI.create("https://127.0.0.1:" + port), loops.messages(), 10_000);
+    byte[] handshakeFailure = {21, 3, 3, 0, 2, 2, 40};
+    try (ServerSocket member = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      Status status =
+          callOver(
+              secure,
+              member,
+              socket -> {
+                socket.getOutputStream().write(handshakeFailure);
+                socket.getInputStream().readAllBytes();
+              });
+      assertEquals("remote error: tls: handshake failure", OutageLog.reasonOf(status));
+    } finally {
+      secure.shutdownNow();
+    }
+  }
+
+  @Test
+  void anErrorOfThisSideIsNotBlamedOnTheOther() {
+    List<Throwable> causes = new ArrayList<>();
+    EmbeddedChannel socket = new EmbeddedChannel(new ConnectObserver(true, causes::add));
+    socket
+        .connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+        .syncUninterruptibly();
+    socket.pipeline().fireExceptionCaught(new IllegalStateException("no TLS engine"));
+    assertThrows(IllegalStateException.class, socket::checkException);
+    socket.close().syncUninterruptibly();
+    assertEquals(Collections.singletonList(null), causes);
+  }
+
+  private interface Treatment {
+    void applyTo(Socket socket) throws IOException;
+  }
+
+  /** Starts a call, and closes its connection once the caller has begun to speak. */
+  private Status callOver(ManagedChannel to, ServerSocket listener, Treatment beforeClose)
+      throws IOException {
+    var answer = ClientCalls.futureUnaryCall(to.newCall(PeerMethods.JOIN, options), new byte[0]);
+    listener.setSoTimeout(30_000); // the timeout of a test cannot interrupt accept
+    try (Socket socket = listener.accept()) {
+      assertTrue(socket.getInputStream().read(new byte[65_536]) > 0);
+      beforeClose.applyTo(socket);
+    }
+    return Status.fromThrowable(assertThrows(ExecutionException.class, answer::get));
   }
 
   @Test
