@@ -4,11 +4,15 @@ import dev.balsa.comparison.process.WorkDirectory;
 import dev.balsa.comparison.table.RatioTable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Measures the systems one after the other, and prints a table in Markdown. */
+/**
+ * Measures the systems, and prints a table in Markdown. They take turns, because the speed of a
+ * virtual machine can halve within minutes.
+ */
 public final class Comparison {
 
   private static final String USAGE =
@@ -18,16 +22,19 @@ public final class Comparison {
         --rows     of write,lock,first,handovers,increments,distinct,update,crowd,spread,create,
                    stm,stm_spread,start,kill; default: all
         --warmup   limit of the warm-up, which ends when the compilers are idle; default: 300
-        --seconds  duration of the measurement of each warm row; default: 6
+        --seconds  duration of the measurement of each warm row; default: 7
         --keep     keep the members' logs and data
       With the defaults, it takes up to 20 minutes. BALSA_CHECKOUT names another build of Balsa;
       the rows from update to create need one that has SharedMap.
       For RheaKV, see run stores --help; for a failing instance, run failover --help.""";
 
+  /** Each system measures the warm rows so often. */
+  private static final int ROUNDS = 7;
+
   private Set<Product> products = EnumSet.allOf(Product.class);
   private Set<Row> rows = EnumSet.allOf(Row.class);
   private Duration warmUp = Duration.ofSeconds(300);
-  private Duration duration = Duration.ofSeconds(6);
+  private Duration duration = Duration.ofSeconds(7);
   private boolean keep;
 
   private Comparison(List<String> arguments) {
@@ -84,18 +91,39 @@ public final class Comparison {
   private boolean run() throws IOException {
     WorkDirectory work = WorkDirectory.create();
     RatioTable<Row> table = new RatioTable<>(Product.BALSA.title(), Row::title);
-    boolean complete = true;
-    for (Product product : products) {
-      System.err.println("measuring " + product);
-      try (Trial trial = new Trial(product, work.folder(product.toString()))) {
-        table.add(product.title(), trial.measure(rows, warmUp, duration));
-      } catch (IOException e) {
-        System.err.println(product + ": " + e.getMessage());
-        complete = false;
+    List<Trial> trials = new ArrayList<>();
+    try {
+      for (Product product : products) {
+        trials.add(new Trial(product, work.folder(product.toString()), rows));
       }
+      inTurn(trials, trial -> trial.begin(warmUp));
+      for (int round = 0; round < ROUNDS; round++) {
+        inTurn(trials, trial -> trial.round(duration.dividedBy(ROUNDS)));
+      }
+      inTurn(trials, trial -> table.add(trial.product().title(), trial.finish()));
+    } finally {
+      trials.forEach(Trial::close);
     }
+    boolean complete = trials.size() == products.size();
     System.out.println(table);
     work.finish(keep || !complete);
     return complete;
+  }
+
+  private interface Step {
+    void applyTo(Trial trial) throws IOException;
+  }
+
+  /** A system that fails is stopped and removed, so that the others still get their columns. */
+  private static void inTurn(List<Trial> trials, Step step) {
+    for (Trial trial : List.copyOf(trials)) {
+      try {
+        step.applyTo(trial);
+      } catch (IOException e) {
+        System.err.println(trial.product() + ": " + e.getMessage());
+        trial.close();
+        trials.remove(trial);
+      }
+    }
   }
 }

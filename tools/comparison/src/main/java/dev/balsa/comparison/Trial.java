@@ -22,9 +22,6 @@ final class Trial implements AutoCloseable {
   /** The threads of the two followers and of the leader. */
   private static final List<Integer> THREADS = List.of(3, 3, 2);
 
-  /** The warm rows are measured in turn so often, and their medians reported. */
-  private static final int ROUNDS = 3;
-
   private static final Set<Row> WARM =
       EnumSet.complementOf(
           EnumSet.of(Row.FIRST, Row.UPDATE_SHARE, Row.CROWD_SHARE, Row.START, Row.KILL));
@@ -43,62 +40,94 @@ final class Trial implements AutoCloseable {
 
   private final Product product;
   private final Path work;
+  private final Set<Row> rows;
+  private final List<Row> warm;
   private final ThreeInstances instances = new ThreeInstances();
+  private final Map<Row, List<Double>> samples = new EnumMap<>(Row.class);
   private long increments;
   private long updates;
 
   /** Of the operations of the last load, in percent. */
   private double smallestShare;
 
-  Trial(Product product, Path work) {
+  Trial(Product product, Path work, Set<Row> rows) {
     this.product = product;
     this.work = work;
+    this.rows = rows;
+    this.warm = WARM.stream().filter(rows::contains).toList();
+  }
+
+  Product product() {
+    return product;
   }
 
   /**
+   * Starts the cluster, measures it while it is cold, and warms it up.
+   *
    * @param warmUp the limit of the warm-up
-   * @param duration of the measurement of each warm row
    */
-  Map<Row, Double> measure(Set<Row> rows, Duration warmUp, Duration duration) throws IOException {
-    Map<Row, Double> results = new EnumMap<>(Row.class);
-    results.put(Row.START, start());
+  void begin(Duration warmUp) throws IOException {
+    System.err.println("starting " + product);
+    record(Row.START, start());
     if (rows.contains(Row.FIRST)) {
-      results.put(
+      record(
           Row.FIRST, instances.leaderLast().get(0).ask("first " + FIRST_LOCKS) / 1e6 / FIRST_LOCKS);
     }
-    List<Row> warm = WARM.stream().filter(rows::contains).toList();
-    boolean updatesRecords = warm.stream().anyMatch(UPDATES::contains);
-    if (updatesRecords) {
+    if (updatesRecords()) {
       instances.leaderLast().get(2).ask("prepare");
       instances.askAll("write 1", 0); // ZooKeeper's reads are local, and current after a write
     }
     if (!warmUp.isZero() && !warm.isEmpty()) {
-      warmUp(warm, warmUp);
+      warmUp(warmUp);
     }
-    results.putAll(medians(warm, duration));
+  }
+
+  /** Measures each warm row once, for so long. */
+  void round(Duration each) throws IOException {
+    for (Row row : warm) {
+      record(row, sample(row, each.toMillis()));
+      if (SHARES.containsKey(row)) {
+        record(SHARES.get(row), smallestShare);
+      }
+    }
+  }
+
+  /** Checks that no operation was lost or doubled, and returns the median of each row. */
+  Map<Row, Double> finish() throws IOException {
     if (rows.contains(Row.INCREMENTS)
         && instances.leaderLast().get(0).ask("counter") != increments) {
       throw new IOException("the counter differs from the " + increments + " increments");
     }
-    if (updatesRecords && instances.leaderLast().get(2).ask("total") != updates) {
+    if (updatesRecords() && instances.leaderLast().get(2).ask("total") != updates) {
       throw new IOException("the records differ from the " + updates + " updates");
     }
     if (rows.contains(Row.KILL)) {
-      results.put(Row.KILL, killHolder());
+      record(Row.KILL, killHolder());
     }
-    results.keySet().removeIf(row -> !rows.contains(row) && !SHARES.containsValue(row));
-    return results;
+    Map<Row, Double> medians = new EnumMap<>(Row.class);
+    samples.forEach(
+        (row, all) -> medians.put(row, all.stream().sorted().toList().get(all.size() / 2)));
+    medians.keySet().removeIf(row -> !rows.contains(row) && !SHARES.containsValue(row));
+    return medians;
+  }
+
+  private boolean updatesRecords() {
+    return warm.stream().anyMatch(UPDATES::contains);
+  }
+
+  private void record(Row row, double sample) {
+    samples.computeIfAbsent(row, any -> new ArrayList<>()).add(sample);
   }
 
   /** Runs the loads in turn until the JVMs have compiled their code. */
-  private void warmUp(List<Row> rows, Duration limit) throws IOException {
+  private void warmUp(Duration limit) throws IOException {
     long startNanos = System.nanoTime();
     double cores;
     do {
       long roundNanos = System.nanoTime();
       double before = compilerMillis();
-      for (Row row : rows) {
-        sample(row, WARM_UP_ROUND_MILLIS / rows.size());
+      for (Row row : warm) {
+        sample(row, WARM_UP_ROUND_MILLIS / warm.size());
       }
       cores = (compilerMillis() - before) / 1e3 / secondsSince(roundNanos);
     } while (cores > IDLE_COMPILERS && secondsSince(startNanos) < limit.toSeconds());
@@ -120,22 +149,6 @@ final class Trial implements AutoCloseable {
         System.getProperty(product == Product.BALSA ? "libraries.balsa" : "libraries.others");
     return instances.start(
         Path.of(libraries), List.of(Instance.class.getName(), product.name()), work);
-  }
-
-  private Map<Row, Double> medians(List<Row> rows, Duration duration) throws IOException {
-    Map<Row, List<Double>> samples = new EnumMap<>(Row.class);
-    for (int round = 0; round < ROUNDS; round++) {
-      for (Row row : rows) {
-        double sample = sample(row, duration.toMillis() / ROUNDS);
-        samples.computeIfAbsent(row, any -> new ArrayList<>()).add(sample);
-        if (SHARES.containsKey(row)) {
-          samples.computeIfAbsent(SHARES.get(row), any -> new ArrayList<>()).add(smallestShare);
-        }
-      }
-    }
-    Map<Row, Double> medians = new EnumMap<>(Row.class);
-    samples.forEach((row, all) -> medians.put(row, all.stream().sorted().toList().get(ROUNDS / 2)));
-    return medians;
   }
 
   private double sample(Row row, long millis) throws IOException {
