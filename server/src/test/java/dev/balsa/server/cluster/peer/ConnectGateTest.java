@@ -135,6 +135,7 @@ class ConnectGateTest {
   }
 
   @Test
+  @SuppressWarnings("FutureReturnValueIgnored") // they return the futures that have just ended
   void anErrorOfThisSideIsNotBlamedOnTheOther() {
     List<Throwable> causes = new ArrayList<>();
     EmbeddedChannel socket = new EmbeddedChannel(new ConnectObserver(true, causes::add));
