@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -28,9 +29,13 @@ import java.util.function.Consumer;
 final class ConnectGate implements ClientInterceptor {
 
   private final ScheduledExecutorService loop;
+  private final AtomicLong sockets = new AtomicLong();
   private volatile ManagedChannel channel;
 
-  /** Why the last socket reached no member; null if only gRPC knows why it has ended. */
+  /** The number of the newest socket that has ended. Only the loop uses it. */
+  private long newestEnded;
+
+  /** Why that socket reached no member; null if only gRPC knows why it has ended. */
   private volatile Throwable notConnected;
 
   /**
@@ -48,7 +53,16 @@ final class ConnectGate implements ClientInterceptor {
 
   /** Returns the handler for a new socket. Only a call would learn from gRPC why it has failed. */
   ConnectObserver observer(boolean secure) {
-    return new ConnectObserver(secure, cause -> notConnected = cause);
+    long socket = sockets.incrementAndGet();
+    return new ConnectObserver(secure, cause -> ended(socket, cause));
+  }
+
+  /** A member that stops refuses new sockets before it closes the old one. */
+  private void ended(long socket, Throwable cause) {
+    if (socket > newestEnded) {
+      newestEnded = socket;
+      notConnected = cause;
+    }
   }
 
   @Override

@@ -11,11 +11,13 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +27,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -87,6 +90,42 @@ class ConnectGateTest {
           () -> call(options).getCode(),
           code -> code == Status.Code.UNIMPLEMENTED);
       assertTrue(traced.get() > 0);
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  /** A member that stops closes its port first, and its connections when their calls have ended. */
+  @Test
+  void theEndOfAnOldConnectionDoesNotHideThatThePortIsClosed() throws Exception {
+    CountDownLatch arrived = new CountDownLatch(1);
+    var neverAnswers =
+        ServerServiceDefinition.builder(PeerMethods.JOIN.getServiceName())
+            .addMethod(
+                PeerMethods.JOIN,
+                ServerCalls.asyncUnaryCall((request, answer) -> arrived.countDown()))
+            .build();
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    Server server = NettyServerBuilder.forAddress(address).addService(neverAnswers).build().start();
+    try {
+      var open =
+          ClientCalls.futureUnaryCall(
+              channel.newCall(PeerMethods.JOIN, CallOptions.DEFAULT), new byte[0]);
+      arrived.await();
+      server.shutdown();
+      Eventually.value(
+          "the port is closed",
+          () ->
+              OutageLog.reasonOf(call(CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS))),
+          reason -> reason.startsWith("Connection refused"));
+      open.cancel(true);
+      server.awaitTermination();
+
+      var answer =
+          ClientCalls.futureUnaryCall(channel.newCall(PeerMethods.JOIN, options), new byte[0]);
+      Status status = Status.fromThrowable(assertThrows(ExecutionException.class, answer::get));
+      assertTrue(OutageLog.reasonOf(status).startsWith("Connection refused"), status::toString);
+      assertEquals(0, traced.get());
     } finally {
       server.shutdownNow();
     }
