@@ -132,7 +132,7 @@ spec:
               app.kubernetes.io/name: "balsa"
       containers:
         - name: balsa
-          image: balsa:0.1.0
+          image: balsa:0.2.0
           imagePullPolicy: IfNotPresent
           command: [balsa]
           env:
