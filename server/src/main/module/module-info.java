@@ -18,6 +18,5 @@ open module balsa.server {
   exports dev.balsa.embedded;
   exports dev.balsa.server;
   exports dev.balsa.server.config;
-  exports dev.balsa.server.node;
   exports dev.balsa.testkit;
 }

@@ -24,18 +24,6 @@ public record EncodedRange(
     List<Part> parts, long bytes, long keys, boolean more, long count, long revision, byte[] next) {
 
   /**
-   * The same versions without {@code more} and {@code count}: a page that is followed by others.
-   */
-  public EncodedRange versionsAlone() {
-    return new EncodedRange(parts, bytes, keys, false, 0, revision, next);
-  }
-
-  /** The same versions as the last page of a longer list. */
-  public EncodedRange withCount(long countOfAll) {
-    return new EncodedRange(parts, bytes, keys, more, countOfAll, revision, next);
-  }
-
-  /**
    * A slice of an array.
    *
    * @param bytes the array; not a copy

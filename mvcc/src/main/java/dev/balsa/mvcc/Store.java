@@ -183,16 +183,6 @@ public final class Store implements AutoCloseable {
     return contents.backend.isWaiting();
   }
 
-  /**
-   * Whether the published batch has to be written before the next one begins.
-   *
-   * @deprecated every batch has to; use {@link #hasUnwritten}
-   */
-  @Deprecated
-  public boolean isWriteDue() {
-    return contents.backend.isWaiting();
-  }
-
   /** Writes the batch that {@link #publishBatch} has published. */
   public void writeBatch() {
     try {

@@ -183,17 +183,6 @@ public final class View {
   }
 
   /**
-   * Runs a transaction that contains only ranges.
-   *
-   * @throws IllegalArgumentException if the transaction could write
-   * @throws MvccException as for {@link #range}
-   */
-  public OpResult.TxnResult readOnlyTxn(Op.Txn txn) {
-    return (OpResult.TxnResult)
-        retrying(view -> DeferredResult.of(txn, view.reader).load(view.reader, Long.MAX_VALUE));
-  }
-
-  /**
    * Starts a range, or a transaction that contains only ranges, whose result may have any size.
    *
    * @throws IllegalArgumentException if the operation could write

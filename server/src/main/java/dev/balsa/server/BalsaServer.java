@@ -13,7 +13,6 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberRemovedException;
-import dev.balsa.server.node.Replica;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.SupervisedEnvironment;
 import dev.balsa.server.platform.errors.Causes;
@@ -174,16 +173,6 @@ public final class BalsaServer implements AutoCloseable {
   /** Returns the URLs on which clients are served, such as {@code https://127.0.0.1:2379}. */
   public List<String> endpoints() {
     return clientEndpoints.endpoints();
-  }
-
-  /**
-   * Returns the running member.
-   *
-   * @deprecated use a client, such as {@code BalsaClient}
-   */
-  @Deprecated
-  public Replica replica() {
-    return new ReplicaAdapter(member.api());
   }
 
   /**

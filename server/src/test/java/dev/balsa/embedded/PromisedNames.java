@@ -44,8 +44,7 @@ final class PromisedNames {
    * {@link BalsaServer} exposes these. Their own signatures are promised, but not the members of
    * the types in those, which are most of the server's internals.
    */
-  private static final List<String> BOUNDARY =
-      List.of("dev.balsa.server.node.Replica", "dev.balsa.server.ServerPlatform");
+  private static final List<String> BOUNDARY = List.of("dev.balsa.server.ServerPlatform");
 
   private final SortedSet<String> classes = new TreeSet<>();
 
@@ -61,7 +60,6 @@ final class PromisedNames {
     }
     names.addFromPackageOf(BalsaConfig.class, "\\w*Settings");
     names.add(BalsaServer.class, BalsaConfig.class);
-    names.add("dev.balsa.server.node.ReplicaStatus");
     NEEDED.forEach(names::add);
     PublicNames.of(names.classes).stream()
         .filter(name -> !name.contains(MemberApi.class.getName()))

@@ -3,7 +3,6 @@ package dev.balsa.spring;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -31,23 +30,6 @@ public record BalsaProperties(
     @DefaultValue("") String zone,
     @DefaultValue Ssl ssl,
     @DefaultValue Leader leader) {
-
-  /** The constructor that Spring Boot binds. */
-  @ConstructorBinding
-  public BalsaProperties {}
-
-  /** Without a zone. */
-  public BalsaProperties(
-      List<String> endpoints,
-      String user,
-      String password,
-      String namespace,
-      Duration requestTimeout,
-      Duration connectTimeout,
-      Ssl ssl,
-      Leader leader) {
-    this(endpoints, user, password, namespace, requestTimeout, connectTimeout, "", ssl, leader);
-  }
 
   /**
    * The TLS settings.

@@ -3,21 +3,15 @@ package dev.balsa.client.pem;
 import dev.balsa.client.x509.DerReader;
 import dev.balsa.client.x509.ParsedCertificate;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
-import java.security.cert.X509CRL;
-import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 
 /**
  * A PEM file with certificates, keys or revocation lists. Error messages contain the path, never a
@@ -63,16 +57,6 @@ public final class PemFile {
       }
     }
     throw new IOException("no unencrypted private key found in " + path);
-  }
-
-  /** Reads the serial numbers of all {@link #revocationLists}, whatever their issuers. */
-  public Set<BigInteger> revoked() throws IOException {
-    return revocationLists().readable().stream()
-        .map(X509CRL::getRevokedCertificates)
-        .filter(Objects::nonNull)
-        .flatMap(Set::stream)
-        .map(X509CRLEntry::getSerialNumber)
-        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Reads all certificate revocation lists, which may also be in DER; there is at least one. */

@@ -173,9 +173,6 @@ public final class Stm {
     /** Deletes a key when the transaction commits. */
     void delete(String key);
 
-    // The following methods have defaults so that implementations of earlier versions still
-    // compile.
-
     /**
      * Returns the lease of a key as this transaction sees it; 0 if it has none. Counts as a read.
      */
@@ -184,14 +181,10 @@ public final class Stm {
     }
 
     /** Like {@link #lease}, for a binary key. */
-    default long leaseOfBytes(Bytes key) {
-      throw new UnsupportedOperationException("leaseOfBytes");
-    }
+    long leaseOfBytes(Bytes key);
 
     /** Like {@link #get}, for binary keys and values. */
-    default Optional<Bytes> getBytes(Bytes key) {
-      throw new UnsupportedOperationException("getBytes");
-    }
+    Optional<Bytes> getBytes(Bytes key);
 
     /** Like {@link #put(String, String)}, for binary keys and values. */
     default void putBytes(Bytes key, Bytes value) {
@@ -199,14 +192,10 @@ public final class Stm {
     }
 
     /** Like {@link #put(String, String, long)}, for binary keys and values. */
-    default void putBytes(Bytes key, Bytes value, long lease) {
-      throw new UnsupportedOperationException("putBytes");
-    }
+    void putBytes(Bytes key, Bytes value, long lease);
 
     /** Like {@link #delete}, for a binary key. */
-    default void deleteBytes(Bytes key) {
-      throw new UnsupportedOperationException("deleteBytes");
-    }
+    void deleteBytes(Bytes key);
 
     /** Like {@link #get(String)}, for a record of a map of the same client. */
     default <V> Optional<V> get(SharedMap<V> map, String id) {
@@ -228,9 +217,7 @@ public final class Stm {
      * is written, and the caller gets a {@link ConditionFailedException}. Each condition counts as
      * two keys towards the limit of a transaction.
      */
-    default void require(Compare condition) {
-      throw new UnsupportedOperationException("require");
-    }
+    void require(Compare condition);
   }
 
   /** Thrown when a condition of {@link Tx#require} is false. Nothing was written. */

@@ -169,27 +169,6 @@ public final class JoinSettings {
         : List.of();
   }
 
-  /**
-   * Refuses flags that a member without data must not have.
-   *
-   * @deprecated a start checks that itself
-   */
-  @Deprecated
-  public static void checkFirstStart(BalsaConfig config) {
-    if (config.isGiven(ClusterSettings.INITIAL_CLUSTER)
-        && !config.get(ClusterSettings.INITIAL_CLUSTER).isEmpty()) {
-      throw new ConfigException(
-          "--initial-cluster contradicts --balsa-join, which finds the members by itself: remove"
-              + " one of them");
-    }
-    if (config.get(UnsafeSettings.FORCE_NEW_CLUSTER)) {
-      throw new ConfigException(
-          "--force-new-cluster needs a member with data, and "
-              + config.dataDir()
-              + " has none: check the mount, or remove the flag");
-    }
-  }
-
   /** The voter timeout in force. Unless it is given, it is at least the election timeout. */
   public static Duration voterTimeout(BalsaConfig config) {
     Duration timeout = config.get(VOTER_TIMEOUT);

@@ -64,10 +64,6 @@ public final class MemberSettings {
           "The healthy voter with the highest priority leads; 0 leads only if no other can. NAME is"
               + " a member's name or zone.");
 
-  /** Has no effect. Existing start scripts and programs may still set it. */
-  public static final Setting<Boolean> WARM_UP =
-      Setting.of("balsa-warm-up", ValueTypes.bool(), "true", "Deprecated; has no effect.");
-
   /** Entries applied between two snapshot markers in the log; 0 means the default. */
   public static final Setting<Long> SNAPSHOT_COUNT =
       Setting.of(
@@ -132,7 +128,6 @@ public final class MemberSettings {
             LISTEN_PEER_URLS,
             ZONE,
             LEADER_PRIORITY,
-            WARM_UP,
             SNAPSHOT_COUNT,
             SNAPSHOT_CATCHUP_ENTRIES,
             HEARTBEAT_INTERVAL,

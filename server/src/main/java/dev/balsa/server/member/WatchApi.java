@@ -24,9 +24,7 @@ public interface WatchApi {
    * The same for events that go to a client: the member may cancel watchers when their user loses
    * the permission. The caller checks it before it creates one.
    */
-  default WatchSession openWatch(CallIdentity identity, WatchSink sink, Runnable overloaded) {
-    return openWatch(sink, overloaded);
-  }
+  WatchSession openWatch(CallIdentity identity, WatchSink sink, Runnable overloaded);
 
   /**
    * Asks for the state of the watch streams.
@@ -34,12 +32,8 @@ public interface WatchApi {
    * @param whenKnown gets the answer, which is empty if this member is stopped or full; once, on
    *     any thread; must not block
    */
-  default void watchReport(Consumer<List<StreamReport>> whenKnown) {
-    whenKnown.accept(List.of());
-  }
+  void watchReport(Consumer<List<StreamReport>> whenKnown);
 
-  /** Tells who has deleted a key. The default sees no deletes, so no waiter takes a new place. */
-  default DeleteMonitor deleteMonitor() {
-    return new DeleteMonitor();
-  }
+  /** Tells who has deleted a key. */
+  DeleteMonitor deleteMonitor();
 }

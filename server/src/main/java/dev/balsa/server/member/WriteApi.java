@@ -37,11 +37,6 @@ public interface WriteApi {
    */
   EtcdError quotaError(long costBytes);
 
-  /** Whether there is no {@link #quotaError}. */
-  default boolean admits(long costBytes) {
-    return quotaError(costBytes) == null;
-  }
-
   /**
    * Sets what is asked, with the request's cost, before the alarm is raised. If it answers that
    * there will be room soon, the client is told to retry instead.

@@ -74,7 +74,6 @@ class SettingsTest {
       balsa-verify-interval 24h
       balsa-voter-timeout 30s
       balsa-voters 3
-      balsa-warm-up true
       balsa-zone ""
       experimental-initial-corrupt-check false
       root-password ""

@@ -111,17 +111,11 @@ class MemberTest {
                 answers.add(error);
               }
             });
-    machine
-        .member
-        .api()
-        .leases()
-        .keysOfLeases(keys -> answers.add(keys.stream().map(String::new).toList()), answers::add);
     machine.call(CommandKind.PUT, SimulatedMember.put("k", "v"));
     assertEquals(List.of(), answers);
     machine.environment.backgroundStands = false;
-    machine.turnUntil(() -> answers.size() == 2, "both lists");
-    assertTrue(answers.contains(List.of(3L, 4L, 5L)), answers.toString());
-    assertTrue(answers.contains(List.of("k3", "k4", "k5")), answers.toString());
+    machine.turnUntil(() -> !answers.isEmpty(), "the list");
+    assertEquals(List.of(List.of(3L, 4L, 5L)), answers);
   }
 
   @Test

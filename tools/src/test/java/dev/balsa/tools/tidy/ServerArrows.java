@@ -22,7 +22,7 @@ final class ServerArrows implements Rule {
           "platform");
 
   /** Packages that count as part of the root package: deprecated types, and a main class. */
-  private static final List<String> ROOT = List.of("node", "training");
+  private static final List<String> ROOT = List.of("training");
 
   private static final Pattern ROOT_CLASS = Pattern.compile("dev\\.balsa\\.server\\.[A-Z]\\w*");
 

@@ -1,7 +1,6 @@
 package dev.balsa.server.member.leases;
 
 import dev.balsa.server.platform.errors.EtcdError;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -34,9 +33,6 @@ public interface LeaseApi {
    * because there may be many.
    */
   void leases(LeaseListReply reply);
-
-  /** Gathers the keys of all leases in the background, as far as this member has applied. */
-  void keysOfLeases(Consumer<List<byte[]>> keys, Consumer<EtcdError> failed);
 
   /** See {@link dev.balsa.mvcc.LeaseTable#allKeysMatch}; runs on the calling thread. */
   boolean allKeysMatch(long leaseId, Predicate<byte[]> test, long generation);

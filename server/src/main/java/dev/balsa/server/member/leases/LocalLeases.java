@@ -272,11 +272,6 @@ public final class LocalLeases implements LeaseApi {
     return store.leases().allKeysMatch(leaseId, test, generation);
   }
 
-  @Override
-  public void keysOfLeases(Consumer<List<byte[]>> keys, Consumer<EtcdError> failed) {
-    inBackground(failed, () -> keys.accept(store.view().attachedKeys()));
-  }
-
   private void inBackground(Consumer<EtcdError> refuse, Runnable task) {
     if (node.isStopped()) {
       refuse.accept(EtcdError.STOPPED);

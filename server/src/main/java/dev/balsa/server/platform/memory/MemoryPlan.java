@@ -59,37 +59,6 @@ public record MemoryPlan(
   private static final long MAX_HEAP_BYTES = 1L << 48;
 
   /**
-   * The plan of a single member that keeps to these sizes.
-   *
-   * @deprecated use {@link #of}
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public MemoryPlan(
-      long heapBytes,
-      long scaleBytes,
-      boolean embedded,
-      long baseBytes,
-      long shareBytes,
-      long cacheBytes,
-      long logBytes,
-      long eventBytes,
-      long workBytes) {
-    this(
-        heapBytes,
-        scaleBytes,
-        embedded,
-        1,
-        true,
-        baseBytes,
-        shareBytes,
-        cacheBytes,
-        logBytes,
-        eventBytes,
-        workBytes);
-  }
-
-  /**
    * What a plan is made from.
    *
    * @param guests the number of members that an application embeds together; 0 for a server

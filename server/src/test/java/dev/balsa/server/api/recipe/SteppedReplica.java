@@ -21,10 +21,12 @@ import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.DeleteMonitor;
 import dev.balsa.server.state.auth.AuthState;
 import dev.balsa.server.state.auth.Authority;
+import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.auth.Credentials;
 import dev.balsa.server.state.auth.TokenProvider;
 import dev.balsa.server.state.history.RevisionTimes;
+import dev.balsa.watch.StreamReport;
 import dev.balsa.watch.WatchConfig;
 import dev.balsa.watch.WatchHub;
 import dev.balsa.watch.WatchRequest;
@@ -139,6 +141,16 @@ final class SteppedReplica implements AutoCloseable {
     @Override
     public WatchSession openWatch(WatchSink sink, Runnable overloaded) {
       return new Session(hub.open(sink));
+    }
+
+    @Override
+    public WatchSession openWatch(CallIdentity identity, WatchSink sink, Runnable overloaded) {
+      return openWatch(sink, overloaded);
+    }
+
+    @Override
+    public void watchReport(Consumer<List<StreamReport>> whenKnown) {
+      whenKnown.accept(List.of());
     }
 
     @Override

@@ -41,10 +41,12 @@ import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.auth.AuthConfig;
 import dev.balsa.server.state.auth.AuthState;
 import dev.balsa.server.state.auth.Authority;
+import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.auth.TokenProvider;
 import dev.balsa.server.state.history.RevisionTimeRecorder;
 import dev.balsa.server.state.history.RevisionTimes;
+import dev.balsa.watch.StreamReport;
 import dev.balsa.watch.WatchConfig;
 import dev.balsa.watch.WatchHub;
 import dev.balsa.watch.WatchRequest;
@@ -238,11 +240,6 @@ public class DirectReplica
   }
 
   @Override
-  public void keysOfLeases(Consumer<List<byte[]>> keys, Consumer<EtcdError> failed) {
-    onApply(() -> keys.accept(store.view().attachedKeys()));
-  }
-
-  @Override
   public void changeMembers(MemberChange change, CommandReply reply) {
     reply.done(new CommandOutcome.Failed(EtcdError.UNHEALTHY));
   }
@@ -260,6 +257,16 @@ public class DirectReplica
   @Override
   public WatchSession openWatch(WatchSink sink, Runnable overloaded) {
     return new Session(sink);
+  }
+
+  @Override
+  public WatchSession openWatch(CallIdentity identity, WatchSink sink, Runnable overloaded) {
+    return openWatch(sink, overloaded);
+  }
+
+  @Override
+  public void watchReport(Consumer<List<StreamReport>> whenKnown) {
+    whenKnown.accept(List.of());
   }
 
   @Override
