@@ -254,16 +254,14 @@ public final class DamageMonitor implements AutoCloseable {
 
   private Seen see(MemberInfo member, Map<Long, StatusResponse> statuses, long reached) {
     long id = member.id();
-    StatusResponse status = statuses.getOrDefault(id, StatusResponse.getDefaultInstance());
-    // An older release sends its status in place of a report.
-    Optional<HealthReport> report = HealthField.of(status);
-    long applied = report.map(HealthReport::getAppliedIndex).orElse(status.getRaftAppliedIndex());
+    Optional<HealthReport> report = Optional.ofNullable(statuses.get(id)).flatMap(HealthField::of);
+    long applied = report.map(HealthReport::getAppliedIndex).orElse(0L);
     Condition own =
         report.map(it -> ClusterHealth.foundIn(it, id).condition()).orElse(Condition.HEALTHY);
     State state;
     if (id == cluster.memberId() || own == Condition.DAMAGED) {
       state = State.DAMAGED;
-    } else if (statuses.containsKey(id)) {
+    } else if (report.isPresent()) {
       boolean mayVote = !member.learner() || cluster.autopilot().profile(id).isEligible();
       state = mayVote && own.canAcknowledge() && applied >= reached ? State.SOUND : State.ABSENT;
     } else if (hasStopped(id)) {
@@ -272,8 +270,7 @@ public final class DamageMonitor implements AutoCloseable {
       state = cluster.isEtcdLog() && peers.isConnected(id) ? State.SOUND : State.ABSENT;
     }
     String name = member.name().isEmpty() ? member.label() : member.name();
-    boolean older = statuses.containsKey(id) && report.isEmpty();
-    return new Seen(id, name, !member.learner(), state, older, applied);
+    return new Seen(id, name, !member.learner(), state, applied);
   }
 
   /** A member that has stopped answers only the join protocol, whose findings are on the board. */

@@ -94,7 +94,7 @@ public final class HealthMonitor implements PeriodicTask {
   /** Without a leader that passes reports on, a member asks the voters itself. */
   private List<Long> sources(ClusterSnapshot now, ConsensusStatus status) {
     long leaderId = status.leaderId();
-    boolean relays = peers.isConnected(leaderId) && !reports.isOlder(leaderId);
+    boolean relays = peers.isConnected(leaderId);
     return now.members().stream()
         .filter(each -> status.leader() || (relays ? each.id() == leaderId : !each.learner()))
         .map(MemberInfo::id)

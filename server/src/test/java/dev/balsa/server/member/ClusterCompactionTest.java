@@ -4,19 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
-import dev.balsa.server.member.heap.HeapMeter;
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
-import dev.balsa.server.storage.store.HeapShare;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members with different retentions and quotas. */
@@ -97,40 +92,6 @@ class ClusterCompactionTest {
     set(cluster.machine(2), BRIEF, SpaceCompaction.NEVER, 0);
     cluster.start().agree();
     assertTrue(compactedAfterAWrite() > 0);
-  }
-
-  @Test
-  @Tag("extended")
-  void aFollowerMakesRoomForItselfWhileAnEarlierReleaseLeads() throws Exception {
-    cluster = new SimulatedCluster(5, 3);
-    for (int i = 0; i < 3; i++) {
-      cluster.machine(i).reportsSpace = false;
-      set(cluster.machine(i), LONG, SpaceCompaction.NEVER, 0); // so that they never compact
-    }
-    cluster.start().agree();
-    int leader = cluster.leader();
-    int upgraded = (leader + 1) % 3;
-    cluster.crash(upgraded);
-    SimulatedMember machine = cluster.machine(upgraded);
-    machine.reportsSpace = true;
-    machine.heap = new HeapShare(256 << 10, 4 << 20);
-    set(machine, BRIEF, SpaceCompaction.EARLY, 0);
-    cluster.start().agree();
-    assertEquals(-1, compactedAfterAWrite(), "the schedule is the leader's");
-    HeapMeter heap = machine.member.heap();
-    long mark = machine.heap.bytes() * 852 / 1_000;
-    for (int i = 0; i < 200 && heap.totalBytes() < mark; i++) {
-      String key = i + "k".repeat(heap.totalBytes() < mark * 0.85 ? 8_000 : 800);
-      put(leader, key, 0);
-      var delete = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-      cluster
-          .replica(leader)
-          .writes()
-          .propose(CommandKind.DELETE_RANGE, delete.toByteArray(), end -> {});
-    }
-    cluster.pass(4 * SECOND);
-    assertTrue(compactedAfterAWrite() > 0);
-    assertEquals(leader, cluster.leader());
   }
 
   @Test

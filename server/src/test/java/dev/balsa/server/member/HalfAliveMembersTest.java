@@ -354,20 +354,4 @@ class HalfAliveMembersTest {
     within(4, "leadership and vote move", () -> hasLostItsVote(leader));
     assertNotEquals(leader, sim.leader());
   }
-
-  @Test
-  void membersOfAnOlderReleaseAreJudgedByTheirProgressAndTakeOverFromASlowLeader()
-      throws Exception {
-    startPlain();
-    int leader = sim.leader();
-    int hung = follower();
-    sim.network.olderReleases.addAll(Set.of(sim.ids.get(hung), sim.ids.get((leader + 2) % 3)));
-    sim.machine(hung).environment.stalledAgent = LOG;
-    within(5, "the leader knows", () -> health(hung, leader).equals("stalled"));
-    assertEquals(0, status(leader).getFailuresTolerated());
-
-    heal(hung);
-    slowDisks.put(leader, 4);
-    within(12, "the handover", () -> sim.leader() >= 0 && sim.leader() != leader);
-  }
 }

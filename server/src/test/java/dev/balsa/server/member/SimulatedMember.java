@@ -7,7 +7,6 @@ import com.google.protobuf.MessageLite;
 import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.member.maintenance.MemberTasks;
-import dev.balsa.server.member.tasks.TaskRunner;
 import dev.balsa.server.platform.env.ManualEnvironment;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.CommandKind;
@@ -47,9 +46,6 @@ final class SimulatedMember {
 
   /** Whether no time passes at all, so that no timeout can expire. */
   boolean timeStandsStill;
-
-  /** If not, the others take it for an earlier release. */
-  boolean reportsSpace = true;
 
   Store store;
   Member member;
@@ -109,16 +105,8 @@ final class SimulatedMember {
             auth,
             heap,
             watchConfig.recentBytes() / 4);
-    member = Member.start(config, environment, home, new Metrics(), network, this::tasks);
+    member = Member.start(config, environment, home, new Metrics(), network, MemberTasks::of);
     store = member.store();
-  }
-
-  private TaskRunner tasks(MemberParts parts) {
-    TaskRunner tasks = MemberTasks.of(parts);
-    if (!reportsSpace) {
-      tasks.eachTick(run -> parts.api().cluster().health().setSpace(null, null));
-    }
-    return tasks;
   }
 
   /** Gives one agent a turn; from time to time time passes. */

@@ -37,7 +37,7 @@ final class SimulatedNetwork {
   /** Whether heartbeats and entries arrive as an older release sends them, without a history ID. */
   boolean olderLeader;
 
-  /** The members that neither send nor see a {@link ReleaseReport} or a health report. */
+  /** The members that neither send nor see a {@link ReleaseReport}. */
   final Set<Long> olderReleases = new HashSet<>();
 
   /** The messages that are lost on their way. */
@@ -210,14 +210,12 @@ final class SimulatedNetwork {
     private static PeerQueryService asOlderRelease(PeerHost member) {
       InvocationHandler handler =
           (proxy, method, arguments) -> {
-            if (!Set.of("status", "health").contains(method.getName())) {
+            if (!method.getName().equals("status")) {
               return method.invoke(member, arguments);
             }
             StatusResponse status = member.status();
             var fields =
-                status.getUnknownFields().toBuilder()
-                    .clearField(WireExtension.RELEASE.number())
-                    .clearField(WireExtension.HEALTH.number());
+                status.getUnknownFields().toBuilder().clearField(WireExtension.RELEASE.number());
             @SuppressWarnings("unchecked") // the parameter of PeerQueryService.status
             Consumer<StatusResponse> whenKnown = (Consumer<StatusResponse>) arguments[0];
             whenKnown.accept(status.toBuilder().setUnknownFields(fields.build()).build());

@@ -21,7 +21,7 @@ final class ServerArrows implements Rule {
           "config",
           "platform");
 
-  /** Packages that count as part of the root package: deprecated types, and a main class. */
+  /** Packages that count as part of the root package: that of a main class. */
   private static final List<String> ROOT = List.of("training");
 
   private static final Pattern ROOT_CLASS = Pattern.compile("dev\\.balsa\\.server\\.[A-Z]\\w*");

@@ -5,16 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Eventually;
-import dev.balsa.programs.FileDamage;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.programs.cluster.LiveCluster;
 import dev.balsa.programs.cluster.MemberFlags;
-import dev.balsa.server.member.damage.Remedy;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.tools.balsactl.BalsaCtlRun;
 import java.io.File;
@@ -146,63 +143,6 @@ class RollbackTest {
     assertNothingIsLost();
   }
 
-  @Test
-  void theFirstUpgradedMemberIsRebuiltWhileAllOthersAnswer() throws Exception {
-    startThreeThatCannotConfirmARebuild(3);
-    upgradeAndDamage(0);
-    awaitRebuildOf(0);
-  }
-
-  @Test
-  void twoDamagedMembersAreRebuiltOnceAnotherIsUpgraded() throws Exception {
-    startThreeThatCannotConfirmARebuild(4);
-    start(3, previous); // an observer
-    work();
-    members.get(3).terminate();
-    FileDamage.DELETION.inflict(FileDamage.store(cluster.data(3)).resolve("CURRENT"));
-    upgradeAndDamage(0);
-    awaitStatus("bring back m3");
-    launch(3, CURRENT);
-    String remedy = Remedy.UPGRADE.words();
-    awaitStatus("a damaged member cannot be rebuilt: " + remedy);
-    await(() -> log(0).contains(remedy) && log(3).contains(remedy), () -> "both logs to say so");
-    put(1);
-
-    members.get(1).terminate();
-    start(1, CURRENT);
-    awaitRebuildOf(0, 3);
-  }
-
-  private void startThreeThatCannotConfirmARebuild(int size) throws Exception {
-    assumeTrue(latestFormatOf(previous) == 1, "later releases confirm a rebuild");
-    describe(size, true);
-    for (int i = 0; i < 3; i++) {
-      launch(i, previous);
-    }
-    for (int i = 0; i < 3; i++) {
-      members.get(i).awaitReady();
-    }
-    grantLease();
-  }
-
-  private void upgradeAndDamage(int member) throws Exception {
-    members.get(member).terminate();
-    start(member, CURRENT);
-    ok(member, "defrag");
-    FileDamage.FLIPPED_BYTE.inflict(FileDamage.largest(cluster.data(member), ".sst"));
-    assertEquals(1, ctl(member, "verify").exit());
-  }
-
-  private void awaitRebuildOf(int... damaged) {
-    for (int member : damaged) {
-      await(() -> Files.exists(cluster.data(member).resolve("removed-damaged")), () -> log(member));
-    }
-    work();
-    await(() -> ok(0, "member", "list").lines().count() == members.size(), () -> "old IDs to go");
-    assertFalse(awaitStatus("Survives:    the failure of 1 voter").contains("damaged"));
-    assertNothingIsLost();
-  }
-
   private void goBackAndForth() throws Exception {
     startAll(previous);
     grantLease();
@@ -267,19 +207,9 @@ class RollbackTest {
 
   private void assertThePreviousReleaseIsRefused() throws Exception {
     launch(2, previous);
-    if (latestFormatOf(previous) > 1) { // it checks its data before it contacts the others
-      await(() -> !members.get(2).isAlive() && log(2).contains("is too new"), () -> log(2));
-      start(2, CURRENT);
-      return;
-    }
-    String status = awaitStatus("m2 is too-old");
-    assertTrue(status.contains("Survives:    no failure"), status);
-    await(() -> (log(0) + log(1)).contains("its release is too old"), () -> "the leader to log it");
-    assertFalse(members.get(2).wasReady());
-    put(0);
-    members.get(2).kill();
+    // It checks its data before it contacts the others.
+    await(() -> !members.get(2).isAlive() && log(2).contains("is too new"), () -> log(2));
     start(2, CURRENT);
-    await(() -> !ok(0, "cluster", "status").contains("too-old"), () -> "m2 to be accepted");
   }
 
   /** Without a new format, an upgrade has nothing to finish. */

@@ -24,7 +24,6 @@ final class DamagedPhase implements Phase {
   private final JoinContext context;
   private final String damage;
   private final RebuildHistory history;
-  private final long beganNanos;
 
   /** The peer URLs in the member lists of the last survey. */
   private final Set<String> known = new TreeSet<>();
@@ -37,7 +36,6 @@ final class DamagedPhase implements Phase {
   DamagedPhase(JoinContext context, String damage) throws IOException {
     this.context = context;
     this.damage = damage;
-    beganNanos = context.now();
     history =
         new RebuildHistory(
             context.environment().disk(),
@@ -76,9 +74,7 @@ final class DamagedPhase implements Phase {
         reply ->
             reply.getFrom().getMembersList().forEach(each -> known.addAll(each.getUrlsList())));
     rebuilds = history.recent();
-    RebuildSurvey.Step step =
-        RebuildSurvey.next(
-            report(), replies, rebuilds, Duration.ofNanos(context.now() - beganNanos));
+    RebuildSurvey.Step step = RebuildSurvey.next(report(), replies, rebuilds);
     if (step instanceof RebuildSurvey.Wait wait) {
       waitFor(wait.reason());
     } else if (step instanceof RebuildSurvey.StayOut) {

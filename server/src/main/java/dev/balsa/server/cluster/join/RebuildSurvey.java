@@ -5,6 +5,7 @@ import dev.balsa.server.cluster.join.JoinProto.Reply;
 import dev.balsa.server.cluster.join.JoinProto.Reply.Verdict;
 import dev.balsa.server.cluster.join.JoinProto.Report;
 import dev.balsa.server.member.damage.DamagePolicy;
+import dev.balsa.server.member.damage.Remedy;
 import dev.balsa.server.member.damage.Situation;
 import dev.balsa.server.member.damage.Situation.Seen;
 import dev.balsa.server.member.damage.Situation.State;
@@ -19,9 +20,6 @@ import java.util.Optional;
  * of {@link DamagePolicy} into the member's next step.
  */
 final class RebuildSurvey {
-  /** After this time, members no longer name a leader that has stopped. */
-  static final Duration LEADER_MEMORY = Duration.ofSeconds(5);
-
   private RebuildSurvey() {}
 
   /** A decision. */
@@ -38,9 +36,8 @@ final class RebuildSurvey {
   /**
    * @param replies those of one survey that the member trusts
    * @param rebuilds how long ago its earlier rebuilds were
-   * @param stopped for how long it has not run
    */
-  static Step next(Report self, List<Reply> replies, List<Duration> rebuilds, Duration stopped) {
+  static Step next(Report self, List<Reply> replies, List<Duration> rebuilds) {
     List<Reply> own =
         replies.stream().filter(each -> isOfCluster(each.getFrom(), self.getClusterId())).toList();
     List<Reply> running = own.stream().filter(each -> runs(each.getFrom())).toList();
@@ -57,15 +54,14 @@ final class RebuildSurvey {
         running.stream()
             .max(
                 Comparator.comparing((Reply each) -> each.getVerdict() == Verdict.MAY_REBUILD)
-                    .thenComparing(each -> !isOlder(each.getFrom()))
                     .thenComparingLong(each -> each.getFrom().getCommittedIndex()))
             .orElseThrow();
-    // An older release never confirms. Its leader is not this member if that has long stopped.
-    boolean confirmed =
-        isOlder(best.getFrom())
-            ? running.stream().allMatch(each -> each.getFrom().getHasLeader())
-                && stopped.compareTo(LEADER_MEMORY) >= 0
-            : best.getVerdict() == Verdict.MAY_REBUILD;
+    if (isTooOld(best.getFrom())) {
+      return new Wait(
+          "its data are kept, because the others run a release that is too old; "
+              + Remedy.UPGRADE.words());
+    }
+    boolean confirmed = best.getVerdict() == Verdict.MAY_REBUILD;
     List<Report> reports = new ArrayList<>(own.stream().map(Reply::getFrom).toList());
     reports.add(self);
     Situation seen = situation(best.getFrom(), reports);
@@ -95,9 +91,8 @@ final class RebuildSurvey {
           new Seen(
               member.getId(),
               member.getName(),
-              member.getVoter() || isOlder(lister),
+              member.getVoter(),
               stateOf(report),
-              isOlder(report),
               report.getCommittedIndex()));
     }
     return new Situation(
@@ -117,9 +112,8 @@ final class RebuildSurvey {
   }
 
   /** Whether a running member is of a release that does not say which members vote. */
-  private static boolean isOlder(Report report) {
-    return runs(report)
-        && report.getCommittedIndex() == 0
+  private static boolean isTooOld(Report report) {
+    return report.getCommittedIndex() == 0
         && report.getMembersList().stream().noneMatch(Peer::getVoter);
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.peer;
 
 import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.member.damage.Remedy;
 import dev.balsa.server.member.health.Condition;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterSnapshot;
@@ -10,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Recognizes and remembers members whose release is too old for the cluster. Such a member accepts
- * connections, but would stop at the next entry that it does not know, so it must not count as
- * connected. Thread-safe.
+ * connections, but follows other rules or would stop at the next entry that it does not know, so it
+ * must not count as connected. Thread-safe.
  */
 final class OutdatedPeers {
 
@@ -19,9 +20,11 @@ final class OutdatedPeers {
   static final Metadata.Key<String> FORMAT_KEY =
       Metadata.Key.of("balsa-format", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Came with the first release that can apply Balsa's own commands. */
-  private static final Metadata.Key<String> HISTORY_KEY =
-      Metadata.Key.of("balsa-history", Metadata.ASCII_STRING_MARSHALLER);
+  /**
+   * The format that the oldest accepted release supports. The headers say nothing else about a
+   * release, so all builds with this format are accepted.
+   */
+  private static final int OLDEST_ACCEPTED = 3;
 
   private final Set<Long> outdated = ConcurrentHashMap.newKeySet();
   private final InboundStreams streams;
@@ -35,17 +38,14 @@ final class OutdatedPeers {
     String text = headers.get(FORMAT_KEY);
     boolean isStated = text != null && text.matches("[0-9]{1,9}");
     int supported = isStated ? Integer.parseInt(text) : ClusterFormat.FIRST;
-    if (supported < cluster.format()) {
+    if (supported < OLDEST_ACCEPTED) {
+      return "its release is too old to share a cluster with a current one; "
+          + Remedy.UPGRADE.words();
+    } else if (supported < cluster.format()) {
       return "its release is too old: it supports cluster format %d, and the cluster uses %d; upgrade it"
           .formatted(supported, cluster.format());
-    } else if (isStated || headers.containsKey(HISTORY_KEY)) {
-      return null;
-    } else if (cluster.autopilot().enabled()) {
-      return "its release is too old for a cluster that manages its own membership; upgrade it";
     }
-    return cluster.moveFinished()
-        ? "its release is too old for a cluster that has finished its move from etcd; upgrade it"
-        : null;
+    return null;
   }
 
   /**

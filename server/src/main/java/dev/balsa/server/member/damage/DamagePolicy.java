@@ -37,8 +37,6 @@ public final class DamagePolicy {
       List.of(Duration.ofSeconds(10), Duration.ofMinutes(1), Duration.ofMinutes(10));
 
   private static final String TIED = "it is unknown which members have the right data";
-  private static final String OLDER =
-      "the others run a release that confirms a rebuild only if all of them answer";
 
   private DamagePolicy() {}
 
@@ -242,8 +240,6 @@ public final class DamagePolicy {
       return Optional.of("it is the only voter");
     } else if (!seen.isQuorum(SOUND)) {
       return Optional.of("the other voters have no undamaged quorum");
-    } else if (lacksConfirmation(seen)) {
-      return Optional.of(OLDER);
     } else if (seen.mode() == Mode.PAUSED
         && voters.contains(self)
         && effect == Effect.FAILED_READS) {
@@ -262,8 +258,6 @@ public final class DamagePolicy {
       Situation seen, boolean confirmed, List<Duration> rebuilds) {
     if (seen.alarms().contains(TIE)) {
       return Optional.of("its data are kept, because " + TIED);
-    } else if (lacksConfirmation(seen)) {
-      return Optional.of("its data are kept, because " + OLDER);
     } else if (!seen.isQuorum(SOUND, ABSENT)) {
       return Optional.of(tooManyDamaged(seen));
     } else if (!seen.isQuorum(SOUND) || !confirmed) {
@@ -271,15 +265,6 @@ public final class DamagePolicy {
           "its data are kept until a majority of undamaged voters answers and has a leader");
     }
     return backoff(rebuilds);
-  }
-
-  /** An older release does not say which members vote, so only all of them are a sure majority. */
-  private static boolean lacksConfirmation(Situation seen) {
-    List<Seen> sound = seen.where(each -> each.state() == SOUND);
-    return seen.mode() != Mode.MANUAL
-        && !sound.isEmpty()
-        && sound.size() < seen.members().size() - 1
-        && sound.stream().allMatch(Seen::older);
   }
 
   /** Describes a cluster whose undamaged voters are no majority. */
@@ -327,10 +312,6 @@ public final class DamagePolicy {
   public static Optional<Advice> advice(Situation seen) {
     if (seen.alarms().contains(TIE)) {
       return Optional.of(Remedy.DECIDE_TIE.advice());
-    } else if (lacksConfirmation(seen)) {
-      List<Seen> absent = seen.where(each -> each.state() == ABSENT);
-      return Optional.of(
-          absent.isEmpty() ? Remedy.UPGRADE.advice() : Remedy.BRING_BACK.advice(names(absent)));
     } else if (!seen.isQuorum(SOUND, DAMAGED)) {
       return Optional.of(withoutQuorum(seen));
     } else if (seen.mode() == Mode.PAUSED && !seen.voters(DAMAGED, STOPPED).isEmpty()) {

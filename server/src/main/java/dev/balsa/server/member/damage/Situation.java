@@ -50,10 +50,9 @@ public record Situation(List<Seen> members, List<Alarm> alarms, Mode mode, boole
   /**
    * A member.
    *
-   * @param older whether its release cannot confirm a rebuild
    * @param index how far it has got in the log
    */
-  public record Seen(long id, String name, boolean voter, State state, boolean older, long index) {}
+  public record Seen(long id, String name, boolean voter, State state, long index) {}
 
   List<Seen> where(Predicate<Seen> test) {
     return members.stream().filter(test).toList();

@@ -8,7 +8,7 @@ import dev.balsa.api.WireExtension;
 import dev.balsa.server.state.command.HealthProto.HealthReport;
 import java.util.Optional;
 
-/** Carries a health report in the status call between members; older releases ignore it. */
+/** Carries a health report in the status call between members. */
 public final class HealthField {
 
   /** Asks for the report alone, which costs the other member no access to its store. */

@@ -16,12 +16,6 @@ public final class PeerReports {
   /** Election timeouts after which an answer no longer counts, and a question is given up. */
   private static final int MAX_AGE = 3;
 
-  /**
-   * Election timeouts between two questions to a member of an older release, which answers with its
-   * whole status.
-   */
-  private static final int OLDER_INTERVAL = 10;
-
   /** The round trip is the shortest of this many, so that a late answer does not count. */
   private static final int ROUND_TRIPS = 3;
 
@@ -82,7 +76,7 @@ public final class PeerReports {
       peer.answered = true;
       peer.answeredNanos = askedNanos;
       peer.report = HealthField.of(status).orElse(null);
-      peer.nextPollNanos = askedNanos + (peer.report == null ? OLDER_INTERVAL : 1) * electionNanos;
+      peer.nextPollNanos = askedNanos + electionNanos;
     }
   }
 
@@ -104,11 +98,5 @@ public final class PeerReports {
   public synchronized long roundTripNanos(long memberId) {
     Peer peer = peers.get(memberId);
     return peer == null ? 0 : peer.roundTripsNanos.stream().min(Long::compare).orElse(0L);
-  }
-
-  /** Whether a member has answered, but is of a release that makes no reports. */
-  public synchronized boolean isOlder(long memberId) {
-    Peer peer = peers.get(memberId);
-    return peer != null && peer.answered && peer.report == null;
   }
 }

@@ -98,7 +98,7 @@ public final class HealthAssessor {
                     && (report == null || report.getLogWriteNanos() < electionNanos / 2);
             case APPLY -> report == null || report.getAppliedIndex() > own.getAppliedIndex();
           };
-      assessment.candidacy = candidacy(id, report, ahead && id != leaderId);
+      assessment.candidacy = candidacy(report, ahead && id != leaderId);
       next.put(id, assessment);
     }
     assessments = next;
@@ -139,9 +139,9 @@ public final class HealthAssessor {
     return MemberHealth.HEALTHY;
   }
 
-  private Candidacy candidacy(long id, HealthReport report, boolean ahead) {
+  private static Candidacy candidacy(HealthReport report, boolean ahead) {
     if (report == null) {
-      return new Candidacy(Candidacy.DEFAULT_PRIORITY, reports.isOlder(id), false, false, ahead);
+      return new Candidacy(Candidacy.DEFAULT_PRIORITY, false, false, false, ahead);
     }
     return new Candidacy(
         report.getLeaderPriority(), true, report.getResting(), report.getStopping(), ahead);

@@ -3,7 +3,6 @@ package dev.balsa.server.member.space;
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.member.CommandReply;
-import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.space.CompactionPolicy.Early;
 import dev.balsa.server.member.space.CompactionPolicy.HistoryState;
@@ -24,14 +23,9 @@ import dev.balsa.server.storage.store.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/**
- * Executes the {@link CompactionPolicy} while this member leads. A leader of an earlier release
- * makes room only for itself, so under one the voters make room, and leave the schedule to it. Runs
- * do not overlap.
- */
+/** Executes the {@link CompactionPolicy} while this member leads. Runs do not overlap. */
 public final class CompactionTask implements PeriodicTask {
 
   private static final Log LOG = Log.of(CompactionTask.class);
@@ -61,10 +55,7 @@ public final class CompactionTask implements PeriodicTask {
 
   @Override
   public void run(TaskRun run) {
-    Verdict verdict =
-        run.leads() || votesUnderEarlierRelease()
-            ? CompactionPolicy.decide(state(run.leads()))
-            : new CompactionPolicy.Keep();
+    Verdict verdict = run.leads() ? CompactionPolicy.decide(state()) : new CompactionPolicy.Keep();
     if (verdict instanceof Stuck stuck && stuck.refusesWrites()) {
       api.cluster().health().alarm(NOTICE, stuck.wayOut());
     } else if (verdict instanceof Stuck stuck) {
@@ -83,13 +74,7 @@ public final class CompactionTask implements PeriodicTask {
     }
   }
 
-  private boolean votesUnderEarlierRelease() {
-    ConsensusStatus status = api.cluster().status();
-    HealthReport leader = status.learner() ? null : reports.get().get(status.leaderId());
-    return leader != null && !leader.hasSpace();
-  }
-
-  private HistoryState state(boolean scheduled) {
+  private HistoryState state() {
     View view = api.reads().view();
     Map<Long, HealthReport> known = reports.get();
     List<Participant> members = new ArrayList<>();
@@ -105,7 +90,7 @@ public final class CompactionTask implements PeriodicTask {
               !member.learner(),
               report.getSpace().getOversized(),
               retentions.consentOf(member.id()),
-              scheduled ? retentions.releasedBy(member.id()) : OptionalLong.empty(),
+              retentions.releasedBy(member.id()),
               report.hasSpace() ? rooms(report.getHeap(), report.getSpace()) : List.of()));
     }
     return new HistoryState(view.revision(), view.compactRevision(), refusedBytes, members);

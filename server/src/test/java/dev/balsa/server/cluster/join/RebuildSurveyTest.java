@@ -32,10 +32,8 @@ class RebuildSurveyTest {
           confirms damaged away     |             | (m1, m3) to rebuild one, so all data are kept; start one more member
           runs stopped runs         |             | the best survivor is m4
           damaged stopped away      |             | no undamaged member answers
-          older older older         |             | SetAside
+          older older older         |             | too old; stop all members
           older confirms away       |             | SetAside
-          older older away          |             | only if all of them answer; bring back m4
-          older leaderless older    |             | kept until a majority
           ties ties ties            |             | choose the data to keep
           refuses refuses away      |             | could not join again: no secret
           confirms bans away        |             | StayOut
@@ -60,10 +58,7 @@ class RebuildSurveyTest {
             : Arrays.stream(secondsSinceRebuilds.split(" ", -1))
                 .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))
                 .toList();
-    String step =
-        RebuildSurvey.next(
-                reply(1, "stopped").getFrom(), replies, rebuilds, RebuildSurvey.LEADER_MEMORY)
-            .toString();
+    String step = RebuildSurvey.next(reply(1, "stopped").getFrom(), replies, rebuilds).toString();
     assertTrue(step.contains(expected), step);
   }
 
@@ -78,8 +73,8 @@ class RebuildSurveyTest {
     if (!report.getStopped()) {
       report.addAllMembers(List.of(peer(1), peer(2), peer(3), peer(4)));
     }
-    report.setTie(state.equals("ties")).setHasLeader(!state.equals("leaderless"));
-    if (state.matches("older|leaderless")) {
+    report.setTie(state.equals("ties")).setHasLeader(true);
+    if (state.equals("older")) {
       report.clearCommittedIndex().getMembersBuilderList().forEach(Peer.Builder::clearVoter);
     }
     Verdict verdict =

@@ -1,55 +1,122 @@
 package dev.balsa.server.cluster.peer;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.member.health.ClusterHealth;
+import dev.balsa.server.member.health.Condition;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.Downgrade;
 import dev.balsa.server.state.apply.MemberInfo;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which releases a cluster refuses. */
 class OutdatedPeersTest {
 
-  private static final AutopilotState SELF_MANAGING =
-      new AutopilotState(true, 3, false, new TreeMap<>(), AutopilotState.Swap.NONE, Set.of());
+  private static final PeerTiming TIMING = PeerTiming.of(20_000_000L, 50, 5_000_000_000L);
+  private static final long CLUSTER = 1;
+  private static final long CALLER = 2;
+  private static final long HOST = 3;
 
-  /** The handshake of this release, without the headers that an older one lacks. */
-  private static Metadata without(String... headers) {
-    Metadata all = new PeerHandshake(PeerHandshake.PROTOCOL, 1, 2, 3, List.of()).toMetadata();
-    for (String header : headers) {
-      all.discardAll(Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER));
+  /**
+   * @param format the newest that the caller supports; null for a build that states none
+   */
+  private static Metadata handshake(String format) {
+    Metadata headers = PeerHandshake.from(new StubHost(CALLER, CLUSTER), HOST).toMetadata();
+    headers.discardAll(OutdatedPeers.FORMAT_KEY);
+    if (format != null) {
+      headers.put(OutdatedPeers.FORMAT_KEY, format);
     }
-    return all;
+    return headers;
   }
 
-  private static ClusterSnapshot cluster(int format, AutopilotState autopilot) {
+  private static ClusterSnapshot cluster(int format) {
     return new ClusterSnapshot(
-        List.of(), List.of(), List.of(), null, Downgrade.NONE, false, autopilot, format);
+        List.of(), List.of(), List.of(), null, Downgrade.NONE, false, AutopilotState.OFF, format);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void thePreviousReleaseIsAcceptedInEveryFormatThatItSupports(int format) {
+    assertNull(OutdatedPeers.reason(handshake("3"), cluster(format)));
   }
 
   @Test
-  void thePreviousReleaseIsAcceptedUntilTheUpgradeIsFinished() {
-    Metadata previous = without("balsa-format");
-    assertNull(OutdatedPeers.reason(previous, cluster(ClusterFormat.FIRST, SELF_MANAGING)));
-    ClusterSnapshot finished = cluster(ClusterFormat.LATEST, AutopilotState.OFF);
-    assertTrue(OutdatedPeers.reason(previous, finished).contains("too old"));
-    assertNull(OutdatedPeers.reason(without(), finished));
+  void thePreviousReleaseIsRefusedOnceTheClusterHasANewerFormat() {
+    String reason = OutdatedPeers.reason(handshake("3"), cluster(4));
+    assertTrue(reason.contains("supports cluster format 3, and the cluster uses 4"), reason);
   }
 
-  @Test
-  void aReleaseWithoutSelfManagementIsAcceptedOnlyAmongFixedMembers() {
-    Metadata early = without("balsa-format", "balsa-history");
-    assertNull(OutdatedPeers.reason(early, cluster(ClusterFormat.FIRST, AutopilotState.OFF)));
-    String reason = OutdatedPeers.reason(early, cluster(ClusterFormat.FIRST, SELF_MANAGING));
-    assertTrue(reason.contains("too old"), reason);
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "2")
+  void anEarlyBuildIsRefusedWithTheRemedyEvenIfItSupportsTheClustersFormat(String format)
+      throws Exception {
+    StubHost host = new StubHost(HOST, CLUSTER);
+    host.members = List.of(new MemberInfo(CALLER, "b", List.of(), List.of(), false));
+    assertEquals(ClusterFormat.FIRST, host.cluster().format());
+    Status end = openStream(host, handshake(format));
+    assertEquals(Status.Code.FAILED_PRECONDITION, end.getCode());
+    String remedy = "upgrade them together, or first upgrade them to the last build of 0.1.0";
+    assertTrue(end.getDescription().contains(remedy), end::toString);
+    var health = ClusterHealth.foundIn(host.health().toReport(any -> true).build(), CALLER);
+    assertEquals(Condition.TOO_OLD, health.condition());
+    assertTrue(health.detail().contains(remedy), health::toString);
+  }
+
+  /** Opens and ends a stream of messages on the host's peer port, and returns its status. */
+  private static Status openStream(StubHost host, Metadata headers) throws Exception {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (Environment environment = new SystemEnvironment("test");
+        PeerTransport transport =
+            new PeerTransport(
+                new Metrics().network, environment, TIMING, whenDone -> whenDone.accept(true));
+        PeerPort port = PeerPort.open(List.of(address), List.of(), transport)) {
+      transport.join(host);
+      URI url = URI.create("http://127.0.0.1:" + port.addresses().get(0).getPort());
+      ManagedChannel channel = transport.loops().open(url, transport.loops().copies(), 10_000);
+      try {
+        return end(channel.newCall(PeerMethods.MESSAGES, CallOptions.DEFAULT), headers);
+      } finally {
+        channel.shutdownNow();
+      }
+    }
+  }
+
+  private static <Q, A> Status end(ClientCall<Q, A> call, Metadata headers) throws Exception {
+    CompletableFuture<Status> end = new CompletableFuture<>();
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            end.complete(status);
+          }
+        },
+        headers);
+    call.request(Integer.MAX_VALUE);
+    call.halfClose();
+    return end.get(60, TimeUnit.SECONDS);
   }
 
   @Test

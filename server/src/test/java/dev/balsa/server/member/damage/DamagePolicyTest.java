@@ -23,15 +23,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Stops, rebuilds and remedies. A cluster is a word with a letter for each member, and observers
- * after a plus sign: sound (s), sound with an older release (o), absent (a), damaged but running
- * (d), running without its files (l), or stopped with damage (x). A member's ID is its position.
+ * after a plus sign: sound (s), absent (a), damaged but running (d), running without its files (l),
+ * or stopped with damage (x). A member's ID is its position.
  */
 class DamagePolicyTest {
 
   private record Cluster(String word, Mode mode, boolean tie, boolean swapping) {
     Situation seen() {
       List<Seen> members = new ArrayList<>();
-      for (int i : positions("soadlx")) {
+      for (int i : positions("sadlx")) {
         char letter = word.charAt(i);
         State state =
             switch (letter) {
@@ -40,7 +40,7 @@ class DamagePolicyTest {
               case 'x' -> State.STOPPED;
               default -> State.SOUND;
             };
-        members.add(new Seen(i, "m" + i, i < voters(), state, letter == 'o', i));
+        members.add(new Seen(i, "m" + i, i < voters(), state, i));
       }
       return new Situation(members, tie ? List.of(DamagePolicy.TIE) : List.of(), mode, swapping);
     }
@@ -84,7 +84,7 @@ class DamagePolicyTest {
   private static List<Cluster> allStates() {
     List<Cluster> all = new ArrayList<>();
     for (Mode mode : Mode.values()) {
-      for (String word : Multisets.clusters(mode == Mode.MANUAL ? "soadl" : "soadlx")) {
+      for (String word : Multisets.clusters(mode == Mode.MANUAL ? "sadl" : "sadlx")) {
         all.add(new Cluster(word, mode, false, false));
         all.add(new Cluster(word, mode, true, false));
         all.add(new Cluster(word, mode, false, true));
@@ -102,8 +102,6 @@ class DamagePolicyTest {
           dsssa+ | SELF_MANAGING | stops                    |
           ddsss+ | SELF_MANAGING | stops                    |
           sss+d  | PAUSED        | stops                    |
-          doo+   | SELF_MANAGING | stops                    |
-          doo+a  | SELF_MANAGING | only if all of them      | bring back m4
           dsa+   | SELF_MANAGING | have no undamaged quorum | bring back m2
           dds+   | SELF_MANAGING | have no undamaged quorum | start one more member
           dxs+   | SELF_MANAGING | have no undamaged quorum | start one more member
@@ -142,8 +140,7 @@ class DamagePolicyTest {
     "xss+, 900 700 600, sets them aside",
     "xss+, 900 800 700 600, stays out",
     "xds+, '', 'too many voters are damaged (m0, m1)'",
-    "xas+, '', until a majority",
-    "xoo+a, '', only if all of them answer"
+    "xas+, '', until a majority"
   })
   void aStoppedMemberRebuildsWithGrowingPausesOrSaysWhyNot(
       String word, String secondsAgo, String expected) {
@@ -166,7 +163,7 @@ class DamagePolicyTest {
         after = cluster.stops(id, true) || cluster.stops(id, false) ? after.with(id, 'x') : after;
       }
       if (!after.equals(cluster)) {
-        assertTrue(after.isQuorum("sod"), cluster::toString);
+        assertTrue(after.isQuorum("sd"), cluster::toString);
         assertFalse(cluster.tie() || cluster.swapping(), cluster::toString);
       }
     }
@@ -209,14 +206,14 @@ class DamagePolicyTest {
       boolean runs = cluster.word().charAt(id) != 'x';
       if (runs && cluster.stops(id, false)) { // a member that exits names the command to rebuild it
         return Optional.of(cluster.with(id, cluster.mode() == Mode.MANUAL ? 's' : 'x'));
-      } else if (!runs && cluster.setsAside(cluster.isQuorum("sod"))) {
+      } else if (!runs && cluster.setsAside(cluster.isQuorum("sd"))) {
         return Optional.of(cluster.with(id, 's'));
       }
     }
     int voter = cluster.positions("dlx").get(0);
     boolean swaps =
-        cluster.mode() == Mode.SELF_MANAGING && cluster.isQuorum("sod") && voter < cluster.voters();
-    return cluster.positions("so").stream()
+        cluster.mode() == Mode.SELF_MANAGING && cluster.isQuorum("sd") && voter < cluster.voters();
+    return cluster.positions("s").stream()
         .filter(observer -> swaps && observer > cluster.voters())
         .findFirst()
         .map(
@@ -237,7 +234,6 @@ class DamagePolicyTest {
       case DECIDE_TIE -> new Cluster(word, cluster.mode(), false, false);
       case RESUME -> new Cluster(word, Mode.SELF_MANAGING, false, false);
       case SAVE -> cluster.with(word.replace('l', cluster.mode() == Mode.MANUAL ? 'a' : 'x'));
-      case UPGRADE -> cluster.with(word.replaceFirst("o", "s"));
       case BRING_BACK -> {
         Cluster after = cluster;
         for (int id : cluster.positions("a")) {
@@ -246,15 +242,16 @@ class DamagePolicyTest {
         yield after;
       }
       case START_MEMBER, ADD_MEMBERS -> {
-        assertTrue(cluster.isQuorum("sod"), () -> "no leader admits a member: " + cluster);
+        assertTrue(cluster.isQuorum("sd"), () -> "no leader admits a member: " + cluster);
         yield cluster.with(advice.remedy() == Remedy.ADD_MEMBERS ? "s" + word : word + "s");
       }
       case RECOVER, RESTORE -> {
-        assertFalse(cluster.isQuorum("soad"), () -> "a quorum is still possible: " + cluster);
-        assertEquals(advice.remedy() == Remedy.RESTORE, cluster.positions("so").isEmpty(), word);
+        assertFalse(cluster.isQuorum("sad"), () -> "a quorum is still possible: " + cluster);
+        assertEquals(advice.remedy() == Remedy.RESTORE, cluster.positions("s").isEmpty(), word);
         yield cluster.with("s+");
       }
-      case REPLACE_DISK, REBUILD, DISARM -> throw new AssertionError(advice + " for " + cluster);
+      case UPGRADE, REPLACE_DISK, REBUILD, DISARM ->
+          throw new AssertionError(advice + " for " + cluster);
     };
   }
 
