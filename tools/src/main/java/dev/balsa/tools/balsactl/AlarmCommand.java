@@ -49,8 +49,7 @@ final class AlarmCommand extends CtlCommand {
                     "memberID:"
                         + Long.toUnsignedString(each.getMemberID())
                         + " alarm:"
-                        + each.getAlarm()
-                        + (style().etcd() ? "" : " "))
+                        + each.getAlarm())
             .toList();
     FieldsOutput fields = FieldsOutput.of(response.getHeader());
     response

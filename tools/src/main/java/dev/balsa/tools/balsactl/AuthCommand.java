@@ -1,6 +1,5 @@
 package dev.balsa.tools.balsactl;
 
-import com.google.protobuf.Message;
 import dev.balsa.api.AuthDisableRequest;
 import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthEnableResponse;
@@ -50,25 +49,21 @@ final class AuthCommand extends CtlCommand {
     if (!AuthWarning.of(response).isEmpty()) {
       terminal().printError("Warning: " + AuthWarning.of(response));
     }
-    return printDone(response, "Authentication Enabled");
+    return printDone("Authentication Enabled");
   }
 
   /** etcdctl prints the sentence in every format. */
-  private int printDone(Message response, String sentence) {
-    if (style().etcd() || ctl().flags().format() == CommandOutput.Format.table) {
-      terminal().println(sentence);
-      return 0;
-    }
-    return print(CommandOutput.of(response).simple(sentence).headerFields());
+  private int printDone(String sentence) {
+    terminal().println(sentence);
+    return 0;
   }
 
   @Command(
       name = "disable",
       description = "Disables authentication: every client may do everything.")
   int disable() {
-    return printDone(
-        write(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance()),
-        "Authentication Disabled");
+    var unused = write(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
+    return printDone("Authentication Disabled");
   }
 
   @Command(name = "status", description = "Prints whether authentication is enabled.")

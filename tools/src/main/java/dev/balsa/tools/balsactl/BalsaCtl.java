@@ -215,7 +215,7 @@ final class BalsaCtl implements AutoCloseable {
   }
 
   void print(CommandOutput answer) {
-    answer.print(terminal, flags.format(), flags.style());
+    answer.print(terminal, flags.format(), flags.hex());
   }
 
   @Override

@@ -45,7 +45,7 @@ record ClusterStatusView(ClusterStatus status) {
       }
     }
     lines.replaceAll(ControlCharacters::escape);
-    lines.addAll(members().lines());
+    lines.addAll(members().asciiLines());
     return lines;
   }
 

@@ -64,15 +64,15 @@ record CommandOutput(
     return new CommandOutput(message, simple, fields, json, rows);
   }
 
-  void print(Terminal terminal, Format format, OutputStyle style) {
+  void print(Terminal terminal, Format format, boolean hex) {
     switch (format) {
       case simple -> supported(simple, format).get().forEach(terminal::println);
-      case fields -> supported(fields, format).get().lines(style).forEach(terminal::println);
+      case fields -> supported(fields, format).get().lines(hex).forEach(terminal::println);
       case json -> terminal.println(RawBytes.of(GoJson.text(supported(json, format).get())));
       case table ->
           supported(table, format)
               .get()
-              .lines(style.etcd())
+              .lines()
               .forEach(each -> terminal.println(RawBytes.of(each)));
       case protobuf -> {
         if (message == null) {

@@ -74,17 +74,13 @@ abstract class CtlCommand implements Callable<Integer> {
     return response;
   }
 
-  /** Reports wrong flags before the user types anything; in etcd's form, a failed login too. */
+  /** Reports wrong flags and a failed login before the user types anything. */
   void connectBeforeInput() {
     var unused = client();
-    if (style().etcd() && ctl().flags().hasUser()) {
+    if (ctl().flags().hasUser()) {
       var unusedToo =
           read(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
     }
-  }
-
-  OutputStyle style() {
-    return ctl().flags().style();
   }
 
   /** Makes a change and prints a line about it, or the response header in the fields format. */

@@ -33,7 +33,6 @@ import picocli.CommandLine.ScopeType;
 @Command(name = "endpoint", description = "Checks each endpoint.")
 final class EndpointCommand extends CtlCommand {
 
-  /** The columns of the table; by default, the simple format has fewer, as in etcdctl 3.4. */
   private static final List<String> STATUS =
       List.of(
           "ENDPOINT",
@@ -81,9 +80,9 @@ final class EndpointCommand extends CtlCommand {
           addFields(fields, endpoint, status);
         });
     print(
-        CommandOutput.of(() -> json("Status", responses, style().etcd()))
-            .simple(() -> lines(style().etcd() ? tableRows(responses) : rows))
-            .table(() -> new Table(STATUS, tableRows(responses)))
+        CommandOutput.of(() -> json("Status", responses))
+            .simple(() -> lines(rows))
+            .table(() -> new Table(STATUS, rows))
             .fields(fields));
     if (responses.values().stream().anyMatch(MoveMethods::isUnfinished)) {
       terminal()
@@ -98,8 +97,7 @@ final class EndpointCommand extends CtlCommand {
     return rows.stream().map(row -> RawBytes.of(String.join(", ", row))).toList();
   }
 
-  private static JsonElement json(
-      String name, Map<String, ? extends Message> responses, boolean etcd) {
+  private static JsonElement json(String name, Map<String, ? extends Message> responses) {
     JsonArray all = new JsonArray();
     responses.forEach(
         (endpoint, response) -> {
@@ -108,42 +106,29 @@ final class EndpointCommand extends CtlCommand {
           one.add(name, GoJson.of(response));
           all.add(one);
         });
-    return all.isEmpty() && etcd ? JsonNull.INSTANCE : all;
-  }
-
-  private static List<List<String>> tableRows(Map<String, StatusResponse> responses) {
-    List<List<String>> rows = new ArrayList<>();
-    responses.forEach(
-        (endpoint, status) -> {
-          List<String> row = new ArrayList<>(row(endpoint, status));
-          long percentUsed = status.getDbSizeInUse() * 100 / Math.max(1, status.getDbSize());
-          row.add(3, status.getStorageVersion());
-          row.addAll(
-              5,
-              List.of(
-                  Sizes.text(status.getDbSizeInUse()),
-                  100 - percentUsed + "%",
-                  Sizes.text(status.getDbSizeQuota())));
-          row.add(status.getDowngradeInfo().getTargetVersion());
-          row.add(Boolean.toString(status.getDowngradeInfo().getEnabled()));
-          rows.add(row);
-        });
-    return rows;
+    return all.isEmpty() ? JsonNull.INSTANCE : all;
   }
 
   private static List<String> row(String endpoint, StatusResponse status) {
     long id = status.getHeader().getMemberId();
+    long percentUsed = status.getDbSizeInUse() * 100 / Math.max(1, status.getDbSize());
     return List.of(
         endpoint,
         Long.toHexString(id),
         status.getVersion(),
+        status.getStorageVersion(),
         Sizes.text(status.getDbSize()),
+        Sizes.text(status.getDbSizeInUse()),
+        100 - percentUsed + "%",
+        Sizes.text(status.getDbSizeQuota()),
         Boolean.toString(status.getLeader() == id),
         Boolean.toString(status.getIsLearner()),
         Long.toUnsignedString(status.getRaftTerm()),
         Long.toUnsignedString(status.getRaftIndex()),
         Long.toUnsignedString(status.getRaftAppliedIndex()),
-        String.join(", ", status.getErrorsList()));
+        String.join(", ", status.getErrorsList()),
+        status.getDowngradeInfo().getTargetVersion(),
+        Boolean.toString(status.getDowngradeInfo().getEnabled()));
   }
 
   private static void addFields(FieldsOutput fields, String endpoint, StatusResponse status) {
@@ -181,15 +166,13 @@ final class EndpointCommand extends CtlCommand {
                 target.read(
                     MaintenanceGrpc.getHashKVMethod(),
                     HashKVRequest.newBuilder().setRevision(revision).build()));
-    List<String> columns =
-        List.of("ENDPOINT", "HASH", "HASH REVISION").subList(0, style().etcd() ? 3 : 2);
     List<List<String>> rows = new ArrayList<>();
     FieldsOutput fields = new FieldsOutput();
     responses.forEach(
         (endpoint, hash) -> {
           String number = Integer.toUnsignedString(hash.getHash());
           String upTo = Long.toString(hash.getHashRevision());
-          rows.add(List.of(endpoint, number, upTo).subList(0, columns.size()));
+          rows.add(List.of(endpoint, number, upTo));
           fields
               .header(hash.getHeader())
               .quoted("Endpoint", endpoint)
@@ -198,9 +181,9 @@ final class EndpointCommand extends CtlCommand {
               .blank();
         });
     print(
-        CommandOutput.of(() -> json("HashKV", responses, style().etcd()))
+        CommandOutput.of(() -> json("HashKV", responses))
             .simple(() -> lines(rows))
-            .table(() -> new Table(columns, rows))
+            .table(() -> new Table(List.of("ENDPOINT", "HASH", "HASH REVISION"), rows))
             .fields(fields));
     return members.exitCode();
   }

@@ -1,6 +1,5 @@
 package dev.balsa.tools.balsactl;
 
-import dev.balsa.tools.output.EtcdOutput;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,8 +44,7 @@ final class FastCommandPath {
   static Optional<FastCommandPath> of(Map<String, String> environment, String... line) {
     FastCommandPath read = new FastCommandPath();
     for (String variable : environment.keySet()) {
-      if ((variable.startsWith(VARIABLES) && !KNOWN_VARIABLES.contains(variable))
-          || variable.equals(EtcdOutput.VARIABLE)) {
+      if (variable.startsWith(VARIABLES) && !KNOWN_VARIABLES.contains(variable)) {
         return Optional.empty();
       }
     }

@@ -4,14 +4,13 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.ResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 
 /** Collects lines of the form {@code "Name" : value}. */
 final class FieldsOutput {
 
-  /** Each gives its line in a style, or null if that style lacks it. */
-  private final List<Function<OutputStyle, String>> lines = new ArrayList<>();
+  /** Each gives its line with decimal IDs, or with hexadecimal ones. */
+  private final List<Function<Boolean, String>> lines = new ArrayList<>();
 
   static FieldsOutput of(ResponseHeader header) {
     return new FieldsOutput().header(header);
@@ -19,8 +18,9 @@ final class FieldsOutput {
 
   FieldsOutput header(ResponseHeader header) {
     id("ClusterID", header.getClusterId()).id("MemberID", header.getMemberId());
-    long revision = header.getRevision();
-    lines.add(style -> style.etcd() && revision <= 0 ? null : line("Revision", revision));
+    if (header.getRevision() > 0) {
+      add("Revision", header.getRevision());
+    }
     return unsigned("RaftTerm", header.getRaftTerm());
   }
 
@@ -29,19 +29,19 @@ final class FieldsOutput {
   }
 
   FieldsOutput add(String name, Object value) {
-    lines.add(style -> line(name, value));
+    lines.add(hex -> line(name, value));
     return this;
   }
 
   /** Adds the ID of a member or cluster. */
   FieldsOutput id(String name, long id) {
-    lines.add(style -> line(name, style.hex() ? Long.toHexString(id) : Long.toUnsignedString(id)));
+    lines.add(hex -> line(name, hex ? Long.toHexString(id) : Long.toUnsignedString(id)));
     return this;
   }
 
   /** Adds the ID of a lease. */
   FieldsOutput lease(String name, long id) {
-    lines.add(style -> line(name, style.hex() ? style.leaseId(id) : id));
+    lines.add(hex -> line(name, hex ? RawBytes.leaseId(id) : id));
     return this;
   }
 
@@ -57,16 +57,16 @@ final class FieldsOutput {
     return add(name, RawBytes.quoted(value));
   }
 
-  /** Adds a list of names. In etcd's form, no space follows the colon of an empty one. */
+  /** Adds a list of names. No space follows the colon of an empty one. */
   FieldsOutput names(String name, List<String> values) {
     String line = line(name, String.join(" ", values.stream().map(RawBytes::quoted).toList()));
-    lines.add(style -> style.etcd() ? line.stripTrailing() : line);
+    lines.add(hex -> line.stripTrailing());
     return this;
   }
 
   /** Adds an empty line, as etcdctl does after some groups. */
   FieldsOutput blank() {
-    lines.add(style -> "");
+    lines.add(hex -> "");
     return this;
   }
 
@@ -82,7 +82,7 @@ final class FieldsOutput {
         .lease(prefix + "Lease", kv.getLease());
   }
 
-  List<String> lines(OutputStyle style) {
-    return lines.stream().map(line -> line.apply(style)).filter(Objects::nonNull).toList();
+  List<String> lines(boolean hex) {
+    return lines.stream().map(line -> line.apply(hex)).toList();
   }
 }

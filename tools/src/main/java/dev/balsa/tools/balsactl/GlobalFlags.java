@@ -4,7 +4,6 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.server.config.RawArguments;
 import dev.balsa.tools.grammar.DurationConverter;
-import dev.balsa.tools.output.EtcdOutput;
 import dev.balsa.tools.output.FailureText;
 import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
@@ -71,9 +70,6 @@ final class GlobalFlags {
       description =
           "Print keys and values, and IDs in fields and of members, as hexadecimal numbers.")
   private boolean hex;
-
-  @Option(names = EtcdOutput.FLAG, scope = ScopeType.INHERIT, description = EtcdOutput.HELP)
-  private boolean etcdOutput;
 
   @Option(
       names = "--user",
@@ -170,9 +166,7 @@ final class GlobalFlags {
 
   /** The environment variable of a flag. */
   static String variable(String flag) {
-    return flag.equals(EtcdOutput.FLAG)
-        ? EtcdOutput.VARIABLE
-        : VARIABLE_PREFIX + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+    return VARIABLE_PREFIX + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
   }
 
   /** The servers, as the user has typed them or DNS knows them. */
@@ -239,10 +233,6 @@ final class GlobalFlags {
 
   boolean hex() {
     return hex;
-  }
-
-  OutputStyle style() {
-    return new OutputStyle(hex, etcdOutput);
   }
 
   CommandOutput.Format format() {

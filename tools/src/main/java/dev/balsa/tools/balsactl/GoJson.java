@@ -33,41 +33,32 @@ final class GoJson {
   }
 
   static JsonObject of(Message message) {
-    return of(message, false);
-  }
-
-  /**
-   * @param plainChoices whether the value of a oneof keeps its field's name, as in etcdctl 3.7
-   */
-  static JsonObject of(Message message, boolean plainChoices) {
     JsonObject json = new JsonObject();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
       if (field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field)) {
-        add(json, field, message.getField(field), plainChoices);
+        add(json, field, message.getField(field));
       }
     }
     return json;
   }
 
-  private static void add(
-      JsonObject json, FieldDescriptor field, Object value, boolean plainChoices) {
+  private static void add(JsonObject json, FieldDescriptor field, Object value) {
     if (field.getRealContainingOneof() != null) {
       JsonObject choice = new JsonObject();
-      choice.add(
-          plainChoices ? field.getName() : camel(field.getName()), one(field, value, plainChoices));
+      choice.add(field.getName(), one(field, value));
       json.add(camel(field.getRealContainingOneof().getName()), choice);
     } else if (field.isRepeated()) {
       JsonArray array = new JsonArray();
-      ((List<?>) value).forEach(each -> array.add(one(field, each, plainChoices)));
+      ((List<?>) value).forEach(each -> array.add(one(field, each)));
       json.add(field.getName(), array);
     } else {
-      json.add(field.getName(), one(field, value, plainChoices));
+      json.add(field.getName(), one(field, value));
     }
   }
 
-  private static JsonElement one(FieldDescriptor field, Object value, boolean plainChoices) {
+  private static JsonElement one(FieldDescriptor field, Object value) {
     return switch (field.getType()) {
-      case MESSAGE -> of((Message) value, plainChoices);
+      case MESSAGE -> of((Message) value);
       case BYTES -> base64((ByteString) value);
       case ENUM -> new JsonPrimitive(((EnumValueDescriptor) value).getNumber());
       case BOOL -> new JsonPrimitive((Boolean) value);
@@ -86,7 +77,7 @@ final class GoJson {
     return new JsonPrimitive(Base64.getEncoder().encodeToString(bytes.toByteArray()));
   }
 
-  /** Converts {@code response_put} to {@code ResponsePut}. */
+  /** Converts {@code target_union} to {@code TargetUnion}. */
   private static String camel(String name) {
     StringBuilder text = new StringBuilder();
     for (String word : name.split("_", -1)) {

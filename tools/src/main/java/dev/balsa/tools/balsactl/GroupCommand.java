@@ -41,7 +41,7 @@ final class GroupCommand extends CtlCommand {
     JsonArray json = new JsonArray();
     groups.forEach(each -> json.add(json(each)));
     return print(
-        CommandOutput.of(() -> json).simple(() -> octets(table.lines())).table(() -> table));
+        CommandOutput.of(() -> json).simple(() -> octets(table.asciiLines())).table(() -> table));
   }
 
   @Command(
@@ -68,7 +68,7 @@ final class GroupCommand extends CtlCommand {
     lines.add("Group:           " + ControlCharacters.escape(name));
     lines.add("Partitions:      " + group.partitions());
     lines.add("Running nowhere: " + ranges(group.idle()));
-    lines.addAll(owners.lines());
+    lines.addAll(owners.asciiLines());
     if (group.instances().stream().anyMatch(each -> !each.failing().isEmpty())) {
       lines.add("An instance logs why a partition fails on it.");
     }

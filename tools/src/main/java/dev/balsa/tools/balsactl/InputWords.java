@@ -23,57 +23,38 @@ final class InputWords {
   private InputWords() {}
 
   /**
-   * A word in the form of a program's argument.
-   *
-   * @param quoted whether it stood in quotes
-   */
-  record Word(String text, boolean quoted) {}
-
-  /** The texts of the {@linkplain #split words}. */
-  static List<String> of(String line, OutputStyle style) {
-    return split(line, style).stream().map(Word::text).toList();
-  }
-
-  /**
    * As in etcdctl, double quotes around a word hold Go's escapes, and single quotes hold none.
    * Unlike there, only a space ends a word, so that {@code "{"a":"b"}"} and {@code 'a','b'} stay
    * whole.
    */
-  static List<Word> split(String line, OutputStyle style) {
-    List<Word> words = new ArrayList<>();
+  static List<String> split(String line) {
+    List<String> words = new ArrayList<>();
     for (int at = 0; at < line.length(); at++) {
       char first = line.charAt(at);
       int close = first == '\'' ? line.indexOf('\'', at + 1) : -1;
       if (close >= 0 && (close + 1 == line.length() || isSpace(line.charAt(close + 1)))) {
-        words.add(new Word(argument(bytes(line.substring(at + 1, close))), true));
+        words.add(argument(bytes(line.substring(at + 1, close))));
         at = close;
       } else if (first == '"' && closingQuote(line, at) < 0) {
         throw new UserError(
             UserError.BAD_INPUT, "invalid syntax: a quote is not closed: " + shown(line));
       } else if (!isSpace(first)) {
-        String word = line.substring(at, endOfWord(line, at, style));
+        String word = line.substring(at, endOfWord(line, at));
         boolean quoted = first == '"' && word.endsWith("\"");
         ByteString text = quoted ? unescaped(word.substring(1, word.length() - 1)) : bytes(word);
-        words.add(new Word(argument(text), quoted));
+        words.add(argument(text));
         at += word.length();
       }
     }
     return words;
   }
 
-  /**
-   * Double quotes protect spaces inside a word, too, so that {"a":"b c"} is not cut. One that is
-   * never closed protects the rest of the line, except in etcd's form.
-   */
-  private static int endOfWord(String line, int begin, OutputStyle style) {
+  /** Double quotes protect spaces inside a word, too, so that {"a":"b c"} is not cut. */
+  private static int endOfWord(String line, int begin) {
     int at = begin;
     for (; at < line.length() && !isSpace(line.charAt(at)); at++) {
       if (line.charAt(at) == '"') {
-        int close = closingQuote(line, at);
-        if (close < 0 && !style.etcd()) {
-          return line.length();
-        }
-        at = Math.max(at, close);
+        at = Math.max(at, closingQuote(line, at));
       }
     }
     return at;

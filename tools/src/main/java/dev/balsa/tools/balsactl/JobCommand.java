@@ -31,7 +31,8 @@ final class JobCommand extends CtlCommand {
                   jobs.forEach(each -> all.add(new JobStatusView(each).json()));
                   return all;
                 })
-            .simple(() -> JobStatusView.table(jobs).lines().stream().map(RawBytes::of).toList())
+            .simple(
+                () -> JobStatusView.table(jobs).asciiLines().stream().map(RawBytes::of).toList())
             .table(() -> JobStatusView.table(jobs)));
   }
 

@@ -54,8 +54,8 @@ final class LeaseCommand extends CtlCommand {
             .json(() -> json));
   }
 
-  private String lease(long id, String how) {
-    return "lease " + style().leaseId(id) + " " + how;
+  private static String lease(long id, String how) {
+    return "lease " + RawBytes.leaseId(id) + " " + how;
   }
 
   /**
@@ -164,7 +164,7 @@ final class LeaseCommand extends CtlCommand {
     lines.add("found " + response.getLeasesCount() + " leases");
     for (LeaseStatus each : response.getLeasesList()) {
       fields.lease("ID", each.getID());
-      lines.add(style().leaseId(each.getID()));
+      lines.add(RawBytes.leaseId(each.getID()));
       JsonObject lease = new JsonObject();
       lease.addProperty("id", each.getID());
       leases.add(lease);
@@ -190,7 +190,7 @@ final class LeaseCommand extends CtlCommand {
       on = terminal().pause(Duration.ofMillis(Math.max(1, ttl * 1_000 / RENEWALS_PER_TTL)));
       ttl = on ? renew(id) : ttl;
     }
-    if (ttl <= 0 && (!style().etcd() || ctl().flags().format() == CommandOutput.Format.simple)) {
+    if (ttl <= 0 && ctl().flags().format() == CommandOutput.Format.simple) {
       terminal().println(lease(id, "expired or revoked."));
     }
     return 0;

@@ -68,7 +68,7 @@ final class MemberCommand extends CtlCommand {
   /** With {@code --hex}, the IDs in JSON are hexadecimal strings. */
   private CommandOutput output(Message response) {
     CommandOutput output = CommandOutput.of(response);
-    return style().hex() ? output.json(() -> withHexIds(GoJson.of(response))) : output;
+    return ctl().flags().hex() ? output.json(() -> withHexIds(GoJson.of(response))) : output;
   }
 
   private static JsonElement withHexIds(JsonElement json) {
@@ -170,7 +170,7 @@ final class MemberCommand extends CtlCommand {
       String its = each.getID() == id ? name : each.getName();
       each.getPeerURLsList().forEach(url -> all.add(its + "=" + url));
     }
-    boolean asLearner = style().etcd() && response.getMember().getIsLearner();
+    boolean asLearner = response.getMember().getIsLearner();
     List<String> lines =
         new ArrayList<>(
             List.of(

@@ -37,11 +37,7 @@ final class MoveLeaderCommand extends CtlCommand {
           UserError.BAD_ARGS, "no leader endpoint given at " + ctl().flags().endpoints());
     }
     terminal().workIsDone();
-    if (style().etcd()) {
-      return print(done.get(0));
-    }
-    done.get(0).print(terminal(), CommandOutput.Format.simple, style());
-    return 0;
+    return print(done.get(0));
   }
 
   /** Empty if this member is not the leader. */

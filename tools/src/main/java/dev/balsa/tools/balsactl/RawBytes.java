@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.balsa.tools.output.ControlCharacters;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Locale;
 
 /** Strings with one char per byte ("octets"), so that stored bytes can be printed unchanged. */
 final class RawBytes {
@@ -111,5 +112,12 @@ final class RawBytes {
       }
     }
     return 0;
+  }
+
+  /** A client may choose a negative ID, which etcdctl reads back only with its sign. */
+  static String leaseId(long id) {
+    return id < 0
+        ? String.format(Locale.ROOT, "-%015x", -id)
+        : String.format(Locale.ROOT, "%016x", id);
   }
 }

@@ -107,9 +107,9 @@ final class RoleCommand extends CtlCommand {
     return "[" + RawBytes.of(range.key()) + ", " + end;
   }
 
-  private Ranges range(List<String> typed, boolean prefix, boolean fromKey) {
+  private static Ranges range(List<String> typed, boolean prefix, boolean fromKey) {
     // etcdctl ignores the end of a range whose key is empty.
-    List<String> words = style().etcd() && typed.get(0).isEmpty() ? List.of("") : typed;
+    List<String> words = typed.get(0).isEmpty() ? List.of("") : typed;
     if (prefix && fromKey) {
       throw new UserError(
           UserError.BAD_ARGS, "--from-key and --prefix flags are mutually exclusive");

@@ -45,10 +45,8 @@ final class SnapshotCommand extends CtlCommand {
       throw new UserError(UserError.INTERRUPTED, "failed to save snapshot: " + BalsaCtl.explain(e));
     }
     terminal().workIsDone();
-    terminal().println(RawBytes.of("Snapshot saved at " + (style().etcd() ? name : Path.of(name))));
-    if (style().etcd()) {
-      printVersion();
-    }
+    terminal().println(RawBytes.of("Snapshot saved at " + name));
+    printVersion();
     return 0;
   }
 

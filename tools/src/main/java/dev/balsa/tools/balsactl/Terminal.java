@@ -108,14 +108,26 @@ final class Terminal {
   /** The next line of the input, as octets; null at the end. */
   String readLine() {
     try {
-      if (!begun) {
-        begun = true;
-        readMark();
-      }
+      readMark();
       return in.readLine();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** The octets up to and including the next line feed; it is missing if the input ends first. */
+  String readLineWithBreak() {
+    StringBuilder line = new StringBuilder();
+    try {
+      readMark();
+      int octet = 0;
+      while (octet != '\n' && (octet = in.read()) >= 0) {
+        line.append((char) octet);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return line.toString();
   }
 
   /** Like {@link #readLine}, for a command that waits for other things, too. */
@@ -131,6 +143,10 @@ final class Terminal {
 
   /** Handles a byte-order mark at the start: PowerShell writes files in UTF-16. */
   private void readMark() throws IOException {
+    if (begun) {
+      return;
+    }
+    begun = true;
     in.mark(3);
     int first = in.read();
     int second = first == 0xef || first == 0xff || first == 0xfe ? in.read() : -1;

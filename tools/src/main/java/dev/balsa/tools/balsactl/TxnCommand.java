@@ -34,8 +34,6 @@ final class TxnCommand extends CtlCommand {
       description = "Prompt for each part.")
   private boolean interactive;
 
-  private boolean hasInput;
-
   @Override
   public Integer call() {
     if (interactive) {
@@ -48,31 +46,28 @@ final class TxnCommand extends CtlCommand {
     section("failure requests (get, put, del):", line -> request.addFailure(text.request(line)));
     TxnResponse response = write(KVGrpc.getTxnMethod(), request.build());
     return print(
-        CommandOutput.of(response)
-            .simple(() -> simple(response))
-            .fields(() -> fields(response))
-            .json(() -> GoJson.of(response, style().etcd())));
+        CommandOutput.of(response).simple(() -> simple(response)).fields(() -> fields(response)));
   }
 
-  /**
-   * Reads lines up to an empty one. The end of the input ends all parts, as in earlier releases,
-   * except in etcd's form.
-   */
+  /** Reads lines up to an empty one, which shows that the input was not cut off. */
   private void section(String title, Consumer<String> take) {
     if (interactive) {
       terminal().println(title);
     }
-    String line = terminal().readLine();
-    hasInput |= line != null;
-    for (; line != null && !line.isBlank(); line = terminal().readLine()) {
+    for (String line = nextLine(); !line.isBlank(); line = nextLine()) {
       take.accept(line.strip());
     }
-    if (line == null && (!hasInput || style().etcd())) {
+  }
+
+  private String nextLine() {
+    String line = terminal().readLineWithBreak();
+    if (!line.endsWith("\n")) {
       throw new UserError(
           UserError.BAD_INPUT,
           "EOF: the input ended early, so nothing was done; end the comparisons, the success"
               + " requests and the failure requests with an empty line each");
     }
+    return line;
   }
 
   private List<String> simple(TxnResponse response) {

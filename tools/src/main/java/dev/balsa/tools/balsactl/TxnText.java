@@ -3,11 +3,9 @@ package dev.balsa.tools.balsactl;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.Compare;
 import dev.balsa.api.RequestOp;
-import dev.balsa.tools.balsactl.InputWords.Word;
 import dev.balsa.tools.grammar.CommandGrammar;
 import dev.balsa.tools.grammar.ParsedLine;
 import dev.balsa.tools.output.FailureText;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -95,23 +93,10 @@ final class TxnText {
 
   /** Parses a line as the command {@code put}, {@code get} or {@code del}, with all its flags. */
   RequestOp request(String line) {
-    OutputStyle style = ctl.flags().style();
-    List<Word> words = InputWords.split(line, style);
+    List<String> words = InputWords.split(line);
     if (words.size() < 2) {
       throw invalid("invalid txn compare request", line, "expected put, get or del, and a key");
     }
-    try {
-      return request(line, words.stream().map(Word::text).toList());
-    } catch (UserError refusal) {
-      List<String> earlier = style.etcd() ? List.of() : asEarlierReleasesRead(words);
-      if (earlier.isEmpty()) {
-        throw refusal;
-      }
-      return request(line, earlier);
-    }
-  }
-
-  private RequestOp request(String line, List<String> words) {
     try {
       ParsedLine parsed = CommandGrammar.PLAIN.parse(requests, words);
       if (parsed.path().isEmpty()) {
@@ -124,36 +109,6 @@ final class TxnText {
     } catch (ParameterException e) {
       throw invalid("invalid txn request", line, FailureText.plain(e.getMessage()));
     }
-  }
-
-  /**
-   * Earlier releases stored {@code put options -Xmx1g}, and ignored the flags of the other two
-   * commands. Empty if a misspelled flag could become a key, a value or a bound of a range.
-   */
-  private List<String> asEarlierReleasesRead(List<Word> words) {
-    String command = words.get(0).text();
-    CommandLine known = requests.getSubcommands().get(command);
-    List<String> line = new ArrayList<>(List.of(command));
-    List<String> arguments = new ArrayList<>();
-    for (Word word : words.subList(1, words.size())) {
-      if (word.text().matches("--(prefix|from-key|prev-kv|lease=.*)")) {
-        String flag = word.text().replaceFirst("=.*", "");
-        if (known != null && known.getCommandSpec().findOption(flag) != null) {
-          line.add(word.text());
-        }
-      } else if (!word.quoted() && word.text().matches("--\\p{Alpha}.*")) {
-        return List.of();
-      } else {
-        arguments.add(word.text());
-      }
-    }
-    line.add("--");
-    line.addAll(arguments);
-    boolean lacksArgument = arguments.indexOf("--") == 0;
-    boolean isUnambiguous =
-        arguments.size() == (command.equals("put") ? 2 : 1)
-            || arguments.stream().noneMatch(each -> each.startsWith("-"));
-    return !lacksArgument && isUnambiguous ? line : List.of();
   }
 
   private static UserError invalid(String what, String line, String why) {

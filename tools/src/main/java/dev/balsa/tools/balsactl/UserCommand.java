@@ -73,8 +73,7 @@ final class UserCommand extends CtlCommand {
     AuthUserGetResponse response =
         read(AuthGrpc.getUserGetMethod(), AuthUserGetRequest.newBuilder().setName(name).build());
     String title = RawBytes.of("User: " + name);
-    boolean simple = ctl().flags().format() == CommandOutput.Format.simple;
-    if (!detail || !(simple || style().etcd())) {
+    if (!detail) {
       String roles = RawBytes.of("Roles: " + String.join(" ", response.getRolesList()));
       return print(CommandOutput.of(response).simple(() -> List.of(title, roles.stripTrailing())));
     }

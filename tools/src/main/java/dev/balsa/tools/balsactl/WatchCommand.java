@@ -130,7 +130,7 @@ final class WatchCommand extends CtlCommand {
     try {
       Object next = await(terminal().nextLine(), failed);
       for (; next instanceof String line; next = await(terminal().nextLine(), failed)) {
-        List<String> words = InputWords.of(line, style());
+        List<String> words = InputWords.split(line);
         if (words.isEmpty()) {
           continue;
         }

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Prints the events of a watch, or runs a command for each; etcdctl does both. */
+/** Prints the events of a watch, and runs a command for each if one is given. */
 final class WatchPrinter implements WatchListener {
 
   private final BalsaCtl ctl;
@@ -37,7 +37,7 @@ final class WatchPrinter implements WatchListener {
 
   @Override
   public void onBatch(WatchBatch batch) {
-    if (!failed.isDone() && (command.isEmpty() || ctl.flags().style().etcd())) {
+    if (!failed.isDone()) {
       print(response(batch));
     }
     for (WatchEvent event : batch.events()) {
@@ -156,9 +156,7 @@ final class WatchPrinter implements WatchListener {
       int exitCode = builder.start().waitFor();
       if (exitCode != 0) {
         report("exit status " + exitCode);
-        if (ctl.flags().style().etcd()) { // by default, the next change gets another attempt
-          failed.complete(UserError.FAILED);
-        }
+        failed.complete(UserError.FAILED);
       }
     } catch (IOException e) {
       report(e.getMessage());

@@ -2,11 +2,9 @@ package dev.balsa.tools.balsautl;
 
 import dev.balsa.tools.grammar.CommandGrammar;
 import dev.balsa.tools.grammar.DurationConverter;
-import dev.balsa.tools.output.EtcdOutput;
 import dev.balsa.tools.output.FailureText;
 import dev.balsa.tools.output.Program;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -50,10 +48,6 @@ public final class BalsaUtl {
   /** The commands that etcdutl lacks. */
   private static final Set<String> OWN = Set.of("convert-to-etcd", "check", "list", "verify");
 
-  @Option(names = EtcdOutput.FLAG, scope = ScopeType.INHERIT, description = EtcdOutput.HELP)
-  @SuppressWarnings("UnusedVariable") // OutputFlags reads it through picocli
-  private boolean etcdOutput;
-
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
@@ -65,24 +59,17 @@ public final class BalsaUtl {
 
   /** Runs the command and ends the process with its exit code. */
   public static void main(String[] args) {
-    System.exit(Program.run(commandLine(System.getenv()), FAILED, args));
+    System.exit(Program.run(commandLine(), FAILED, args));
   }
 
-  /** The commands, without environment variables. */
+  /** The commands. */
   public static CommandLine commandLine() {
-    return commandLine(Map.of());
-  }
-
-  /** The commands, with the defaults that these environment variables give. */
-  public static CommandLine commandLine(Map<String, String> environment) {
     CommandLine commandLine = Program.withHelp(new CommandLine(new BalsaUtl()));
     commandLine.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
           FailureText.print("balsautl: ", failure, command.getErr());
           return FAILED;
         });
-    String etcdOutput = environment.get(EtcdOutput.VARIABLE);
-    return new CommandGrammar(OWN, flag -> flag.equals(EtcdOutput.FLAG) ? etcdOutput : null)
-        .install(commandLine);
+    return new CommandGrammar(OWN, flag -> null).install(commandLine);
   }
 }

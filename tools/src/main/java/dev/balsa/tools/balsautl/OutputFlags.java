@@ -3,7 +3,6 @@ package dev.balsa.tools.balsautl;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import dev.balsa.tools.output.ControlCharacters;
-import dev.balsa.tools.output.EtcdOutput;
 import dev.balsa.tools.output.Table;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -122,7 +121,7 @@ final class OutputFlags {
       case fields -> rows.forEach(row -> row.printFields(out));
       case table ->
           new Table(columns, rows.stream().map(row -> row.cells).toList())
-              .lines(command.root().findOption(EtcdOutput.FLAG).<Boolean>getValue())
+              .lines()
               .forEach(out::println);
       case simple ->
           rows.forEach(

@@ -49,7 +49,6 @@ public record CommandGrammar(Set<String> spelledOut, UnaryOperator<String> varia
   public ParsedLine parse(CommandLine root, List<String> typed) {
     List<String> words = new ArrayList<>(typed);
     List<String> path = new ArrayList<>();
-    List<Integer> positions = new ArrayList<>();
     CommandLine command = root;
     while (!command.getSubcommands().isEmpty()) {
       int at = indexOfCommand(command.getCommandSpec(), words);
@@ -66,11 +65,10 @@ public record CommandGrammar(Set<String> spelledOut, UnaryOperator<String> varia
         break;
       }
       path.add(next.getCommandName());
-      positions.add(at);
       command = next;
     }
     FlagParser flags = new FlagParser(command, words);
-    flags.readWords(positions);
+    flags.readWords();
     for (OptionSpec global : root.getCommandSpec().options()) {
       String value = global.usageHelp() ? null : variables.apply(global.longestName());
       if (value != null) {

@@ -1,11 +1,9 @@
 package dev.balsa.tools.grammar;
 
 import dev.balsa.server.config.GoInteger;
-import dev.balsa.tools.output.EtcdOutput;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,12 +32,6 @@ final class FlagParser {
   /** By long name. Only a list has several values; otherwise the last one counts. */
   private final Map<String, List<String>> values = new LinkedHashMap<>();
 
-  /** For each global list, the values since the last command name that it follows. */
-  private final Map<String, List<String>> innermost = new HashMap<>();
-
-  /** The global lists since the latest command name. */
-  private final Map<String, List<String>> current = new HashMap<>();
-
   private final List<String> arguments = new ArrayList<>();
   private List<String> trailing;
 
@@ -60,15 +52,8 @@ final class FlagParser {
             && ("true".equalsIgnoreCase(next) || "false".equalsIgnoreCase(next)));
   }
 
-  /**
-   * @param commandPositions the indexes of the words that followed a command name
-   */
-  void readWords(List<Integer> commandPositions) {
-    int count = words.size();
+  void readWords() {
     while (!words.isEmpty() && trailing == null) {
-      if (commandPositions.contains(count - words.size())) {
-        current.clear();
-      }
       String word = words.remove();
       if (word.equals("--")) {
         trailing = List.copyOf(words);
@@ -145,9 +130,6 @@ final class FlagParser {
     List<String> given = values.computeIfAbsent(flag.longestName(), name -> new ArrayList<>());
     if (!flag.isMultiValue()) {
       given.clear();
-    } else if (flag.inherited()) {
-      current.computeIfAbsent(flag.longestName(), name -> new ArrayList<>()).add(text);
-      innermost.putAll(current);
     }
     if (flag.typeInfo().isBoolean()) {
       given.add(bool(flag, text));
@@ -184,10 +166,6 @@ final class FlagParser {
   }
 
   ParsedLine line(List<String> path) {
-    // pflag adds up all values, so that the caller of an alias cannot name another cluster.
-    if (!values.getOrDefault(EtcdOutput.FLAG, List.of()).contains("true")) {
-      values.putAll(innermost);
-    }
     List<String> flags = new ArrayList<>();
     for (Map.Entry<String, List<String>> flag : values.entrySet()) {
       // picocli prints the help even for --help=false.

@@ -24,17 +24,17 @@ public record Table(List<String> columns, List<List<String>> rows) {
     rows = rows.stream().map(row -> row.stream().map(ControlCharacters::escape).toList()).toList();
   }
 
-  /** The lines, with borders in ASCII. */
+  /** The lines of {@code -w table}, with box-drawing characters as in etcd's tools. */
   public List<String> lines() {
+    return lines(true);
+  }
+
+  /** The lines for the simple format of the commands that only Balsa has. */
+  public List<String> asciiLines() {
     return lines(false);
   }
 
-  /**
-   * The lines.
-   *
-   * @param boxes whether the borders are box-drawing characters, as in etcd 3.7
-   */
-  public List<String> lines(boolean boxes) {
+  private List<String> lines(boolean boxes) {
     int[] widths = widths();
     String bar = boxes ? "│" : "|";
     List<String> lines = new ArrayList<>();

@@ -133,37 +133,9 @@ class BalsaCtlTest {
 
   @Test
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
-  void aWatchGoesOnIfItsCommandFails(@TempDir Path directory) throws Exception {
-    ok("put", "run/again", "1");
-    ok("put", "run/again", "2");
-    String script = "echo $ETCD_WATCH_VALUE >> \"$0\"; exit 7";
-    Path seen = Files.createFile(directory.resolve("seen"));
-    Running watch =
-        ctl.start(
-            Map.of(),
-            "",
-            "watch",
-            "run/again",
-            "--rev=1",
-            "--",
-            "sh",
-            "-c",
-            script,
-            seen.toString());
-    Eventually.until("both changes", () -> watch.exit().isDone() || seen.toFile().length() == 8);
-    Output output = watch.interrupt();
-    assertEquals(List.of("\"1\"", "\"2\""), Files.readAllLines(seen));
-    assertEquals(0, output.exit());
-    assertTrue(output.err().contains("error (exit status 7)"), output.err());
-  }
-
-  @Test
-  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
-  void inEtcdsFormAWatchEndsIfItsCommandFails() {
+  void aWatchEndsIfItsCommandFails() {
     ok("put", "run/fails", "v");
-    Output output =
-        ctl.balsactl(
-            "", "watch", "run/fails", "--rev=1", "--etcd-output", "--", "sh", "-c", "exit 7");
+    Output output = ctl.balsactl("", "watch", "run/fails", "--rev=1", "--", "sh", "-c", "exit 7");
     String error = "command [\"sh\" \"-c\" \"exit 7\"] error (exit status 7)\n";
     assertEquals(new Output(1, "PUT\nrun/fails\nv\n", error), output);
   }
@@ -281,7 +253,9 @@ class BalsaCtlTest {
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX file permissions")
   void aSnapshotIsSavedCompletelyAndReadableOnlyByItsOwner() throws IOException {
     Path file = directory.resolve("backup.db");
-    assertEquals("Snapshot saved at " + file + "\n", ok("snapshot", "save", file.toString()));
+    assertEquals(
+        "Snapshot saved at " + file + "\nServer version 3.7.0\n",
+        ok("snapshot", "save", file.toString()));
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     assertTrue(Files.notExists(Path.of(file + ".part")));
   }
@@ -417,7 +391,7 @@ class BalsaCtlTest {
         "ENDPOINT|ID|VERSION|STORAGE VERSION|DB SIZE|IN USE|PERCENTAGE NOT IN USE|QUOTA|IS LEADER"
             + "|IS LEARNER|RAFT TERM|RAFT INDEX|RAFT APPLIED INDEX|ERRORS"
             + "|DOWNGRADE TARGET VERSION|DOWNGRADE ENABLED",
-        lines[1].replaceAll(" *\\| *", "|").replaceAll("^\\||\\|$", ""));
+        lines[1].replaceAll(" *│ *", "|").replaceAll("^\\||\\|$", ""));
     assertTrue(lines[3].matches(".*\\d+%.* GB .*true.*false.*"), lines[3]);
   }
 

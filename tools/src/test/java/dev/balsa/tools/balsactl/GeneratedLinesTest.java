@@ -1,7 +1,6 @@
 package dev.balsa.tools.balsactl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.Depth;
@@ -13,7 +12,6 @@ import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import dev.balsa.tools.balsactl.GeneratedLine.Run;
 import dev.balsa.tools.balsautl.BalsaUtl;
-import dev.balsa.tools.output.EtcdOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -25,9 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,9 +33,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Searches for command lines on which our tools differ from etcd 3.7's, which must be on the PATH,
- * or from an earlier release. Each program has its own equal server. Findings go into the table of
- * {@link CommandTableTest}.
+ * Searches for command lines on which our tools differ from etcd 3.7's, which must be on the PATH.
+ * Each program has its own equal server. Findings go into the table of {@link CommandTableTest}.
  *
  * <p>{@code -Dlines.seconds} sets the duration, {@code -Dlines.seed} the first round's seed.
  */
@@ -151,11 +146,7 @@ class GeneratedLinesTest {
     lines++;
     Run run = run(Program.ETCDCTL.path(), line, theirs, Duration.ofSeconds(1));
     Output expected = general(theirs, run.output());
-    Map<String, String> variables = new TreeMap<>(line.variables());
-    variables.put(EtcdOutput.VARIABLE, "true");
-    GeneratedLine switched =
-        new GeneratedLine(line.command(), line.words(), variables, line.input());
-    Output actual = balsactl(switched, ours, run.stopped() ? expected : null);
+    Output actual = balsactl(line, ours, run.stopped() ? expected : null);
     boolean equal = theirs.state(line.command()).equals(ours.state(line.command()));
     String difference = equal ? ListedDifferences.difference(line, expected, actual) : "store";
     if (difference != null && ListedDifferences.endsOtherwise(line, expected, actual)) {
@@ -239,51 +230,10 @@ class GeneratedLinesTest {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int exit =
-        BalsaUtl.commandLine(Map.of(EtcdOutput.VARIABLE, "true"))
+        BalsaUtl.commandLine()
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err))
             .execute(line.words().toArray(String[]::new));
     return new Output(exit, out.toString(), err.toString());
-  }
-
-  /**
-   * Transactions and hexadecimal IDs are left out: earlier releases got them wrong. So is an empty
-   * domain for discovery, for which they ask the DNS.
-   */
-  @Test
-  void whatWorkedInThePreviousReleaseStillPrintsItsLines() throws Exception {
-    String checkout = System.getProperty("balsa.previous", "");
-    assumeFalse(checkout.isEmpty(), "set -Dbalsa.previous to a build of the previous release");
-    Path previous = Path.of(checkout, "tools/bin/balsactl").toAbsolutePath();
-    search(
-        Program.ETCDCTL,
-        1,
-        (generator, theirs, ours, needsLogin) -> {
-          boolean equal = true;
-          for (int i = 0; equal && i < LINES_PER_ROUND; i++) {
-            GeneratedLine line = generator.ofEtcdctl(needsLogin);
-            if (!line.command().equals("txn")
-                && !line.toString().matches("(?is).*(hex|discovery.srv).*")) {
-              equal = compareWithRelease(previous, line, theirs, ours);
-            }
-          }
-        });
-  }
-
-  private boolean compareWithRelease(
-      Path previous, GeneratedLine line, ScratchEtcd theirs, ScratchEtcd ours)
-      throws IOException, InterruptedException {
-    lines++;
-    Run run = run(previous, line, theirs, LIMIT);
-    Output expected = general(theirs, run.output());
-    Output actual = balsactl(line, ours, run.stopped() ? expected : null);
-    boolean equal = theirs.state(line.command()).equals(ours.state(line.command()));
-    List<String> before = ListedDifferences.comparable(line, expected.out()).lines().toList();
-    List<String> now = ListedDifferences.comparable(line, actual.out()).lines().toList();
-    boolean worked = expected.exit() == 0 && !expected.err().contains("listener failed");
-    if (worked && !(actual.exit() == 0 && equal && now.containsAll(before))) {
-      report("worked before", line, expected, actual);
-    }
-    return equal && leavesServersEqual(line, expected, actual);
   }
 }

@@ -32,7 +32,7 @@ final class ListedDifferences {
   private static final Pattern NAMES_A_CLUSTER =
       Pattern.compile("(?s)'--initial-cluster(=|' ')[^'](?!.*'--initial-cluster['=])");
 
-  /** Lines that earlier releases accept, although etcdctl refuses them. */
+  /** Lines that balsactl accepts, although etcdctl refuses them. */
   private static final Pattern STILL_ACCEPTED =
       Pattern.compile(
           "conflicting environment variable|unknown shorthand flag: '\\d'|is only for `--write-out"

@@ -134,8 +134,7 @@ class SameAsEtcdctlTest {
     String error =
         output.err().lines().filter(each -> !each.startsWith("{")).reduce("", (all, last) -> last);
     String text =
-        "%s%nerror: %s%nexit: %d"
-            .formatted(SINCE_3_4.matcher(output.out()).replaceAll(""), error, output.exit());
+        "%s%nerror: %s%nexit: %d".formatted(inCommonForm(output.out()), error, output.exit());
     text = PORTS.matcher(text).replaceAll("<address>");
     text = NUMBERS.matcher(text).replaceAll("\"$1\":<n>");
     text = FIELDS.matcher(text).replaceAll("\"$1\" : <n>");
@@ -144,6 +143,20 @@ class SameAsEtcdctlTest {
     text = TIMES_SIZES_VERSIONS.matcher(text).replaceAll("<n>");
     text = SPACE.matcher(text).replaceAll(" ");
     return command.equals("member") ? inOrder(text) : text;
+  }
+
+  /** Removes the differences between etcdctl 3.7, which balsactl follows, and Debian's. */
+  private static String inCommonForm(String out) {
+    return SINCE_3_4
+        .matcher(out)
+        .replaceAll("")
+        .replace("\"Revision\" : 0\n", "")
+        .replace("added as learner to", "added to")
+        .replaceAll("(?m)^(\\S+, \\d+), \\d+$", "$1") // the revision of a hash
+        .replaceAll("\"(?i)response_?(put|range|delete)\\w*\":", "\"<response>\":")
+        .replaceAll("[┌┬┐├┼┤└┴┘]", "+")
+        .replace('─', '-')
+        .replace('│', '|');
   }
 
   /** Members are listed by their ids, which depend on the time when they were added. */

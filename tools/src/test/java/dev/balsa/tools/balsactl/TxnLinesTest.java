@@ -59,7 +59,13 @@ class TxnLinesTest {
   @Test
   void anUnknownFlagIsNeitherAKeyNorAValue() {
     for (String line :
-        List.of("del --prefx old/", "put k --nonsense", "del -p z", "del \"--prefx\" z")) {
+        List.of(
+            "del --prefx old/",
+            "put k --nonsense",
+            "del -p z",
+            "del \"--prefx\" z",
+            "put k -Xmx1g",
+            "get k --prev-kv")) {
       Output output = requests(line);
       assertEquals(3, output.exit(), line);
       assertTrue(output.err().startsWith("Error: invalid txn request: " + line), output.err());
@@ -85,6 +91,14 @@ class TxnLinesTest {
   }
 
   @Test
+  void aQuoteThatIsNotClosedIsRefused() {
+    for (String line : List.of("put k \"some te", "put k \"a\\\"")) {
+      assertEquals(3, requests("del old/1\n" + line).exit(), line);
+    }
+    assertEquals(ALL, stored());
+  }
+
+  @Test
   void comparisonsTakeAnyTextOfAnyLength() {
     String key = "k".repeat(100_000);
     assertEquals(0, ctl.balsactl("", "put", key, "Århus").exit());
@@ -95,63 +109,38 @@ class TxnLinesTest {
   }
 
   @Test
-  void textThatEarlierReleasesStoredIsStillStored() {
+  void quotesInsideAWordAreStored() {
     Map.of(
-            "-Xmx1g", "-Xmx1g",
-            "\"--verbose\" --lease=0", "--verbose",
-            "\"-----BEGIN X-----\\n\"", "-----BEGIN X-----\n",
-            "---", "---",
-            "--", "--",
             "\"{\"a\":\"b\"}\"", "{\"a\":\"b\"}",
             "\"a\".b", "\"a\".b",
             "'a','b'", "'a','b'",
             "'90s", "'90s",
-            "5\" disk", "5\" disk")
+            "5\"", "5\"")
         .forEach(
             (words, value) ->
                 assertEquals(
                     new Output(0, "SUCCESS\n\nOK\n\nk\n" + value + "\n", ""),
                     requests("put k " + words + "\nget k")));
-    assertEquals("SUCCESS\n\nOK\n\n-a\n1\n", requests("put -a 1\nget -a --prefix").out());
-    assertEquals(3, ctl.balsactl("\nput k -Xmx1g\n\n\n", "txn", "--etcd-output").exit());
   }
 
   @Test
-  void flagsThatEarlierReleasesIgnoredAreStillIgnored() {
-    String lines =
-        "put k v --prefix --from-key\nget k l --prev-kv --lease=0\nget k --prefix --prev-kv";
-    assertEquals(new Output(0, "SUCCESS\n\nOK\n\nk\nv\n\nk\nv\n", ""), requests(lines));
-    assertEquals(new Output(0, "SUCCESS\n\n1\n", ""), requests("del k --lease=0"));
-    assertEquals(3, requests("del a -p --lease=0").exit());
-    assertEquals(3, ctl.balsactl("\nget k --prev-kv\n\n\n", "txn", "--etcd-output").exit());
-    assertEquals(ALL, stored());
-  }
+  void aTransferWhoseInputIsCutOffAnywhereIsNotCommitted() {
+    String whole =
+        """
+        value("accounts/1") = "a"
 
-  @Test
-  void theEndOfTheInputEndsTheRemainingParts() {
-    for (String end : List.of("", "\n", "\n\n", "\n\nput k failed\n")) {
-      Output output = ctl.balsactl("mod(\"old/1\") > \"0\"\n\nput k v" + end, "txn");
-      assertEquals(new Output(0, "SUCCESS\n\nOK\n", ""), output);
-    }
-    assertEquals(new Output(0, "FAILURE\n", ""), ctl.balsactl("mod(\"k\") = \"0\"\n", "txn"));
-  }
+          put accounts/1 "900"
+          put accounts/2 100
 
-  @Test
-  void inputThatIsEmptyOrEndsInsideQuotesIsNotCommitted() {
-    for (String input : List.of("", "\ndel old/1\nput k \"some te", "\ndel old/1\nput k \"a\\\"")) {
-      assertEquals(3, ctl.balsactl(input, "txn").exit(), input);
-    }
-    assertEquals(ALL, stored());
-  }
+          get accounts/1
 
-  @Test
-  void etcdsFormNeedsTheEmptyLineAfterEachPart() {
-    String whole = "mod(\"old/1\") > \"0\"\n\ndel old/1\n\nput k v\n\n";
+        """;
     for (int length = 0; length < whole.length(); length++) {
-      Output output = ctl.balsactl(whole.substring(0, length), "txn", "--etcd-output");
-      assertTrue(output.exit() != 0 && output.out().isEmpty(), length + ": " + output);
+      Output output = ctl.balsactl(whole.substring(0, length), "txn");
+      assertEquals(ALL, stored(), length + ": " + output);
+      assertEquals(3, output.exit());
+      assertTrue(output.err().contains("the input ended early"), length + ": " + output);
     }
-    assertEquals(ALL, stored());
-    assertEquals("SUCCESS\n\n1\n", ctl.balsactl(whole, "txn", "--etcd-output").out());
+    assertEquals(new Output(0, "SUCCESS\n\nOK\n\nOK\n", ""), ctl.balsactl(whole, "txn"));
   }
 }

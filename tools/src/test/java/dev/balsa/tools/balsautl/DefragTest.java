@@ -43,7 +43,7 @@ class DefragTest extends OwnDirectory {
     assertTrue(after < VERSIONS * VALUE_BYTES / 10, response);
     assertEquals(hash, UtlRun.ok("hashkv", data));
     UtlRun.ok("check", data);
-    assertTrue(UtlRun.ok("defrag --data-dir", data, "-w", "table").contains("| SIZE AFTER |"));
+    assertTrue(UtlRun.ok("defrag --data-dir", data, "-w", "table").contains("│ SIZE AFTER │"));
   }
 
   @Test

@@ -35,7 +35,7 @@ class EtcdutlLinesTest {
 
   @Test
   void flagsMayPrecedeTheCommandAsInTheManualOfKubernetes() {
-    assertTrue(UtlRun.ok("--write-out=table snapshot status", snapshot).contains("| TOTAL KEYS |"));
+    assertTrue(UtlRun.ok("--write-out=table snapshot status", snapshot).contains("│ TOTAL KEYS │"));
     Path data = directory.resolve("restored");
     String said = UtlRun.ok("--timeout=0 --data-dir", data, "snapshot", "restore", snapshot);
     assertTrue(said.startsWith(data + " is ready: revision 6, keys: 2"), said);
@@ -47,7 +47,7 @@ class EtcdutlLinesTest {
     assertTrue(
         fields.contains("\"Revision\" : 6\n\"Keys\" : 2\n".replace("\n", System.lineSeparator())),
         fields);
-    assertTrue(UtlRun.ok("--etcd-output hashkv -wtable", snapshot).startsWith("┌─"));
+    assertTrue(UtlRun.ok("hashkv -wtable", snapshot).startsWith("┌─"));
   }
 
   @Test

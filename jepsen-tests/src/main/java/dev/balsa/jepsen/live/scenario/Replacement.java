@@ -59,7 +59,8 @@ final class Replacement {
     int number = newcomer.number();
     String peerUrl = "--peer-urls=" + newcomer.peerUrl();
     String added = etcdctl(run, false, "member", "add", newcomer.name(), "--learner", peerUrl);
-    String id = find(Pattern.compile("Member\\s+([0-9a-f]+) added to cluster"), added);
+    String id =
+        find(Pattern.compile("Member\\s+([0-9a-f]+) added (?:as learner )?to cluster"), added);
     String all = find(Pattern.compile("ETCD_INITIAL_CLUSTER=\"([^\"]*)\""), added);
     run.cluster.join(newcomer, all, program, new Deployment(run).ownFlags(number));
     run.introduce(number);
