@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
  * The keys of a partition group, and the requests that change them. Below {@code NAME/#group/}, an
  * instance has the key {@code instances/LEASE}, and {@code NUMBER/LEASE} for each of its
  * partitions. It also has {@code names/INSTANCE/LEASE}, and {@code failed/NUMBER/LEASE} for a
- * partition that keeps failing on it; older releases neither write nor heed these two. All have the
- * form of a lock's keys, which a server with a nearly full heap still admits. Every value must be
- * the number of partitions. Each request is safe to repeat, and to arrive late.
+ * partition that keeps failing on it. All have the form of a lock's keys, which a server with a
+ * nearly full heap still admits. Every value must be the number of partitions. Each request is safe
+ * to repeat, and to arrive late.
  */
 record GroupKeys(String name, int partitions, String instanceName) {
 

@@ -35,8 +35,8 @@ import java.util.stream.Stream;
  * once. Used only by the group's thread, unless noted.
  *
  * <p>An instance on which a partition keeps failing stands by, if another one has not failed on it:
- * it deletes its key among the instances, releases what does not run, and keeps the rest. So
- * instances of any release take the partition over. It rejoins after the partition's backoff.
+ * it deletes its key among the instances, releases what does not run, and keeps the rest. So the
+ * others take the partition over. It rejoins after the partition's backoff.
  */
 final class GroupSession {
 
@@ -232,7 +232,15 @@ final class GroupSession {
     table
         .stray()
         .map(keys::strayKey)
+        .or(this::tooOldInstance)
         .ifPresentOrElse(thread.reporter::failed, thread.reporter::succeeded);
+  }
+
+  private Optional<IllegalStateException> tooOldInstance() {
+    return cache
+        .betweenRevisions(table::unnamed)
+        .filter(other -> other != lease.id())
+        .map(other -> RecipeRules.tooOld("group " + keys.name(), other));
   }
 
   /** A partition whose key has changed is claimed anew once its old work has ended. */

@@ -17,7 +17,7 @@ public final class GroupStatus {
   /**
    * A live instance of a group.
    *
-   * @param name the lease, if the instance runs an older release
+   * @param name the lease, if the key with the instance's name is missing
    * @param owned its partitions, in ascending order
    * @param failing the partitions that keep failing on it, whichever instance owns them now
    */

@@ -20,8 +20,7 @@ import java.util.TreeSet;
  *
  * <p>The instances are ranked, and the first ones get the larger shares. Thus no share grows when
  * an instance joins, and none shrinks when one leaves, so no partition moves between instances that
- * stay. Each group has a {@link Rendezvous} ranking of its own, which spreads small groups. Older
- * releases rank by age, so all instances do while one without a name is among them.
+ * stay. Each group has a {@link Rendezvous} ranking of its own, which spreads small groups.
  */
 final class GroupTable implements KeyRangeCache.Listener {
 
@@ -107,11 +106,8 @@ final class GroupTable implements KeyRangeCache.Listener {
 
   private List<Long> ranking() {
     List<Long> leases = new ArrayList<>(instances.values());
-    if (named.containsAll(leases)) {
-      leases.sort(
-          Comparator.comparing(
-              lease -> Rendezvous.weight(group, lease), Comparator.reverseOrder()));
-    }
+    leases.sort(
+        Comparator.comparing(lease -> Rendezvous.weight(group, lease), Comparator.reverseOrder()));
     return leases;
   }
 
@@ -139,6 +135,11 @@ final class GroupTable implements KeyRangeCache.Listener {
   /** Returns a key of no instance, which may keep a partition free or an instance from joining. */
   synchronized Optional<Bytes> stray() {
     return strays.stream().findFirst();
+  }
+
+  /** Returns the lease of an instance without a name: its build ranks the instances differently. */
+  synchronized Optional<Long> unnamed() {
+    return instances.values().stream().filter(lease -> !named.contains(lease)).findFirst();
   }
 
   synchronized boolean isOwner(int partition, long lease, long fence) {

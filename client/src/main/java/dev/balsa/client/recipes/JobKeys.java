@@ -7,7 +7,7 @@ import dev.balsa.client.KeyValue;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 
-/** The keys of a job. Those other than the record and the queue mean nothing to older releases. */
+/** The keys of a job. */
 record JobKeys(String name) {
 
   static final String INFIX = "/#job/";
@@ -29,7 +29,7 @@ record JobKeys(String name) {
 
   /**
    * The prefix of an election's keys, of which the oldest is the leader's. A value is the name of
-   * the instance, or empty if that runs an older release.
+   * the instance.
    */
   String queue() {
     return prefix() + "leader/";

@@ -330,6 +330,7 @@ final class JobRunner {
       register();
     } else {
       JobRecord record = snapshot.record(); // so that every instance reports a damaged one
+      snapshot.checkCandidates();
       publish(snapshot);
       sawCandidate |= !snapshot.queue.isEmpty();
       if (own.isEmpty()) {

@@ -61,9 +61,13 @@ final class JobSnapshot {
     return !queue.isEmpty() && queue.get(0).keyText().equals(candidate);
   }
 
-  /** Counts the candidates that neither follow an operator's requests nor share the jobs. */
-  int olderInstances() {
-    return (int) queue.stream().filter(each -> each.value().isEmpty()).count();
+  /** Throws if a candidate has no name: it is of a build that would ignore a pause. */
+  void checkCandidates() {
+    for (KeyValue each : queue) {
+      if (each.value().isEmpty()) {
+        throw RecipeRules.tooOld("job " + keys.name(), each.lease());
+      }
+    }
   }
 
   /** Whether the job is disabled on a live instance. */

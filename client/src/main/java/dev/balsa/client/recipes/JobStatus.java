@@ -7,10 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The status of a {@link ScheduledJob} at one moment. Instances of older releases record neither
- * successes nor errors. Immutable.
- */
+/** The status of a {@link ScheduledJob} at one moment. Immutable. */
 public final class JobStatus {
 
   /** What a job is doing. The first constant that applies is reported. */
@@ -82,18 +79,7 @@ public final class JobStatus {
 
   /** Returns the live instances that have the job, beginning with the leader. */
   public List<String> instances() {
-    return snapshot.queue.stream().map(JobStatus::nameOf).toList();
-  }
-
-  private static String nameOf(KeyValue candidate) {
-    return candidate.value().isEmpty()
-        ? "lease " + Long.toHexString(candidate.lease())
-        : candidate.valueText();
-  }
-
-  /** Returns how many of the instances run an older release, which ignores a pause. */
-  public int olderInstances() {
-    return snapshot.olderInstances();
+    return snapshot.queue.stream().map(KeyValue::valueText).toList();
   }
 
   /** Returns the oldest due time that is not done; empty if the schedule has ended. */

@@ -106,7 +106,7 @@ final class JobTurn {
       return reschedule();
     } else if (isRequested()) {
       return runEarly();
-    } else if (snapshot.olderInstances() == 0 && !preferred().equals(own)) {
+    } else if (!preferred().equals(own)) {
       return resign();
     }
     return waitUntil(isPaused() ? null : record.due());
@@ -161,10 +161,7 @@ final class JobTurn {
 
   /** The attempt may have killed its process, so it gets the delay of one that has thrown. */
   private Write cutShort() {
-    String text =
-        state.text(Field.INSTANCE).isPresent()
-            ? "the run was cut short: its instance died, lost its lease or was closed"
-            : "the run failed or was cut short on an instance of an older release";
+    String text = "the run was cut short: its instance died, lost its lease or was closed";
     return new Write(
         failed(text, state.with(Field.CUT_SHORT, true)),
         record.attempts() == 1 ? Level.WARNING : Level.ERROR,
@@ -282,7 +279,7 @@ final class JobTurn {
 
   // --- An operator's requests. ---
 
-  /** The extra run gets a due time of its own, which an older release can take over. */
+  /** The extra run gets a due time of its own, so that another instance can take it over. */
   private Write runEarly() {
     Instant due = earlier(JobTimes.later(now, record.after().plusMillis(1)), record.due());
     return begin(new JobRecord(record.after(), due, 0), false, "runs now at an operator's request");

@@ -25,8 +25,8 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>A leader of an older release ignores requests, and runs a paused job. The methods that steer a
- * job throw {@link NoSuchElementException} if the store has none of that name.
+ * <p>The methods that steer a job throw {@link NoSuchElementException} if the store has none of
+ * that name.
  */
 public final class Jobs {
 
@@ -44,7 +44,7 @@ public final class Jobs {
   /**
    * Returns the status of a job; empty if the store has none of that name.
    *
-   * @throws IllegalStateException if its record is damaged
+   * @throws IllegalStateException if its record is damaged, or an instance is too old
    */
   public Optional<JobStatus> status(String name) {
     return statusIn(name, read(name));
@@ -54,7 +54,7 @@ public final class Jobs {
    * Returns the jobs whose names begin with a prefix, in the order of their names. It reads all
    * keys with that prefix, without their values.
    *
-   * @throws IllegalStateException if a record is damaged
+   * @throws IllegalStateException if a record is damaged, or an instance is too old
    */
   public List<JobStatus> list(String prefix) {
     record Reading(String name, Reply<GetResult> keys) {}
@@ -71,6 +71,7 @@ public final class Jobs {
 
   private Optional<JobStatus> statusIn(String name, Reply<GetResult> reading) {
     JobSnapshot snapshot = new JobSnapshot(new JobKeys(name), reading.await().kvs());
+    snapshot.checkCandidates();
     return snapshot.has(snapshot.keys.record())
         ? Optional.of(new JobStatus(snapshot, JobHost.now(ClientEnvironment.of(client))))
         : Optional.empty();

@@ -30,4 +30,11 @@ final class RecipeRules {
   static Duration backoff(int failures) {
     return Duration.ofSeconds(Math.min(MAX_BACKOFF.toSeconds(), (long) Math.pow(2, failures - 1)));
   }
+
+  /** The refusal of an instance that stores no name, as those of an early build of 0.1.0. */
+  static IllegalStateException tooOld(String recipe, long lease) {
+    return new IllegalStateException(
+        "the instance of the %s with the lease %x runs a release that is too old; stop all instances and upgrade them together, or first upgrade them to the last build of 0.1.0 (fbcc292ec)"
+            .formatted(recipe, lease));
+  }
 }

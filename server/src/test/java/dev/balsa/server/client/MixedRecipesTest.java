@@ -1,8 +1,6 @@
 package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.client.recipes.JobStatus;
@@ -43,13 +41,11 @@ class MixedRecipesTest extends OnEachServer {
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private ClassLoader previous;
-  private boolean previousKnowsSteering;
 
   // Guarded by this.
   private final List<Instant> times = new ArrayList<>();
   private final Map<Integer, String> owners = new TreeMap<>();
   private final List<String> violations = new ArrayList<>();
-  private String lastRunner;
 
   @BeforeEach
   synchronized void loadPreviousClient() {
@@ -63,7 +59,6 @@ class MixedRecipesTest extends OnEachServer {
       previous =
           new LastingLoader(classes + File.pathSeparator + System.getProperty("java.class.path"));
     }
-    previousKnowsSteering = Files.exists(classes.resolve("dev/balsa/client/recipes/Jobs.class"));
     times.clear();
     violations.clear();
   }
@@ -77,7 +72,7 @@ class MixedRecipesTest extends OnEachServer {
 
   private AutoCloseable start(String name) throws ReflectiveOperationException {
     ClassLoader loader = name.startsWith("old") ? previous : getClass().getClassLoader();
-    Consumer<Instant> ran = due -> ran(name, due);
+    Consumer<Instant> ran = this::ran;
     BiConsumer<Integer, Boolean> owns = (partition, starts) -> owns(name, partition, starts);
     Object instance =
         loader
@@ -88,9 +83,8 @@ class MixedRecipesTest extends OnEachServer {
     return opened.peek();
   }
 
-  private synchronized void ran(String name, Instant due) {
+  private synchronized void ran(Instant due) {
     times.add(due);
-    lastRunner = name;
     notifyAll();
   }
 
@@ -148,8 +142,7 @@ class MixedRecipesTest extends OnEachServer {
   }
 
   @Test
-  void anOlderLeaderThatKnowsSteeringIsPausedAndResumed() throws Exception {
-    assumeTrue(previousKnowsSteering, "the previous release cannot pause jobs");
+  void anOlderLeaderIsPausedAndResumed() throws Exception {
     start("old"); // alone at first, because a hash chooses the leader of several
     pauseAndResume("old");
     start("new");
@@ -164,36 +157,12 @@ class MixedRecipesTest extends OnEachServer {
             job ->
                 job.instances().size() == instances.length
                     && job.state() == JobStatus.State.PAUSED);
-    assertEquals(0, paused.olderInstances());
     Instant later = Instant.now().plusMillis(3L * OlderInstance.PERIOD_MILLIS);
     Eventually.until("three periods pass", () -> Instant.now().isAfter(later));
     assertEquals(paused.lastSuccess(), awaitStatus(job -> true).lastSuccess());
 
     Jobs.of(client).resume("job");
     awaitProgress(instances);
-  }
-
-  @Test
-  void anOlderLeaderRunsAPausedJobAndTheStatusSaysWhy() throws Exception {
-    assumeFalse(previousKnowsSteering, "the previous release can pause jobs");
-    AutoCloseable old = start("old");
-    awaitProgress("old");
-    start("new");
-    Jobs.of(client).pause("job");
-    awaitProgress("old", "new");
-    assertEquals("old", lastRunner);
-    JobStatus mixed = awaitStatus(job -> job.instances().size() == 2);
-    assertEquals(1, mixed.olderInstances());
-    assertTrue(mixed.leader().orElseThrow().startsWith("lease "));
-
-    old.close();
-    Instant due = awaitStatus(job -> job.olderInstances() == 0).due().orElseThrow();
-    // Before that, it would be an extra run.
-    Eventually.until("the job is due", () -> Instant.now().isAfter(due));
-    Jobs.of(client).runNow("job");
-    JobStatus paused = awaitStatus(job -> job.lastSuccess().isPresent());
-    assertEquals(JobStatus.State.PAUSED, paused.state());
-    assertEquals(due, times.get(times.size() - 1));
   }
 
   @Test

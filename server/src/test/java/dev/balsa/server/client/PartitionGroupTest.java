@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Delete;
 import dev.balsa.client.Get;
+import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.recipes.Partition;
@@ -177,6 +178,26 @@ class PartitionGroupTest extends OnEachServer {
       owners.awaitBalance(4, 2);
       assertEquals(6, owners.starts());
     }
+  }
+
+  @Test
+  void anInstanceThatRanksTheOthersDifferentlyIsReportedWithTheRemedy() throws Exception {
+    join(4, "a");
+    owners.awaitBalance(4, 1);
+    CompletableFuture<String> logged = new CompletableFuture<>();
+    Function<LogRecord, String> note =
+        entry -> {
+          logged.complete(entry.getMessage());
+          return entry.getMessage();
+        };
+    try (LogTap log = new LogTap(PartitionGroup.class.getName(), note);
+        Lease old = client.leases().grant(Duration.ofMinutes(1)).await()) {
+      String key = "größe/#group/instances/" + Long.toHexString(old.id());
+      client.kv().put(Put.of(key, "4").withLease(old)).await();
+      String message = logged.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertTrue(message.contains("too old; stop all instances and upgrade"), log.lines::toString);
+    }
+    owners.awaitBalance(4, 1);
   }
 
   @Test

@@ -9,12 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.KeyValue;
+import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.Watch;
 import dev.balsa.client.WatchEvent;
 import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.JobSchedule;
+import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.ScheduledJob;
 import dev.balsa.server.SkewedClock;
@@ -387,5 +389,20 @@ class ScheduledJobTest extends OnEachServer {
     client.kv().put(RECORD, "tomorrow").await();
     var failure = assertThrows(CompletionException.class, () -> start(at("01:30"), run -> {}));
     assertTrue(failure.getMessage().contains(RECORD + " is not the record"), failure.getMessage());
+  }
+
+  @Test
+  void besideAnInstanceThatWouldIgnoreAPauseTheJobNeitherRunsNorTakesRequests() throws Exception {
+    String remedy = "too old; stop all instances and upgrade them together";
+    try (Lease old = client.leases().grant(Duration.ofMinutes(1)).await()) {
+      String key = "job/#job/leader/" + Long.toHexString(old.id());
+      client.kv().put(Put.of(key, "").withLease(old)).await();
+      var failure = assertThrows(CompletionException.class, () -> start(at("01:30"), run -> {}));
+      assertTrue(failure.getMessage().contains(remedy), failure.getMessage());
+      var refusal = assertThrows(IllegalStateException.class, () -> Jobs.of(client).pause("job"));
+      assertTrue(refusal.getMessage().contains(remedy), refusal.getMessage());
+      assertEquals(List.of(), List.copyOf(runs));
+    }
+    assertEquals(time("01:00"), runs.take().due(), "it runs once that instance has stopped");
   }
 }

@@ -60,12 +60,6 @@ record JobStatusView(JobStatus job) {
 
   /** Says why an operator's request may have no effect. */
   Optional<String> warning() {
-    if (job.olderInstances() > 0) {
-      return Optional.of(
-          job.olderInstances()
-              + " of its instances run an older client. While one of them leads, the job ignores a"
-              + " pause, requests wait, and successes and errors are not recorded.");
-    }
     return job.leader().isPresent()
         ? Optional.empty()
         : Optional.of("No live instance runs this job; requests wait until one does.");
@@ -101,7 +95,6 @@ record JobStatusView(JobStatus job) {
     JsonArray instances = new JsonArray();
     job.instances().forEach(instances::add);
     json.add("instances", instances);
-    json.addProperty("older_instances", job.olderInstances());
     job.due().ifPresent(time -> json.addProperty("due", time.toString()));
     json.addProperty("attempts", job.attempts());
     json.addProperty("late_seconds", job.late().toSeconds());

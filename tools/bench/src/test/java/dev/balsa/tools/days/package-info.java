@@ -17,12 +17,9 @@
  * workloads rely on each library's own retries. The Python libraries have none, so their drivers
  * log in again and reopen watches after an outage. jetcd does not log in again to renew a lease. If
  * its token has expired unused or was lost in the upgrade, the refusal is listed without failing
- * the run, unless the earlier release serves that workload. In an upgrade from builds 1 to 7, that
- * is a matter of chance for {@code keep-alive}: it depends on which member has the stream. The Go
- * client cannot log in again to Debian's etcd 3.4, so that version is its reference only on the
- * quiet day. Builds 1 to 7 can end Go watches with {@code server stopped} when they stop, so an
- * upgrade from them fails at times; without {@code --earlier}, that day restarts only this
- * checkout.
+ * the run, unless the earlier release serves that workload. The Go client cannot log in again to
+ * Debian's etcd 3.4, so that version is its reference only on the quiet day. Without {@code
+ * --earlier}, that day restarts only this checkout.
  *
  * <p>{@code tools/bin/slow-days} uses the same clients on slow clusters. For each {@code
  * SlowCondition}, a {@code SlowDayRun} repeats every {@code SlowWork} on a {@code SlowCluster} of
