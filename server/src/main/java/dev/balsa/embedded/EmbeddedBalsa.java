@@ -194,8 +194,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
 
   /**
    * Stops all members and discards the data on the heap. A member of a cluster with other processes
-   * first hands over leadership and, if it has joined, its vote; if it has joined or observes
-   * without a directory, it also leaves the cluster. Idempotent.
+   * first hands over leadership and, if it has joined, its vote; unless it has a lasting
+   * {@linkplain Builder#directory directory}, it also leaves the cluster. Idempotent.
    */
   @Override
   public void close() {
@@ -238,7 +238,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * Makes this a member of a cluster of application instances, which all start with the same
      * settings. They found the cluster when all addresses answer; later instances join it. The
      * member opens a {@linkplain #port peer port} and a {@linkplain #clientPort client port}, and
-     * keeps ten minutes of history. Without a {@link #directory} its data are in temporary files.
+     * keeps ten minutes of history. It requires either a {@link #directory} or a {@link
+     * #temporaryDirectory}.
      *
      * @param addresses {@code host} or {@code host:port}, also separated by commas; a DNS name may
      *     stand for several instances
@@ -408,7 +409,9 @@ public final class EmbeddedBalsa implements AutoCloseable {
     /**
      * Keeps all data in a directory that ends with the instance, such as an {@code emptyDir}
      * volume. A member that joins then leaves its cluster when it is closed, so that the remaining
-     * ones keep a majority. After a crash it continues with the data that it finds there.
+     * ones keep a majority. After a crash it continues with the data that it finds there. Once all
+     * instances have stopped, the data are lost, and counters and fencing tokens start from the
+     * beginning.
      */
     public Builder temporaryDirectory(Path where) {
       draft.temporaryDirectory = Optional.of(where);
@@ -460,7 +463,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * @throws dev.balsa.server.config.ConfigException if the flags are invalid or contradict each
      *     other
      * @throws IllegalArgumentException if a flag would have no effect, or contradicts another
-     *     setting
+     *     setting, or if a member that joins has no directory
      * @throws IllegalStateException if the application's versions of gRPC or RocksDB do not fit
      * @throws java.io.UncheckedIOException if a member cannot start because a port or directory is
      *     in use, files are damaged, the directory holds a cluster of other members, or the start

@@ -240,7 +240,7 @@ final class EmbeddedLifecycle {
   /** May run on a thread of the server, which the server waits for when it closes. */
   private void endedByItself(BalsaServer ended, Throwable cause) {
     if (ending || ended != server || ended == recorded) {
-      return; // a member without a directory leaves its cluster when it stops
+      return; // a member with temporary storage leaves its cluster when it stops
     }
     rememberOthers(ended);
     if (ended.startsOver()) {

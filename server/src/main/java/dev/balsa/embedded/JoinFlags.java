@@ -34,7 +34,7 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
   /**
    * Returns the application's flags together with the defaults.
    *
-   * @param temporary whether the member has no directory
+   * @param temporary whether the member's directory ends with the instance
    * @param loopbackPort whether {@code listen()} has opened a client port for this host alone
    */
   Map<String, String> apply(boolean temporary, boolean loopbackPort) {

@@ -60,6 +60,12 @@ final class PlanDraft {
     Optional<Path> home = FlagCheck.directory(directory.or(() -> temporaryDirectory), flags);
     boolean joins = EmbeddedSettings.joins(flags);
     checkJoin(joins);
+    if (joins && home.isEmpty()) {
+      throw new IllegalArgumentException(
+          "join() needs a place for the data: call directory(path) for lasting storage, which"
+              + " outlasts the instance, or temporaryDirectory(path) for temporary storage, with"
+              + " which all data are lost once all instances have stopped");
+    }
     boolean remote = joins || observed.isPresent();
     LibraryCheck.require(
         remote
@@ -67,7 +73,7 @@ final class PlanDraft {
             || flags.keySet().stream().anyMatch(flag -> flag.startsWith("listen-")),
         remote || home.isPresent(),
         home.orElse(Path.of("")));
-    boolean temporary = home.isEmpty() || temporaryDirectory.isPresent();
+    boolean temporary = temporaryDirectory.isPresent();
     System.Logger target = log.orElseGet(() -> defaultLog(joins));
     System.Logger logger =
         joins ? new HostLog(target, SystemEnvironment.SYSTEM_CLOCK::nanoTime) : target;

@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import org.junit.jupiter.api.function.Executable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -103,6 +104,25 @@ class DeploymentTest {
   }
 
   @Test
+  void aMemberThatJoinsIsRefusedWithoutAChoiceOfStorage() {
+    for (Executable start :
+        List.<Executable>of(
+            () -> instances.add(instance(0).startAsync()),
+            () -> instances.add(instance(1).flag("data-dir", "").startAsync()),
+            () -> instances.add(instance(2).flag("balsa-ephemeral", "true").startAsync()),
+            () ->
+                instances.add(
+                    EmbeddedBalsa.builder()
+                        .flag("BALSA_JOIN", "127.0.0.1:" + ports[0])
+                        .voters(1)
+                        .start()))) {
+      String message = assertThrows(IllegalArgumentException.class, start).getMessage();
+      assertTrue(message.contains("directory(path) for lasting storage"), message);
+      assertTrue(message.contains("temporaryDirectory(path) for temporary storage"), message);
+    }
+  }
+
+  @Test
   void storageThatEndsWithItsContainerIsRecognized() {
     List<String> mounts =
         List.of(
@@ -146,10 +166,17 @@ class DeploymentTest {
     }
   }
 
-  /** An application with a member without a directory, which runs until it is killed. */
+  /**
+   * An application with a member that keeps its generated keys in temporary files, and runs until
+   * it is killed.
+   */
   static final class Killed {
     public static void main(String[] args) throws IOException {
-      EmbeddedBalsa.builder().join("127.0.0.1:" + args[0]).voters(1).log(new Said()).start();
+      EmbeddedBalsa.builder()
+          .listen(Integer.parseInt(args[0]))
+          .flag("auto-tls", "true")
+          .log(new Said())
+          .start();
       System.out.println("started");
       System.in.readAllBytes();
     }

@@ -58,12 +58,16 @@ class JoinedMembersTest {
     instances.parallelStream().forEach(EmbeddedBalsa::close);
   }
 
+  private EmbeddedBalsa.Builder joining() {
+    return EmbeddedBalsa.builder().join(addresses).log(new Said());
+  }
+
   private EmbeddedBalsa.Builder instance(int index) {
-    return EmbeddedBalsa.builder().join(addresses).port(ports[index]).log(new Said());
+    return joining().port(ports[index]).temporaryDirectory(directory.resolve("app-" + index));
   }
 
   private EmbeddedBalsa.Builder withDirectory(int index) {
-    return instance(index).directory(directory.resolve("app-" + index));
+    return joining().port(ports[index]).directory(directory.resolve("app-" + index));
   }
 
   private EmbeddedBalsa started(EmbeddedBalsa.Builder builder) {
@@ -245,12 +249,12 @@ class JoinedMembersTest {
 
   @Test
   @Tag("extended")
-  void instancesWithoutADirectoryTakeAFreeListedPortAndLeaveWhenTheyClose() {
+  void instancesWithTemporaryStorageTakeAFreeListedPortAndLeaveWhenTheyClose() {
     for (int i = 1; i < 3; i++) {
       started(instance(i));
     }
     EmbeddedBalsa last =
-        started(EmbeddedBalsa.builder().join(addresses).name("last").log(new Said()));
+        started(joining().name("last").temporaryDirectory(directory.resolve("last")));
     instances.forEach(each -> each.ready().join());
     put(last.client(), "a", "1");
     instances.get(0).close();
@@ -305,8 +309,7 @@ class JoinedMembersTest {
     startThree(settings);
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     EmbeddedBalsa fourth =
-        started(
-            settings.apply(instance(0)).port(Ports.free()).directory(directory.resolve("app-3")));
+        started(settings.apply(joining()).port(Ports.free()).directory(directory.resolve("app-3")));
     BalsaClient other = instances.get(0).client();
     try (KeyRangeCache cache =
         KeyRangeCache.follow(fourth.ready().join().client(), KeyRange.prefix("a"))) {

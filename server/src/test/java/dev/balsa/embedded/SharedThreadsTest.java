@@ -1,5 +1,7 @@
 package dev.balsa.embedded;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,18 +21,19 @@ class SharedThreadsTest {
 
   /** In a JVM of its own, because other tests do use these threads. */
   @Test
-  void noThreadOfGrpcIsLeftAfterAClose() throws Exception {
+  void noThreadOfGrpcIsLeftAfterAClose(@TempDir Path directory) throws Exception {
     int[] ports = Ports.free(2);
-    ChildJvm.Result application = ChildJvm.quick().run(Application.class, ports[0], ports[1]);
+    ChildJvm.Result application =
+        ChildJvm.quick().run(Application.class, ports[0], ports[1], directory);
     assertEquals(0, application.exitCode(), application.output());
     assertTrue(application.output().contains("left: []"), application.output());
   }
 
   static final class Application {
 
-    public static void main(String[] ports) {
-      try (EmbeddedBalsa first = instance(ports[0], ports[0]).voters(1).start();
-          EmbeddedBalsa second = instance(ports[0], ports[1]).start();
+    public static void main(String[] args) {
+      try (EmbeddedBalsa first = instance(args[0], args[0], args[2]).voters(1).start();
+          EmbeddedBalsa second = instance(args[0], args[1], args[2]).start();
           BalsaClient remote = BalsaClient.connect(first.endpoints().get(0))) {
         second.client().leases().grant(Duration.ofMinutes(1)).await().put("a", "1").await();
         remote.kv().put("b", "2").await();
@@ -43,8 +46,11 @@ class SharedThreadsTest {
                   .toList());
     }
 
-    private static EmbeddedBalsa.Builder instance(String listed, String own) {
-      return EmbeddedBalsa.builder().join("127.0.0.1:" + listed).port(Integer.parseInt(own));
+    private static EmbeddedBalsa.Builder instance(String listed, String own, String directory) {
+      return EmbeddedBalsa.builder()
+          .join("127.0.0.1:" + listed)
+          .port(Integer.parseInt(own))
+          .temporaryDirectory(Path.of(directory, own));
     }
   }
 }

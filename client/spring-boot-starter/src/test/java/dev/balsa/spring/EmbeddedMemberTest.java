@@ -169,6 +169,7 @@ public class EmbeddedMemberTest {
                     run(
                             "--balsa.embedded.join=127.0.0.1:" + port,
                             "--balsa.embedded.client-port=-1",
+                            data(),
                             timeout,
                             "--spring.config.import=balsa:config/")
                         .close());

@@ -96,6 +96,7 @@ class ClusterCommandTest {
     try (EmbeddedBalsa member =
         EmbeddedBalsa.builder()
             .join("127.0.0.1:" + port)
+            .temporaryDirectory(directory.resolve("data"))
             .voters(1)
             .flag("balsa-audit-log", audit.toString())
             .flag("enable-grpc-gateway", "true")

@@ -34,7 +34,7 @@ final class FlagDefaults {
           entry("--initial-advertise-peer-urls", PORTS),
           entry("--heartbeat-interval", "`100`, or `50` without `join` or `observerOf`"),
           entry("--election-timeout", "`3000`, or `500` without `join` or `observerOf`"),
-          entry("--balsa-ephemeral", "true unless it has a `directory`"),
+          entry("--balsa-ephemeral", "true with a `temporaryDirectory`"),
           entry("--quota-backend-bytes", "[a quarter of the heap](memory.md#disk)"),
           entry("--balsa-auto-disarm", "`true`, also on the heap unless you set a quota"),
           entry("--balsa-memory-budget-bytes", "[half of the heap](memory.md#the-budget)"),

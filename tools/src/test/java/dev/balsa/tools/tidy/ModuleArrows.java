@@ -43,6 +43,8 @@ final class ModuleArrows implements Rule {
                   "dev.balsa.spring",
                   "dev.balsa.client",
                   "dev.balsa.embedded",
+                  // For the property that a misspelt name has meant.
+                  "dev.balsa.api.EditDistance",
                   // For the interceptor that observes calls.
                   "dev.balsa.api.CallerContext",
                   // For the health check, to which a refusal is an answer.

@@ -1,5 +1,7 @@
 package dev.balsa.spring.config;
 
+import org.springframework.boot.context.properties.bind.Binder;
+import dev.balsa.spring.embedded.UnknownProperties;
 import dev.balsa.spring.config.failure.BeanDeclaration;
 import dev.balsa.spring.config.imports.LateSettingsListener;
 import java.lang.reflect.Method;
@@ -94,6 +96,7 @@ final class BeanRebinder {
   private void checkValues() {
     Map<String, String> before = failingValues;
     Map<String, String> now = new ValueCheck(context.getBeanFactory()).failures();
+    now.putAll(UnknownProperties.in(Binder.get(context.getEnvironment())));
     try {
       LateSettingsListener.changedByStore(context.getEnvironment())
           .forEach(name -> now.put(name, "the member needs it before it can read the store"));

@@ -1,10 +1,10 @@
 package dev.balsa.spring.embedded;
 
+import org.springframework.boot.context.properties.bind.Binder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,17 +23,18 @@ record EarlyMember(EmbeddedProperties known) {
 
   /** Whether it has data, and no other members as far as its settings and files show. */
   boolean isAloneWithData() {
-    return !known.joins() && flag("listenpeerurls").isEmpty() && hasUnjoinedData();
+    return !known.joins() && known.flag("listenpeerurls").isEmpty() && hasUnjoinedData();
   }
 
   /** Whether its settings can lead to a store that exists. */
-  boolean hasCluster() {
-    return known.joins() || hasUnjoinedData();
+  boolean hasCluster(Binder settings) {
+    return known.joins() ? known.hasStorage(settings) : hasUnjoinedData();
   }
 
   /** The names of these files are part of the data format. */
   private boolean hasUnjoinedData() {
-    return flag("waldir")
+    return known
+        .flag("waldir")
         .map(Path::of)
         .or(
             () ->
@@ -55,7 +56,10 @@ record EarlyMember(EmbeddedProperties known) {
     Map<String, String> flags = new LinkedHashMap<>(known.flags());
     flags
         .keySet()
-        .removeIf(name -> letters(name).matches(".*(client|metrics).*urls|balsabootstrap"));
+        .removeIf(
+            name ->
+                EmbeddedProperties.letters(name)
+                    .matches(".*(client|metrics).*urls|balsabootstrap"));
     if (known.joins()) {
       flags.put("balsa-bootstrap", "false");
     }
@@ -73,18 +77,5 @@ record EarlyMember(EmbeddedProperties known) {
         Objects.requireNonNullElse(known.startTimeout(), TIMEOUT),
         known.async(),
         flags);
-  }
-
-  private Optional<String> flag(String letters) {
-    return known.flags().entrySet().stream()
-        .filter(flag -> letters(flag.getKey()).equals(letters))
-        .map(Map.Entry::getValue)
-        .filter(StringUtils::hasText)
-        .findFirst();
-  }
-
-  /** Files and variables spell the name of a flag differently. */
-  private static String letters(String flag) {
-    return flag.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
   }
 }

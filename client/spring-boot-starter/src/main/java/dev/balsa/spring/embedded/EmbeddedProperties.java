@@ -1,5 +1,7 @@
 package dev.balsa.spring.embedded;
 
+import java.util.Optional;
+import java.util.Locale;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +16,8 @@ import org.springframework.util.StringUtils;
  *
  * @param join the addresses or DNS names at which the instances look for each other; without them
  *     the member is a cluster of its own
- * @param directory where the member keeps its data, on a volume that outlasts the instance; without
- *     it they end with the process
+ * @param directory where the member keeps its data, on a volume that outlasts the instance. With
+ *     balsa.embedded.join, either this or balsa.embedded.temporary-directory is required
  * @param port the port at which the other members reach this one; by default the first free one
  *     that balsa.embedded.join lists for this host, or 2380
  * @param clientPort the port for etcd clients and for instances whose member is down; 0 for a free
@@ -72,10 +74,28 @@ public record EmbeddedProperties(
   /** Whether the properties ask for a member. */
   static boolean isEnabled(Binder binder) {
     EmbeddedProperties properties = from(binder);
-    return properties.joins()
-        || StringUtils.hasText(properties.directory)
-        || StringUtils.hasText(OperatorProperties.get(binder, "temporary-directory", String.class))
-        || isTrainingWithoutSettings(binder);
+    return properties.joins() || properties.hasStorage(binder) || isTrainingWithoutSettings(binder);
+  }
+
+  /** Whether the properties say where the member keeps its data. */
+  boolean hasStorage(Binder binder) {
+    return StringUtils.hasText(directory)
+        || flag("datadir").isPresent()
+        || StringUtils.hasText(OperatorProperties.get(binder, "temporary-directory", String.class));
+  }
+
+  /** Returns the value of a flag, by the {@link #letters} of its name. */
+  Optional<String> flag(String letters) {
+    return flags.entrySet().stream()
+        .filter(flag -> letters(flag.getKey()).equals(letters))
+        .map(Map.Entry::getValue)
+        .filter(StringUtils::hasText)
+        .findFirst();
+  }
+
+  /** Files and variables spell the name of a flag differently. */
+  static String letters(String flag) {
+    return flag.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
   }
 
   /**

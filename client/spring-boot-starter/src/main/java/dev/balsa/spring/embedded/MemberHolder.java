@@ -50,6 +50,7 @@ public final class MemberHolder implements AutoCloseable {
    * @param required whether the import has to wait even for a member that starts in the background
    */
   public static Optional<BalsaConnectionDetails> forImport(Binder binder, boolean required) {
+    UnknownProperties.refuse(binder); // or the import might read another store
     if (!EmbeddedProperties.isEnabled(binder)) {
       return Optional.empty();
     }
@@ -146,13 +147,14 @@ public final class MemberHolder implements AutoCloseable {
    */
   public static boolean startEarly(Binder binder, boolean withPeers) {
     requireServer();
+    UnknownProperties.refuse(binder);
     return binder.bind(PROPERTY, MemberHolder.class).get().tryEarlyStart(binder, withPeers);
   }
 
   private synchronized boolean tryEarlyStart(Binder binder, boolean withPeers) {
     if (balsa == null) {
       EarlyMember early = new EarlyMember(EmbeddedProperties.from(binder));
-      if (!(withPeers ? early.hasCluster() : early.isAloneWithData())) {
+      if (!(withPeers ? early.hasCluster(binder) : early.isAloneWithData())) {
         return false;
       }
       start(binder, early.restricted(), true);

@@ -60,10 +60,11 @@ class ConsoleClusterTest {
 
   @Test
   @Tag("extended")
-  void theAutomationSaysWhatItWaitsForAndCanBePaused() throws Exception {
+  void theAutomationSaysWhatItWaitsForAndCanBePaused(@TempDir Path data) throws Exception {
     try (EmbeddedBalsa balsa =
         EmbeddedBalsa.builder()
             .join("127.0.0.1:" + Ports.free(1)[0])
+            .temporaryDirectory(data)
             .flag("balsa-founders", "1")
             .flag("balsa-console", "on")
             .start()) {

@@ -34,7 +34,7 @@ record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
 
   /** Each of these asks for a member. */
   private static final List<ConfigurationPropertyName> ENABLING =
-      ofMember("join", "directory", "temporary-directory");
+      ofMember("join", "directory", "temporary-directory", "flags.data-dir");
 
   /** Only beans read these properties of the member. */
   private static final List<ConfigurationPropertyName> READ_LATER =
