@@ -1,10 +1,12 @@
 package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.UnavailableException;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.Faults;
 import dev.balsa.programs.Eventually;
@@ -32,6 +34,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -131,7 +134,7 @@ class OptionalStoreTest {
       balsa.client().kv().put("config/delay", "2").await();
       balsa.client().kv().delete("config/pool/size").await();
       balsa.client().kv().delete("config/retries").await();
-      Eventually.contains("null", () -> String.valueOf(cluster.with(imports).failure()));
+      Eventually.passes(() -> assertNull(cluster.with(imports).failure()));
     }
   }
 
@@ -171,6 +174,10 @@ class OptionalStoreTest {
   @Test
   void withoutARequiredConfigurationTheApplicationDoesNotStart(EmbeddedBalsa balsa, Faults faults) {
     faults.kill(balsa.member(0));
-    assertThrows(RuntimeException.class, () -> run(balsa, "balsa:config/").close());
+    var failure =
+        assertThrows(
+            ConfigDataLocationNotFoundException.class, () -> run(balsa, "balsa:config/").close());
+    assertTrue(failure.getMessage().startsWith("cannot read balsa:config/"), failure::getMessage);
+    assertInstanceOf(UnavailableException.class, failure.getCause());
   }
 }

@@ -54,8 +54,8 @@
  * another protocol version or addresses another member is rejected before its first message, and
  * both sides log this once.
  *
- * <p>Messages are encoded as protobuf, by hand-written code, so that the data of entries goes from
- * the log's memory to the socket without an extra copy:
+ * <p>Messages are encoded as protobuf, by hand-written code, which copies the data of entries
+ * straight into one array of the message's size:
  *
  * <pre>
  *   1 type      varint    raft.MessageType's number
