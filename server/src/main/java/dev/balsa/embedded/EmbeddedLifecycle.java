@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Starts, restarts and stops the server of one {@link EmbeddedMember}. Its state is an {@link
- * EmbeddedPhase}, and {@code EmbeddedPhaseTest} has every transition. Thread-safe.
+ * EmbeddedPhase}, which rejects impossible transitions. Thread-safe.
  *
  * <pre>
  *             startOnRequest                stop, kill
@@ -168,7 +168,8 @@ final class EmbeddedLifecycle {
     move(Event.START, null);
     CompletableFuture<Void> stopped = lifecycleLock.startBegins();
     try {
-      launch(currentConfig(), CompletableFuture.anyOf(cancelled, stopped, expired), Event.READY);
+      CompletableFuture<?> givenUp = CompletableFuture.anyOf(cancelled, stopped, expired);
+      launch(currentConfig(givenUp), givenUp, Event.READY);
     } catch (IOException | RuntimeException | Error e) {
       if (stopped.isDone()) {
         move(Event.STOP, null);
@@ -195,11 +196,12 @@ final class EmbeddedLifecycle {
         waiting);
   }
 
-  private BalsaConfig currentConfig() throws IOException {
+  private BalsaConfig currentConfig(CompletableFuture<?> cancelled) throws IOException {
     if (settings.observed().isEmpty()) {
       return handle.config();
     }
-    Map<String, String> membership = settings.observed().get().join(handle.config(), storage);
+    Map<String, String> membership =
+        settings.observed().get().join(handle.config(), storage, cancelled);
     return settings.config(handle.addresses(), List.of(handle.addresses()), membership);
   }
 
@@ -239,16 +241,18 @@ final class EmbeddedLifecycle {
 
   /** May run on a thread of the server, which the server waits for when it closes. */
   private void endedByItself(BalsaServer ended, Throwable cause) {
-    if (ending || ended != server || ended == recorded) {
-      return; // a member with temporary storage leaves its cluster when it stops
+    synchronized (states) { // or a stop or start could come between the check and the transition
+      if (ending || ended != server || ended == recorded) {
+        return; // a member with temporary storage leaves its cluster when it stops
+      }
+      rememberOthers(ended);
+      if (ended.startsOver()) {
+        move(cause instanceof MemberRemovedException ? Event.EVICT : Event.DAMAGE, cause);
+      } else {
+        failed(cause);
+      }
+      recorded = ended;
     }
-    rememberOthers(ended);
-    if (ended.startsOver()) {
-      move(cause instanceof MemberRemovedException ? Event.EVICT : Event.DAMAGE, cause);
-    } else {
-      failed(cause);
-    }
-    recorded = ended;
     MemberSupervisor current = supervisor;
     if (current != null) {
       current.wake();
@@ -262,16 +266,18 @@ final class EmbeddedLifecycle {
    * @param cancelled completes when the application starts or stops the member
    */
   synchronized void restartAfterFailure(CompletableFuture<Void> cancelled) {
-    if (cancelled.isDone() || states.isClosed()) {
+    if (cancelled.isDone() || states.isClosed() || !phase.allows(Event.RESTART)) {
       return;
     }
     try {
       move(Event.RESTART, null);
       endServer(BalsaServer::close);
+      CompletableFuture<?> givenUp =
+          CompletableFuture.anyOf(cancelled, lifecycleLock.startBegins());
       // The application asked for a new cluster once, not for one after each failure.
       launch(
-          currentConfig().toBuilder().set(UnsafeSettings.FORCE_NEW_CLUSTER, false).build(),
-          CompletableFuture.anyOf(cancelled, lifecycleLock.startBegins()),
+          currentConfig(givenUp).toBuilder().set(UnsafeSettings.FORCE_NEW_CLUSTER, false).build(),
+          givenUp,
           Event.READY_AGAIN);
     } catch (IOException | RuntimeException | Error e) {
       boolean staysOut = phase == EmbeddedPhase.REJOINING && e instanceof MemberRemovedException;
@@ -299,9 +305,13 @@ final class EmbeddedLifecycle {
     move(Event.START, null);
   }
 
-  /** Records why the member is not running. */
+  /** Records why the member is not running, unless a stop has overtaken its first start. */
   void failed(Throwable cause) {
-    move(cause instanceof MemberRemovedException ? Event.REMOVE : Event.FAIL, cause);
+    synchronized (states) {
+      if (phase != EmbeddedPhase.STOPPED) {
+        move(cause instanceof MemberRemovedException ? Event.REMOVE : Event.FAIL, cause);
+      }
+    }
   }
 
   /**

@@ -48,7 +48,27 @@ enum EmbeddedPhase {
     this.state = state;
   }
 
+  /**
+   * Whether an event can happen in this phase. The application can start or stop a member at any
+   * time. A failure can follow another, because a server may fail after its start has.
+   */
+  boolean allows(Event event) {
+    return switch (event) {
+      case START, STOP, WITHDRAW -> true;
+      case RESTART -> this == FAILED || restartsAtOnce();
+      case READY -> this == STARTING;
+      case READY_AGAIN -> this == STARTING || this == REJOINING;
+      case FAIL, REMOVE, DAMAGE, EVICT -> this != STOPPED;
+    };
+  }
+
+  /**
+   * Throws {@link IllegalStateException} unless this phase {@linkplain #allows allows} the event.
+   */
   EmbeddedPhase after(Event event) {
+    if (!allows(event)) {
+      throw new IllegalStateException(event + " cannot happen to a member that is " + this);
+    }
     return switch (event) {
       case START -> STARTING;
       case RESTART -> this == REJOINING ? REJOINING : STARTING;

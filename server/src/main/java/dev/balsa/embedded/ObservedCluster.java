@@ -6,6 +6,7 @@ import dev.balsa.api.MemberListRequest;
 import dev.balsa.api.MemberListResponse;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
+import dev.balsa.client.ClientClosedException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The running cluster that an embedded observer belongs to.
@@ -59,13 +61,17 @@ final class ObservedCluster {
    * Makes the observer a member of the cluster, unless it is one. Blocks.
    *
    * @param config the configuration without the identity in the cluster
+   * @param cancelled completes when the join has to end
    * @return the flags that identify the observer there
    * @throws IOException if the cluster does not answer or refuses the observer
    */
-  Map<String, String> join(BalsaConfig config, MemberStorage storage) throws IOException {
+  Map<String, String> join(
+      BalsaConfig config, MemberStorage storage, CompletableFuture<?> cancelled)
+      throws IOException {
     Closeable lock = storage.lock();
     try (lock;
         BalsaClient client = connection.copy().build()) {
+      var unusedClosing = cancelled.thenRun(client::close); // fails the request under way
       MemberListResponse found = list(client);
       Member former = former(found, config, storage);
       List<String> formerUrls = former == null ? List.of() : former.getPeerURLsList();
@@ -89,6 +95,8 @@ final class ObservedCluster {
         }
       }
       return flags(config.name(), address, others);
+    } catch (ClientClosedException e) {
+      throw new StartException(MemberLauncher.CANCELLED + ": it has not joined the cluster yet", e);
     } catch (BalsaException e) {
       throw new StartException("cannot join the cluster: " + e.getMessage(), e);
     }

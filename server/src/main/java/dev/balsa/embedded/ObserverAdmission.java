@@ -1,6 +1,7 @@
 package dev.balsa.embedded;
 
 import dev.balsa.client.BalsaException;
+import dev.balsa.client.ClientClosedException;
 import dev.balsa.client.Cluster;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.MemberInfo;
@@ -47,8 +48,8 @@ record ObserverAdmission(Cluster cluster, List<String> peerUrls) {
     while (true) {
       try {
         return addOnce();
-      } catch (NotAllowedException | InvalidRequestException refused) {
-        throw refused;
+      } catch (NotAllowedException | InvalidRequestException | ClientClosedException lasting) {
+        throw lasting;
       } catch (BalsaException transientFailure) {
         if (SystemEnvironment.SYSTEM_CLOCK.nanoTime() - end >= 0) {
           throw transientFailure;

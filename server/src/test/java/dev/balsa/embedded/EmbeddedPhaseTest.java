@@ -3,49 +3,63 @@ package dev.balsa.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.balsa.embedded.EmbeddedPhase.Event;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Enumerates every event in every phase of an embedded member. */
+/** What can and cannot happen to an embedded member. */
 class EmbeddedPhaseTest {
 
-  /** A row for each phase, and a column for each event; a dot leaves the phase as it is. */
-  private static final String TRANSITIONS =
-      """
-                START    RESTART  READY   READY_AGAIN STOP    FAIL   REMOVE  DAMAGE  EVICT     WITHDRAW
-      STARTING  .        .        RUNNING RESTARTED   STOPPED FAILED REMOVED DAMAGED REJOINING .
-      RUNNING   STARTING STARTING .       RESTARTED   STOPPED FAILED REMOVED DAMAGED REJOINING .
-      RESTARTED STARTING STARTING RUNNING .           STOPPED FAILED REMOVED DAMAGED REJOINING RUNNING
-      STOPPED   STARTING STARTING RUNNING RESTARTED   .       FAILED REMOVED DAMAGED REJOINING .
-      FAILED    STARTING STARTING RUNNING RESTARTED   .       .      REMOVED DAMAGED REJOINING .
-      DAMAGED   STARTING STARTING RUNNING RESTARTED   .       FAILED REMOVED .       REJOINING FAILED
-      REJOINING STARTING .        RUNNING RESTARTED   .       FAILED REMOVED DAMAGED .         REMOVED
-      REMOVED   STARTING STARTING RUNNING RESTARTED   .       FAILED .       DAMAGED REJOINING .
-      """;
-
-  @Test
-  void everyEventLeadsWhereTheTableSays() {
-    List<List<String>> rows =
-        TRANSITIONS.lines().map(line -> List.of(line.strip().split(" +"))).toList();
-    assertEquals(Stream.of(Event.values()).map(Event::name).toList(), rows.get(0));
-    Set<EmbeddedPhase> listed = EnumSet.noneOf(EmbeddedPhase.class);
-    for (List<String> row : rows.subList(1, rows.size())) {
-      EmbeddedPhase from = EmbeddedPhase.valueOf(row.get(0));
-      listed.add(from);
-      for (Event event : Event.values()) {
-        String cell = row.get(1 + rows.get(0).indexOf(event.name()));
-        EmbeddedPhase expected = cell.equals(".") ? from : EmbeddedPhase.valueOf(cell);
-        assertEquals(expected, from.after(event), event + " in " + from);
-      }
+  /** Applies events, given by their names, to a new member. */
+  private static EmbeddedPhase after(String events) {
+    EmbeddedPhase phase = EmbeddedPhase.STARTING;
+    for (String event : events.split(" ", -1)) {
+      phase = phase.after(Event.valueOf(event));
     }
-    assertEquals(EnumSet.allOf(EmbeddedPhase.class), listed);
+    return phase;
+  }
+
+  @ParameterizedTest(name = "{2}")
+  @CsvSource({
+    "READY STOP START READY, RUNNING, the application restarts it",
+    "STOP, STOPPED, a stop cancels its first start",
+    "READY FAIL RESTART FAIL RESTART READY_AGAIN, RUNNING, the second restart succeeds",
+    "READY FAIL RESTART WITHDRAW STOP, STOPPED, a stop cancels a restart",
+    "READY DAMAGE RESTART READY_AGAIN, RUNNING, it is rebuilt",
+    "READY EVICT RESTART, REMOVED, it asks whether it may join again",
+    "READY EVICT RESTART READY_AGAIN, RUNNING, it joins again",
+    "READY REMOVE START READY, RUNNING, the application starts it after a removal"
+  })
+  void theApplicationSeesWhatHasHappened(String events, EmbeddedState seen, String story) {
+    assertEquals(seen, after(events).state, story);
+  }
+
+  @ParameterizedTest(name = "{2}")
+  @CsvSource({
+    "READY STOP, READY, a stopped member serves without a start",
+    "READY FAIL, READY_AGAIN, a failed member serves without a restart",
+    "READY, READY, a start ends twice",
+    "READY STOP, FAIL, a stopped member fails",
+    "READY STOP, EVICT, a stopped member asks to join again",
+    "READY STOP, RESTART, the supervisor undoes a stop",
+    "READY, RESTART, the supervisor restarts a member that serves",
+    "READY REMOVE, RESTART, the supervisor undoes an operator's removal",
+    "READY EVICT RESTART WITHDRAW, READY_AGAIN, a refused member serves"
+  })
+  void anImpossibleEventIsRejected(String events, Event impossible, String story) {
+    EmbeddedPhase phase = after(events);
+    assertThrows(IllegalStateException.class, () -> phase.after(impossible), story);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void onlyTheApplicationsStartEndsAStop(Event event) {
+    EmbeddedPhase stopped = EmbeddedPhase.STOPPED;
+    assertEquals(event == Event.START, stopped.allows(event) && stopped.after(event) != stopped);
   }
 
   @ParameterizedTest

@@ -12,6 +12,8 @@ import dev.balsa.client.Watcher;
 import dev.balsa.programs.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -227,6 +229,21 @@ class ObserverOfTest {
       } finally {
         remote.auth().disable().await();
       }
+    }
+  }
+
+  @Test
+  void closingCancelsAJoinThatWaitsForTheCluster() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      BalsaClient.Builder unanswered =
+          BalsaClient.builder()
+              .endpoints("http://127.0.0.1:" + silent.getLocalPort())
+              .requestTimeout(Duration.ofHours(1));
+      EmbeddedBalsa observer =
+          EmbeddedBalsa.builder().observerOf(unanswered).log(new Said()).startAsync();
+      silent.accept().close(); // the join has begun
+      CompletableFuture.runAsync(observer::close).get(30, TimeUnit.SECONDS);
+      assertEquals(EmbeddedState.STOPPED, observer.state());
     }
   }
 }

@@ -114,6 +114,25 @@ class RestartTest {
   }
 
   @Test
+  void closingCancelsARestartThatWaitsForAMajorityAndReportsNoFailure() throws Exception {
+    Said log = new Said();
+    EmbeddedBalsa balsa = builder().members(2).log(log).start();
+    try (balsa) {
+      StateLog states = new StateLog(balsa);
+      balsa.member(1).stop();
+      failInTheBackground(balsa);
+      states.await(EmbeddedState.FAILED);
+      assertEquals(balsa.member(0), states.await(EmbeddedState.STARTING).member());
+    }
+    assertEquals(EmbeddedState.STOPPED, balsa.member(0).state());
+    assertFalse(balsa.member(0).isRunning());
+    assertFalse(log.toString().contains("cannot start again"), log::toString);
+    try (EmbeddedBalsa next = builder().members(2).start()) { // the directory is free
+      assertEquals(2, put(next.client(), "1"));
+    }
+  }
+
+  @Test
   @SuppressWarnings("try") // the lock only has to be held
   void aRestartThatFailsIsTriedAgainAndForcesNoNewCluster() throws Exception {
     builder().start().close();
