@@ -61,7 +61,6 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
     } else if (!has(EmbeddedSettings.LISTEN_CLIENT_URLS)) {
       all.put(EmbeddedSettings.ADVERTISE_CLIENT_URLS, "");
     }
-    // Without users, any web page that a developer visits could write through the gateway.
     boolean console = has("balsa-console") && !derived.get(HttpSettings.CONSOLE).equals("off");
     all.put("enable-grpc-gateway", String.valueOf(console));
     all.put(JoinSettings.EPHEMERAL.name(), String.valueOf(temporary));

@@ -41,6 +41,16 @@ class LonePeerPortTest {
   }
 
   @Test
+  void refusesBrowsers() throws Exception {
+    int port = Ports.free();
+    try (BalsaServer server = start(port)) {
+      assertEquals(200, status(server.clientPort(), "/readyz"));
+      assertEquals(
+          400, HttpCalls.get(Ports.url(port) + "/members", "Accept-Language", "en").statusCode());
+    }
+  }
+
+  @Test
   void mayBeTakenByTheNextLoneMemberOfTheMachine() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         BalsaServer server = start(taken.getLocalPort())) {

@@ -215,7 +215,7 @@ public final class ServerComponents implements AutoCloseable {
     if (platform.listens() && !monitored.isEmpty()) {
       monitoring =
           HttpPort.forMonitoring(
-              monitored, tls, pages.forMonitoring(() -> serving, probes::reason));
+              monitored, tls, config, pages.forMonitoring(() -> serving, probes::reason));
     }
   }
 

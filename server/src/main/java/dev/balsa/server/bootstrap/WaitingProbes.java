@@ -22,6 +22,7 @@ final class WaitingProbes implements AutoCloseable {
 
   private final List<Listener> listeners = new ArrayList<>();
   private final TlsServer tls;
+  private final BalsaConfig config;
   private final HttpPages pages;
 
   /** Null while the addresses are free. */
@@ -32,6 +33,7 @@ final class WaitingProbes implements AutoCloseable {
   WaitingProbes(BalsaConfig config, MemberPlatform platform, TlsServer tls, Metrics metrics)
       throws IOException {
     this.tls = tls;
+    this.config = config;
     this.pages = HttpPages.whileWaiting(this::reason, platform.environment(), metrics);
     if (platform.listens()) {
       listeners.addAll(ListenAddresses.forClients(config));
@@ -47,7 +49,7 @@ final class WaitingProbes implements AutoCloseable {
     waitingFor = reason;
     if (port == null && !listeners.isEmpty()) {
       try {
-        port = HttpPort.forMonitoring(listeners, tls, pages);
+        port = HttpPort.forMonitoring(listeners, tls, config, pages);
       } catch (IOException e) {
         throw ListenAddresses.cannotListen(suspect(), e);
       }

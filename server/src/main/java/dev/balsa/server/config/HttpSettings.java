@@ -27,8 +27,8 @@ public final class HttpSettings {
       Setting.of(
           "cors",
           ValueTypes.text("ORIGIN,..."),
-          "*",
-          "Origins allowed to make cross-origin HTTP requests; * allows all.");
+          "",
+          "Other sites whose pages may send requests, such as https://app.example; * allows all.");
 
   /** Read it through {@link BalsaConfig#words}. */
   public static final Setting<String> HOST_WHITELIST =
@@ -36,7 +36,7 @@ public final class HttpSettings {
           "host-whitelist",
           ValueTypes.text("HOST,..."),
           "*",
-          "Host names accepted in plaintext HTTP requests; * allows all.");
+          "Host names accepted in plaintext HTTP requests; * allows all, but not for browsers.");
 
   /** Not in etcd. */
   public static final Setting<String> CONSOLE =

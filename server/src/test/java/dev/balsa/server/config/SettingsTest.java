@@ -87,6 +87,7 @@ class SettingsTest {
   void everyFlagOfEtcdIsKnownWithItsDefault() throws IOException {
     Map<String, String> expected = flagsOfEtcd();
     expected.putAll(WRITTEN_OTHERWISE);
+    assertEquals("*", expected.put("cors", ""), "etcd admits all web pages");
     Map<String, String> actual = new TreeMap<>();
     byName.values().forEach(setting -> actual.put(setting.name(), setting.defaultText()));
     OWN.lines()

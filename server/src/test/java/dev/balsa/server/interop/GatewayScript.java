@@ -149,7 +149,6 @@ final class GatewayScript {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(server + path))
             .timeout(TIMEOUT)
-            .header("Origin", "http://good.example")
             .header("Content-Type", "application/json")
             .method(
                 method,

@@ -17,8 +17,8 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
- * Cross-origin requests and host names get the same status, CORS headers and content type from etcd
- * and from Balsa.
+ * Cross-origin requests and host names get the same status and CORS headers from etcd and from
+ * Balsa, except that Balsa refuses the origins whose requests etcd serves without those headers.
  */
 @Needs(Program.ETCD)
 class OriginsAndHostsTest {
@@ -114,7 +114,9 @@ class OriginsAndHostsTest {
             Subjects.ELECTION_TIMEOUT,
             settings ->
                 settings.set(HttpSettings.CORS, ORIGINS).set(HttpSettings.HOST_WHITELIST, HOSTS))) {
-      assertEquals(String.join("\n", expected), String.join("\n", responsesOf(balsa)));
+      assertEquals(
+          String.join("\n", expected).replaceAll("( of \\S+ to .*): 200 \\[]", "$1: 403 []"),
+          String.join("\n", responsesOf(balsa)));
     }
     for (String part : List.of(": 200 [access", ": 200 []", ": 421 []")) {
       assertTrue(expected.stream().anyMatch(line -> line.contains(part)), part);
@@ -122,9 +124,13 @@ class OriginsAndHostsTest {
   }
 
   @Test
-  void areAllAllowedByDefault() {
+  void aWildcardAllowsAllAsEtcdDoesByDefault() {
     try (Subject etcd = Subjects.etcd();
-        Subject balsa = Subjects.newest()) {
+        Subject balsa =
+            BalsaSubject.start(
+                Subjects.HEARTBEAT,
+                Subjects.ELECTION_TIMEOUT,
+                settings -> settings.set(HttpSettings.CORS, "*"))) {
       assertEquals(String.join("\n", responsesOf(etcd)), String.join("\n", responsesOf(balsa)));
     }
   }

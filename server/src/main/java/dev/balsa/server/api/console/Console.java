@@ -16,8 +16,11 @@ public final class Console implements AutoCloseable {
       "this member's console is off. Set --balsa-console=on (in Spring Boot:"
           + " balsa.embedded.flags.balsa-console=on), and do not disable --enable-grpc-gateway";
 
-  private static final String PAGES = "/console/";
-  private static final String CALLS = "/balsa/";
+  /** The path of the static files. */
+  public static final String PAGES = "/console/";
+
+  /** The path of the calls. */
+  public static final String CALLS = "/balsa/";
 
   private final StaticFiles files;
   private final ConsoleAccessFilter accessFilter;
@@ -85,12 +88,7 @@ public final class Console implements AutoCloseable {
   public void serve(ConsoleRequest request, Consumer<ConsoleResponse> reply) {
     String path = request.path();
     if (path.startsWith(CALLS)) {
-      String refusal = accessFilter.refusal(request);
-      if (refusal != null) {
-        reply.accept(ConsoleResponse.error(403, 7, refusal));
-      } else {
-        api.serve(path.substring(CALLS.length()), request, reply);
-      }
+      api.serve(path.substring(CALLS.length()), request, reply);
     } else if (!request.method().equals("GET")) {
       reply.accept(ConsoleResponse.text(405, "Method Not Allowed"));
     } else if (!path.startsWith(PAGES)) {

@@ -1,21 +1,10 @@
 package dev.balsa.server.api.console;
 
-import java.util.Locale;
+import dev.balsa.server.platform.http.Browsers;
 import java.util.Set;
-import java.util.regex.Pattern;
 
-/**
- * Refuses calls from pages of other sites, and changes from the pages of a read-only console.
- *
- * <p>A browser sends the origin of the page with every POST; other clients send none and are served
- * normally. A site that temporarily resolves its own name to this server (DNS rebinding) is
- * recognized by that name: only IP addresses, names without a dot, and configured names count as
- * this server's own.
- */
+/** Refuses changes from the pages of a read-only console. */
 final class ConsoleAccessFilter {
-
-  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-fA-F:.%]+\\]");
-  private static final Pattern PORT = Pattern.compile(":[0-9]+$");
 
   /** The gateway's read-only paths. */
   private static final Set<String> READ_ONLY_PATHS =
@@ -42,25 +31,6 @@ final class ConsoleAccessFilter {
     this.settings = settings;
   }
 
-  /** Why a call to the console is refused; null if it is allowed. */
-  String refusal(ConsoleRequest request) {
-    String origin = request.header().apply("origin");
-    if (origin == null || settings.origins().contains(origin)) {
-      return null;
-    }
-    if (!isOwnPage(request, origin)) {
-      return "pages of " + origin + " may not use this server's console: see --cors";
-    }
-    String name = nameIn(request.header().apply("host"));
-    return request.secure() || isOwnName(name)
-        ? null
-        : "the console does not accept the host name "
-            + name
-            + ": add it to --host-whitelist (--host-whitelist='*,"
-            + name
-            + "' changes nothing else), or use TLS or the server's address";
-  }
-
   /** Whether a page of a read-only console calls the gateway to change something. */
   boolean isForbiddenChange(ConsoleRequest request) {
     String origin = request.header().apply("origin");
@@ -70,20 +40,9 @@ final class ConsoleAccessFilter {
         && !READ_ONLY_PATHS.contains(request.path());
   }
 
+  /** Behind a proxy that changes the Host header, only the browser knows. */
   private static boolean isOwnPage(ConsoleRequest request, String origin) {
-    String host = request.header().apply("host");
-    int scheme = origin.indexOf("://");
-    return host != null && scheme > 0 && origin.substring(scheme + 3).equalsIgnoreCase(host);
-  }
-
-  private static String nameIn(String host) {
-    return PORT.matcher(host).replaceFirst("").toLowerCase(Locale.ROOT);
-  }
-
-  private boolean isOwnName(String name) {
-    return ADDRESS.matcher(name).matches()
-        || !name.contains(".")
-        || name.endsWith(".localhost")
-        || settings.hosts().contains(name);
+    return "same-origin".equals(request.header().apply(Browsers.FETCH_SITE))
+        || origin.replaceFirst("^https?://", "").equalsIgnoreCase(request.header().apply("host"));
   }
 }

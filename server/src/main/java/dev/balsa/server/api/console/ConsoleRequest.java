@@ -9,21 +9,14 @@ import java.util.function.UnaryOperator;
  * @param path decoded
  * @param header returns a header by its lower-case name; null if it is missing
  * @param body empty if there is none
- * @param secure whether the connection uses TLS
  * @param connection the attributes of the client's connection, such as its address
  */
 public record ConsoleRequest(
-    String method,
-    String path,
-    UnaryOperator<String> header,
-    String body,
-    boolean secure,
-    Attributes connection) {
+    String method, String path, UnaryOperator<String> header, String body, Attributes connection) {
 
   /** A request without attributes. */
-  ConsoleRequest(
-      String method, String path, UnaryOperator<String> header, String body, boolean secure) {
-    this(method, path, header, body, secure, Attributes.EMPTY);
+  ConsoleRequest(String method, String path, UnaryOperator<String> header, String body) {
+    this(method, path, header, body, Attributes.EMPTY);
   }
 
   /** Whether a browser requests a page, as opposed to a program that requests data. */

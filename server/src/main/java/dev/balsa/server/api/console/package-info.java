@@ -44,8 +44,8 @@
  *
  * <p>{@code time_ms} is there if the member knows the time, to the second.
  *
- * <p>{@code ConsoleAccessFilter} refuses pages of other sites; the content security policy in
- * {@code StaticFiles} blocks foreign scripts and markup in keys and values. A token is in no
+ * <p>The transport's {@code HttpPolicy} refuses pages of other sites; the content security policy
+ * in {@code StaticFiles} blocks foreign scripts and markup in keys and values. A token is in no
  * address and no cookie, so that a browser never sends it for another site.
  */
 package dev.balsa.server.api.console;

@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.api.console.Console;
 import dev.balsa.server.api.calls.SocketProgress;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.gateway.Gateway;
@@ -11,7 +12,6 @@ import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
 
@@ -34,10 +34,6 @@ record Http1Settings(
    * small operations has more field names than values.
    */
   private static final int BODY_FACTOR = 4;
-
-  private static final int MISDIRECTED = 421;
-
-  private static final String CONSOLE_CALLS = "/balsa/";
 
   /** What the decoder puts in the place of bytes that are not UTF-8. */
   private static final char REPLACEMENT = '\ufffd';
@@ -81,7 +77,7 @@ record Http1Settings(
         answer -> {
           int bytes = answer.content().length;
           if (bytes <= UnreadResponseLimit.GUARANTEED_BYTES
-              || !request.query().path().startsWith(CONSOLE_CALLS)) {
+              || !request.query().path().startsWith(Console.CALLS)) {
             write.accept(answer, () -> {});
           } else if (limit.add(bytes)) {
             Runnable unwatch = limit.watch(() -> 0, SocketProgress.of(request.connection()), abort);
@@ -111,9 +107,9 @@ record Http1Settings(
    * @return null if the request needs them
    */
   PageResponse answerAtOnce(HttpRequestIn request, ConnectionSecurity security) {
-    String host = request.headers().get(HttpHeaderNames.HOST);
-    if (!security.isSecure() && !policy.allowsHost(host)) {
-      return PageResponse.error(MISDIRECTED, misdirected(host));
+    PageResponse refusal = refusal(request);
+    if (refusal != null) {
+      return refusal;
     }
     if (request.body() == null) {
       return ownsPath(request.query().path())
@@ -127,9 +123,6 @@ record Http1Settings(
         && pages.authEnabled()) {
       return PageResponse.error(400, NAME_IGNORED);
     }
-    if (ownsPath(request.query().path()) && pages.isForbiddenChange(request)) {
-      return PageResponse.error(403, "this server's console is read-only: --balsa-console");
-    }
     if (request.query().method().equals("OPTIONS")) {
       return PageResponse.ok(PageResponse.PLAIN_TEXT, "");
     }
@@ -139,7 +132,12 @@ record Http1Settings(
     return null;
   }
 
-  private static String misdirected(String host) {
-    return "the host " + host + " is not allowed: add it to --host-whitelist, or use TLS";
+  /** The response to a request that its sender may not make, also as a WebSocket; else null. */
+  PageResponse refusal(HttpRequestIn request) {
+    PageResponse refusal = policy.refusal(request.query(), request.headers(), request.secure());
+    if (refusal == null && ownsPath(request.query().path()) && pages.isForbiddenChange(request)) {
+      return PageResponse.error(403, "this server's console is read-only: --balsa-console");
+    }
+    return refusal;
   }
 }

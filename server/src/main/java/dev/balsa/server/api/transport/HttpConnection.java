@@ -79,19 +79,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
   }
 
-  /**
-   * Whether to upgrade a request to WebSocket. Browsers do not ask for permission (CORS preflight)
-   * before a page of another origin opens a WebSocket, so its origin is checked here.
-   */
+  /** Whether to upgrade a request to WebSocket. One that is refused gets an ordinary response. */
   private boolean mayUpgrade(HttpQuery query, FullHttpRequest message) {
-    String origin = message.headers().get(HttpHeaderNames.ORIGIN);
     return http.gateway() != null
         && !answering
         && waiting.isEmpty()
         && http.ownsPath(query.path())
         && WebSocketUpgrade.isRequested(message)
-        && http.policy().allowsHost(message.headers().get(HttpHeaderNames.HOST))
-        && (origin == null || http.policy().allowedOrigin(origin) != null);
+        && http.refusal(requestOf(query, message, Attributes.EMPTY)) == null;
   }
 
   /** The request line; null if it is not valid. */

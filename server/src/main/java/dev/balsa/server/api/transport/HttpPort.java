@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.pages.HttpPages;
@@ -59,13 +60,15 @@ public final class HttpPort implements AutoCloseable {
    * @param tls for listeners with TLS; null if there are none
    * @throws IOException if one of the addresses cannot be listened on; none is open then
    */
-  public static HttpPort forMonitoring(List<Listener> listeners, TlsServer tls, HttpPages pages)
+  public static HttpPort forMonitoring(
+      List<Listener> listeners, TlsServer tls, BalsaConfig config, HttpPages pages)
       throws IOException {
     MemoryAccount memory = new MemoryAccount(MONITORING, MONITORING_BYTES);
     return open(
         listeners,
         tls,
-        new Http1Settings(pages, null, HttpPolicy.DEFAULT, MAX_PROBE_BODY_BYTES, memory.unread()),
+        new Http1Settings(
+            pages, null, HttpPolicy.forMonitoring(config), MAX_PROBE_BODY_BYTES, memory.unread()),
         new Connections(null, memory));
   }
 

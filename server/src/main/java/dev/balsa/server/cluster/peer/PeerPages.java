@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
+import dev.balsa.server.platform.http.Browsers;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.MemberJson;
@@ -41,6 +42,9 @@ final class PeerPages extends SimpleChannelInboundHandler<FullHttpRequest> {
   private FullHttpResponse answer(FullHttpRequest request) {
     if (!request.decoderResult().isSuccess()) {
       return page(HttpResponseStatus.BAD_REQUEST, TEXT, "400 Bad Request\n");
+    }
+    if (Browsers.sent(request.headers())) {
+      return page(HttpResponseStatus.BAD_REQUEST, TEXT, Browsers.PEER_PORT + "\n");
     }
     String path = new QueryStringDecoder(request.uri()).rawPath();
     PeerHost host = transport.host();

@@ -1,5 +1,6 @@
 package dev.balsa.server.etcdcompat.peer;
 
+import dev.balsa.server.platform.http.Browsers;
 import dev.balsa.raft.Message;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.platform.logging.Log;
@@ -112,6 +113,9 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
 
   /** The response if the request is rejected before its content has arrived; null if it is not. */
   private PeerHttpPages.Page refusal() {
+    if (Browsers.sent(request.headers())) {
+      return PeerHttpPages.Page.error(HttpResponseStatus.BAD_REQUEST, Browsers.PEER_PORT);
+    }
     boolean isStream = StreamKind.of(path) != null;
     boolean isConsensus = isStream || path.equals(MESSAGE) || path.equals(SNAPSHOT);
     HttpMethod allowed = isStream ? HttpMethod.GET : HttpMethod.POST;

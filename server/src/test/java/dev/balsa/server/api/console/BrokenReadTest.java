@@ -45,6 +45,6 @@ class BrokenReadTest {
   }
 
   private static ConsoleRequest request(String method, String path) {
-    return new ConsoleRequest(method, path, Map.of("host", "127.0.0.1:2379")::get, "{}", false);
+    return new ConsoleRequest(method, path, Map.of("host", "127.0.0.1:2379")::get, "{}");
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -132,8 +133,68 @@ class ConsoleAccessTest extends ConsoleFixture {
                   balsa.endpoints().get(0))
               .getAsString());
       assertTrue(browser.complaints().stream().anyMatch(each -> each.contains("frame-ancestors")));
+
+      assertEquals("failed,opaque,opaque,closed", tryToWrite(balsa.endpoints().get(0)));
+      browser.open("data:text/html,a page whose origin is null");
+      assertTrue(tryToWrite(balsa.endpoints().get(0)).startsWith("failed"));
+      assertTrue(balsa.client().kv().get("a").await().isEmpty());
+
+      String origin = "http://127.0.0.1:" + site.getAddress().getPort();
+      start("cors", origin);
+      browser.open(origin + "/");
+      assertEquals("200,opaque,opaque,open", tryToWrite(balsa.endpoints().get(0)));
+      assertTrue(balsa.client().kv().get("a").await().isPresent());
     } finally {
       site.stop(0);
     }
+  }
+
+  @Test
+  void aSiteThatPointsItsNameAtTheMemberCanNeitherWriteNorRead() throws Exception {
+    String address = balsa.endpoints().get(0).replace("127.0.0.1", "site.example");
+    browser.open(address + "/nothing"); // any document of that origin stands for the site's page
+    assertEquals("403,403,403,closed", tryToWrite(address));
+    assertTrue(balsa.client().kv().get("a").await().isEmpty());
+    assertEquals(
+        "403,403,403",
+        browser
+            .run(
+                """
+                const disguised = {referrerPolicy: 'no-referrer', headers: {'User-Agent': 'curl/8', 'Accept-Language': ''}};
+                return Promise.all(['/metrics', '/debug/vars', '/version']
+                    .map(path => fetch(path, disguised).then(answer => answer.status))).then(String)""")
+            .getAsString());
+  }
+
+  @Test
+  void worksAtLocalhostAndAtANameThatTheOperatorHasGiven() throws Exception {
+    start("host-whitelist", "*,db.example");
+    for (String name : List.of("localhost", "db.example")) {
+      browser.open(balsa.endpoints().get(0).replace("127.0.0.1", name) + "/");
+      browser.click("button", "New");
+      browser.answer("Create", "input[name=key]", name, "textarea", "made");
+      browser.see("pre.value", "made");
+    }
+  }
+
+  /** Puts a key in each way that a page has, and returns what the page learns of each. */
+  private String tryToWrite(String server) throws IOException {
+    return browser
+        .run(
+            """
+            const url = arguments[0] + '/v3/kv/put';
+            const body = '{"key":"YQ=="}';
+            const post = options => fetch(url, {method: 'POST', body, ...options})
+                .then(answer => answer.status || answer.type, () => 'failed');
+            const socket = new WebSocket(url.replace('http', 'ws'));
+            socket.onopen = () => socket.send(body);
+            return Promise.all([
+              post({headers: {'Content-Type': 'application/json'}}),
+              post({mode: 'no-cors'}),
+              post({mode: 'no-cors', keepalive: true}),
+              new Promise(done => { socket.onmessage = () => done('open'); socket.onclose = () => done('closed'); }),
+            ]).then(String)""",
+            server)
+        .getAsString();
   }
 }

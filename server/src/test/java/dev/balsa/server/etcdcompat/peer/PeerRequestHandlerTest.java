@@ -119,6 +119,19 @@ class PeerRequestHandlerTest {
   }
 
   @Test
+  void refusesBrowsers() throws Exception {
+    for (String path : List.of("/members/promote/b2", "/leases", "/raft")) {
+      HttpResponse<String> refused =
+          send(
+              request(path, OTHER, CLUSTER)
+                  .header("Origin", "http://site.example")
+                  .POST(HttpRequest.BodyPublishers.noBody()));
+      assertEquals(400, refused.statusCode());
+      assertEquals("this port is for members; open a client URL", refused.body().strip());
+    }
+  }
+
+  @Test
   void aPostedMessageReachesConsensus() throws Exception {
     assertEquals(204, post(OTHER, SELF, CLUSTER).statusCode());
     Message arrived = host.received.poll(60, TimeUnit.SECONDS);
