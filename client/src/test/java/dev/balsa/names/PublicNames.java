@@ -15,13 +15,14 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,23 +31,32 @@ import java.util.stream.Stream;
  */
 public final class PublicNames {
 
+  private static final Pattern OWN_TYPE = Pattern.compile("dev\\.balsa\\.(?!api\\.)[\\w.$]+");
+
   private final SortedSet<String> lines = new TreeSet<>();
 
   private PublicNames() {}
 
   /**
-   * Lists the public names of packages and of all packages below them.
+   * Lists the public names of some types, except for members that need another type of Balsa.
+   * Generated messages follow etcd, so members may use them.
    *
+   * @param types matches the types' binary names
    * @param places a class from each module or jar to search
    */
-  public static SortedSet<String> of(List<String> packages, Class<?>... places) {
-    return of(classNames(packages, places));
-  }
-
-  /** Lists the public names of classes; none for a class that does not exist. */
-  public static SortedSet<String> of(Collection<String> classNames) {
+  public static SortedSet<String> of(Pattern types, Class<?>... places) {
     PublicNames names = new PublicNames();
-    classNames.forEach(name -> find(name).ifPresent(names::add));
+    classNames(List.of("dev.balsa"), places).stream()
+        .filter(types.asMatchPredicate())
+        .forEach(name -> find(name).ifPresent(names::add));
+    names.lines.removeIf(
+        line ->
+            OWN_TYPE
+                .matcher(line)
+                .results()
+                .skip(1)
+                .map(MatchResult::group)
+                .anyMatch(types.asMatchPredicate().negate()));
     return names.lines;
   }
 
@@ -63,30 +73,28 @@ public final class PublicNames {
     return names;
   }
 
-  /** Loads a class if it exists and programs can refer to it. */
-  public static Optional<Class<?>> find(String className) {
+  /** Loads a class if programs can refer to it. */
+  private static Optional<Class<?>> find(String className) {
     try {
       Class<?> type = Class.forName(className, false, PublicNames.class.getClassLoader());
       return isVisible(type) ? Optional.of(type) : Optional.empty();
     } catch (ClassNotFoundException missing) {
-      return Optional.empty();
+      throw new IllegalStateException(missing);
     }
   }
 
   /**
    * Returns the names in a list of released ones that programs would no longer find.
    *
-   * @param list a resource next to the class, from which lines are never removed
+   * @param list a resource next to the class
    */
   public static List<String> missing(Class<?> test, String list, SortedSet<String> now)
       throws IOException {
-    return released(test, list).stream().filter(name -> !now.contains(name)).toList();
-  }
-
-  /** Reads a list of released names, which is a resource next to the class. */
-  public static List<String> released(Class<?> test, String list) throws IOException {
     try (InputStream released = test.getResourceAsStream(list)) {
-      return new String(released.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+      return new String(released.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(name -> !now.contains(name))
+          .toList();
     }
   }
 

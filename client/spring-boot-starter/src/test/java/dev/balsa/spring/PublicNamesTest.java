@@ -14,17 +14,42 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Applications written for any earlier version of the starter work with this one. */
+/** Applications that follow the last release's manual work with this one. */
 class PublicNamesTest {
 
   /** Properties, as the configuration processor describes them for editors. */
   private static final Pattern PROPERTY = Pattern.compile("\"name\": \"(balsa\\.[^\"]+)\"");
 
+  /** The types that the manual shows. The other public ones are public only for Spring. */
+  private static final Pattern TYPES =
+      Pattern.compile(
+          """
+          dev\\.balsa\\.spring\\.(
+              BalsaClientCustomizer|BalsaReady|JsonMaps|LeaderElection|LeadershipChanged
+            | config\\.ConfigurationChanged
+            | scheduling\\.(BalsaPartitioned|BalsaScheduled|RecipeMetrics)
+            | test\\.WithBalsa
+          )(\\$.+)?
+          """,
+          Pattern.COMMENTS);
+
   @Test
-  void everyReleasedClassAndPropertyStillExists() throws IOException {
-    SortedSet<String> now = PublicNames.of(List.of("dev.balsa.spring"), BalsaProperties.class);
+  void everyClassAndPropertyThatTheManualShowedStillExists() throws IOException {
+    assertEquals(
+        List.of(),
+        PublicNames.missing(PublicNamesTest.class, "public-names.txt", current()),
+        "users may depend on these; remove one only with a step in the changelog");
+  }
+
+  /** Prints the names of the release that is first on the class path. */
+  public static void main(String[] args) throws IOException {
+    current().forEach(System.out::println);
+  }
+
+  private static SortedSet<String> current() throws IOException {
+    SortedSet<String> now = PublicNames.of(TYPES, BalsaReady.class);
     String metadata = "META-INF/spring-configuration-metadata.json";
-    for (URL each : Collections.list(getClass().getClassLoader().getResources(metadata))) {
+    for (URL each : Collections.list(BalsaReady.class.getClassLoader().getResources(metadata))) {
       try (InputStream described = each.openStream()) {
         String text = new String(described.readAllBytes(), StandardCharsets.UTF_8);
         for (Matcher property = PROPERTY.matcher(text); property.find(); ) {
@@ -32,9 +57,6 @@ class PublicNamesTest {
         }
       }
     }
-    assertEquals(
-        List.of(),
-        PublicNames.missing(PublicNamesTest.class, "public-names.txt", now),
-        "applications may refer to these");
+    return now;
   }
 }
