@@ -31,19 +31,9 @@ jobs:
           sudo systemctl mask etcd haproxy
           sudo apt-get update
           sudo apt-get install -y --no-install-recommends etcd-server etcd-client haproxy logrotate strace python3-etcd3 python3-etcd3gw
-      - run: tools/dist/all-tests a3e4d02e1
-      - name: Upgrade from the last release of each earlier cluster format, and go back to it
-        run: |
-          for release in 182f6760 9eacf4c7; do
-            git worktree add "$RUNNER_TEMP/$release" "$release"
-            mvn -B -ntp -q -f "$RUNNER_TEMP/$release" -DskipTests package
-            mvn -B -ntp -pl tools -am verify -Pextended -Dtest=RollbackTest -Dsurefire.failIfNoSpecifiedTests=false \
-              -Dbalsa.previous="$RUNNER_TEMP/$release"
-          done
+      - run: tools/dist/all-tests fbcc292ec
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: test-reports
-          path: |
-            target/all-tests/*/short
-            tools/target/surefire-reports
+          path: target/all-tests/*/short

@@ -1,6 +1,7 @@
 package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.Depth;
@@ -15,8 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the commands in {@code client/bin}, which build applications outside the checkout. They need
@@ -30,16 +29,11 @@ class OutsideApplicationsTest {
 
   private record Result(int exitCode, String output) {}
 
-  /** {@code all-tests} runs the programs of the latest release as a part of their own. */
-  static List<String> releases() {
-    return Depth.isShort() ? List.of("238e671") : List.of("238e671", "a3e4d02e1");
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void programsOfTheFirstAndTheLatestReleaseStillWork(String release) throws Exception {
-    assumeTrue(run("git", "cat-file", "-e", release).exitCode() == 0, "needs git's history");
-    assertSucceeds("../bin/older-programs", release);
+  @Test
+  void programsOfTheLastReleaseStillWork() throws Exception {
+    assumeFalse(Depth.isShort(), "all-tests runs them as a part of their own");
+    assumeTrue(run("git", "cat-file", "-e", "fbcc292ec").exitCode() == 0, "needs git's history");
+    assertSucceeds("../bin/older-programs");
   }
 
   @Test

@@ -75,9 +75,6 @@ class RollbackTest {
   private static int latestFormatOf(Path release) throws IOException {
     String name = ClusterFormat.class.getName().replace('.', '/');
     Path source = release.resolve("server/src/main/java/" + name + ".java");
-    if (Files.notExists(source)) {
-      return 1;
-    }
     Matcher latest = Pattern.compile("int LATEST = (\\d+);").matcher(Files.readString(source));
     assertTrue(latest.find(), source::toString);
     return Integer.parseInt(latest.group(1));

@@ -14,9 +14,6 @@ final class BalsaStore implements Store {
   private final EmbeddedBalsa balsa;
   private final Kv kv;
 
-  /** An earlier build may lack the map, and then shows its plain puts. */
-  private final boolean hasMap = Kv.class.getResource("SharedMap.class") != null;
-
   private volatile SharedMap<String> map;
 
   BalsaStore(Place place) {
@@ -42,7 +39,7 @@ final class BalsaStore implements Store {
 
   @Override
   public CompletionStage<?> putShared(String key) {
-    return hasMap ? map().put(key, value) : put(key);
+    return map().put(key, value);
   }
 
   private SharedMap<String> map() {
