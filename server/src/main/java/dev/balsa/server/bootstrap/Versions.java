@@ -5,9 +5,6 @@ import dev.balsa.server.platform.env.Build;
 /** Versions of Balsa and of the software it runs on. */
 public final class Versions {
 
-  /** The number that tells apart releases with the same Maven version. */
-  static final int BUILD = 11;
-
   private Versions() {}
 
   /** Returns the version of Balsa that the build recorded. */
@@ -36,8 +33,6 @@ public final class Versions {
         + System.getProperty("os.name")
         + "/"
         + System.getProperty("os.arch")
-        + "\nBuild: "
-        + BUILD
         + "\n";
   }
 }

@@ -1,7 +1,6 @@
 package dev.balsa.server.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.pages.Examples;
 import java.io.IOException;
@@ -12,11 +11,10 @@ import org.junit.jupiter.api.Test;
 /** The output of {@code --version}, which the launcher prints from a file to save a JVM's start. */
 class VersionsTest {
 
-  private static final String BUILD_LINE = "Build: " + Versions.BUILD;
   private static final String LAUNCHER_FILE = "server/src/launch/version.txt";
 
   @Test
-  void theServerPrintsTheBuildAfterTheLinesOfEarlierReleases() {
+  void theServerPrintsEtcdsVersionFirstAndThenItsOwn() {
     assertLinesMatch(
         List.of(
             "etcd Version: 3.7.0",
@@ -24,29 +22,16 @@ class VersionsTest {
             "Git SHA: \\S+",
             "Commit Date: \\S+",
             "Java Version: .+",
-            "OS/Arch: .+",
-            BUILD_LINE),
+            "OS/Arch: .+"),
         Versions.render("3.7.0").lines().toList());
   }
 
   @Test
-  void theLauncherPrintsTheBuildAfterTheLinesOfEarlierReleases() throws IOException {
+  void theLauncherPrintsEtcdsVersionFirstAndThenItsOwn() throws IOException {
     assertLinesMatch(
-        List.of(
-            "etcd Version: 3.7.0",
-            "Balsa Version: \\S+",
-            "Git SHA: \\S+",
-            "Commit Date: \\S+",
-            BUILD_LINE),
+        List.of("etcd Version: 3.7.0", "Balsa Version: \\S+", "Git SHA: \\S+", "Commit Date: \\S+"),
         read(LAUNCHER_FILE).lines().toList(),
         LAUNCHER_FILE);
-  }
-
-  @Test
-  void theManualNamesThisBuild() throws IOException {
-    for (String page : List.of("server/docs/upgrades.md", "server/docs/older-builds.md")) {
-      assertTrue(read(page).contains("`" + BUILD_LINE + "`"), page + " lacks " + BUILD_LINE);
-    }
   }
 
   private static String read(String file) throws IOException {
