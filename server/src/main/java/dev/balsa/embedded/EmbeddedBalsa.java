@@ -330,6 +330,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * All files are PEM; the certificate must be valid for a server and for a client.
      */
     public Builder tls(Path certificate, Path key, Path authority) {
+      draft.tls = true;
       for (String prefix : List.of("", "peer-")) {
         flag(prefix + "cert-file", certificate.toString());
         flag(prefix + "key-file", key.toString());

@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import java.util.Locale;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -23,6 +24,7 @@ final class FlagCheck {
           "balsa-voter-timeout",
           "balsa-join-secret-file",
           "balsa-bootstrap",
+          "balsa-ephemeral",
           "balsa-founders");
 
   /** Flags that only a server process acts on, and that are harmless to ignore. */
@@ -82,7 +84,7 @@ final class FlagCheck {
               } else if (onHeap && needsFiles(flag)) {
                 throw refused(
                     flag, "has no effect on an in-memory member: also call directory(path)");
-              } else if (EXTRA_PORT_FLAGS.contains(flag) && !settings.listens()) {
+              } else if (needsPort(flag, value, settings) && !settings.listens()) {
                 throw refused(flag, "has no effect without a client port: also call listen()");
               } else if (!settings.usesPeerPorts() && namesPeers(flag, value)) {
                 throw refused(
@@ -90,6 +92,10 @@ final class FlagCheck {
                     "requires a peer port: also set listen-peer-urls and initial-advertise-peer-urls");
               } else if (settings.observed().isPresent() && flag.equals("initial-cluster")) {
                 throw refused(flag, "has no effect with observerOf(), which discovers the members");
+              } else if (settings.observed().isPresent() && flag.equals("initial-cluster-token")) {
+                throw refused(
+                    flag,
+                    "has no effect with observerOf(), which joins the cluster at its endpoints");
               } else if (!settings.joins() && JOIN_FLAGS.contains(flag)) {
                 throw refused(flag, "has no effect on a member that does not join(addresses)");
               } else if (PROCESS_ONLY_FLAGS.contains(flag)) {
@@ -99,6 +105,23 @@ final class FlagCheck {
                         "--" + flag + " has no effect on an embedded member: use log(logger)");
               }
             });
+  }
+
+  private static boolean needsPort(String flag, String value, EmbeddedSettings settings) {
+    return EXTRA_PORT_FLAGS.contains(flag)
+        || (flag.equals("balsa-console") && !value.equals("off") && !settings.joins());
+  }
+
+  /** Checks that the flags leave {@code tls()} a port of each kind to protect. */
+  static void secureUrls(Map<String, String> flags) {
+    for (String flag :
+        List.of(EmbeddedSettings.LISTEN_CLIENT_URLS, EmbeddedSettings.LISTEN_PEER_URLS)) {
+      String urls = flags.getOrDefault(flag, "").toLowerCase(Locale.ROOT);
+      if (urls.contains("http:") && !urls.contains("https:")) {
+        throw new IllegalArgumentException(
+            "tls() has no effect on the http URLs of --" + flag + ": use https there");
+      }
+    }
   }
 
   private static boolean needsFiles(String flag) {

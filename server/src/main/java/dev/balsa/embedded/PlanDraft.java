@@ -30,6 +30,7 @@ final class PlanDraft {
   Optional<Duration> startTimeout = Optional.empty();
   UnaryOperator<BalsaClient.Builder> login = UnaryOperator.identity();
   boolean breakable;
+  boolean tls;
 
   /** Whether {@link #assemble} may choose free ports, which another process may take first. */
   boolean choosesPorts() {
@@ -47,6 +48,9 @@ final class PlanDraft {
    */
   MemberGroup assemble() {
     FlagCheck.ports(anyLoopbackPorts ? List.of() : loopbackPorts, flags);
+    if (tls) {
+      FlagCheck.secureUrls(flags);
+    }
     List<Integer> ports = needsLoopbackPorts() ? FreePorts.choose(size) : loopbackPorts;
     if (!ports.isEmpty() && ports.size() != size) {
       throw new IllegalArgumentException(ports.size() + " ports for " + size + " members");

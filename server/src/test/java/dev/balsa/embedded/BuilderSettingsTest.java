@@ -1,5 +1,7 @@
 package dev.balsa.embedded;
 
+import java.time.Duration;
+import dev.balsa.programs.Ports;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -73,6 +75,26 @@ class BuilderSettingsTest {
   void aFlagThatWouldBeIgnoredIsRefused(String flag, String value, String advice) {
     assertRefused(
         IllegalArgumentException.class, EmbeddedBalsa.builder().flag(flag, value), advice);
+  }
+
+  @Test
+  void aSettingWithoutEffectInThisModeIsRefused() {
+    Class<IllegalArgumentException> refusal = IllegalArgumentException.class;
+    assertRefused(refusal, inDirectory().flag("balsa-ephemeral", "true"), "does not join");
+    assertRefused(refusal, inDirectory().flag("balsa-console", "on"), "listen()");
+    assertRefused(
+        refusal,
+        EmbeddedBalsa.builder()
+            .observerOf("http://127.0.0.1:" + Ports.free())
+            .clusterName("a")
+            .startTimeout(Duration.ofSeconds(1)),
+        "no effect with observerOf()");
+    for (String urls : List.of("listen-client-urls", "listen-peer-urls")) {
+      assertRefused(
+          refusal,
+          inDirectory().tls(directory, directory, directory).flag(urls, "http://127.0.0.1:0"),
+          "tls() has no effect");
+    }
   }
 
   @Test

@@ -59,16 +59,17 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
    * Parses arguments and variables.
    *
    * @param args the program's arguments
-   * @param variables the environment; only {@code ETCD_…} and {@code BALSA_DEFAULT_DATA_DIR} are
-   *     read
+   * @param variables the environment; only {@code ETCD_…} and {@code BALSA_DEFAULT_DATA_DIR} give
+   *     values
    * @throws ConfigException if a flag is unknown, a value invalid, a setting is given both as flag
-   *     and as variable, or the config file cannot be read
+   *     and as variable, a setting that etcd does not have is misspelt or would have no effect, or
+   *     the config file cannot be read
    */
   public static CommandLine parse(List<String> args, Map<String, String> variables) {
     return new Parser().parse(args, variables);
   }
 
-  /** Reads arguments first, then variables; if there is a config file, only that counts. */
+  /** Reads arguments first, then variables; if there is a config file, it replaces etcd's. */
   private static final class Parser {
 
     private static final String FILE_FLAG = FileSettings.CONFIG_FILE.name();
@@ -91,8 +92,10 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
     private final SettingsReader reader = new SettingsReader();
     private final Set<Setting<?>> flagged = new HashSet<>();
 
-    /** The one exception to the rule that a config file overrides all else: no open server. */
-    private final Map<String, String> rootPassword = new TreeMap<>();
+    private record Given(String value, String source) {}
+
+    /** The values of {@link OwnSettings}, which also apply beside a config file. */
+    private final Map<String, Given> own = new TreeMap<>();
 
     /** The last value of each flag that takes a list. */
     private final Map<String, String> lists = new TreeMap<>();
@@ -128,30 +131,31 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
           (name, value) -> {
             if (name.startsWith(PREFIX) && !name.equals(UNSUPPORTED_ARCH)) {
               variable(name, value);
+            } else if (name.toUpperCase(Locale.ROOT).startsWith(PREFIX + "BALSA")) {
+              unknownVariable(name, value, name);
             }
           });
-      if (file.isEmpty()) {
-        return new CommandLine(Request.SERVE, reader.buildFromFlags(), reader.warnings());
-      }
-      SettingsReader source = fromFile(Path.of(file));
-      BalsaConfig config = source.buildFromFile(); // may add warnings
+      SettingsReader source = file.isEmpty() ? reader : fromFile(Path.of(file));
+      BalsaConfig config = file.isEmpty() ? source.buildFromFlags() : source.buildFromFile();
+      OwnSettings.checkPrefixes(config, variables);
       return new CommandLine(Request.SERVE, config, source.warnings());
     }
 
-    /** As in etcd, all settings come from the file, and flags and variables are ignored. */
+    /** As in etcd, the flags and variables of etcd's settings are ignored. */
     private SettingsReader fromFile(Path path) {
       SettingsReader reader = new SettingsReader();
-      rootPassword.forEach((name, value) -> reader.give(name, value, name));
+      own.values().removeIf(given -> given.value().isBlank());
       reader.warn(
           "loaded server configuration, other configuration command line flags and environment"
               + " variables will be ignored if provided: "
-              + path);
+              + path
+              + (own.isEmpty() ? "" : "; these still apply: " + String.join(", ", own.keySet())));
       ConfigFile.read(path).forEach((key, entry) -> fromFile(reader, path, key, entry));
+      own.forEach((name, given) -> reader.give(name, given.value(), given.source()));
       return reader;
     }
 
-    private static void fromFile(
-        SettingsReader reader, Path path, String key, ConfigFile.Entry entry) {
+    private void fromFile(SettingsReader reader, Path path, String key, ConfigFile.Entry entry) {
       Setting<?> setting = reader.find(key);
       if (setting == FileSettings.CONFIG_FILE
           || setting == DiscoverySettings.DISCOVERY_FALLBACK // etcd's sample file still has it
@@ -159,12 +163,19 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
         reader.warn(key + " has no effect in a config file");
         return;
       } else if (!reader.isKnown(key)) {
-        reader.warn(
+        String problem =
             "unrecognized setting "
                 + key
                 + " in "
                 + path
-                + reader.similar(key).map(name -> "; did you mean " + name + "?").orElse(""));
+                + OwnSettings.meantBy(key, reader)
+                    .or(() -> reader.similar(key))
+                    .map(name -> "; did you mean " + name + "?")
+                    .orElse("");
+        if (OwnSettings.isMistake(key, reader)) {
+          throw new ConfigException(problem + ConfigFile.at(entry.line()));
+        }
+        reader.warn(problem);
         return;
       }
       try {
@@ -172,7 +183,15 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
         if (text.isEmpty() && setting != null && EMPTY_IS_DEFAULT.contains(setting)) {
           return;
         }
-        reader.give(key, setting == null ? text : YamlValueNormalizer.asFlag(setting, text), key);
+        String value = setting == null ? text : YamlValueNormalizer.asFlag(setting, text);
+        Given beside = setting == null ? null : own.get(setting.name());
+        if (beside == null) {
+          reader.give(key, value, key);
+        } else if (!value.isBlank() && !value.strip().equals(beside.value().strip())) {
+          throw new ConfigException(
+              "%s and %s in %s have different values: remove one of them"
+                  .formatted(beside.source(), key, path));
+        }
       } catch (ConfigException e) {
         throw new ConfigException(e.getMessage() + ConfigFile.at(entry.line()));
       }
@@ -217,11 +236,24 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
     private void give(String name, String value, String source) {
       if (name.equals(FILE_FLAG)) {
         file = value;
-      } else if (name.equals(AuthSettings.ROOT_PASSWORD.name())
-          || name.equals(AuthSettings.ROOT_PASSWORD_FILE.name())) {
-        rootPassword.put(name, value);
+      } else if (OwnSettings.has(reader.find(name))) {
+        own.put(reader.find(name).name(), new Given(value, source));
       }
       reader.give(name, value, source);
+    }
+
+    private void unknownVariable(String name, String value, String flag) {
+      String problem =
+          "unrecognized environment variable "
+              + name
+              + OwnSettings.meantBy(name, reader)
+                  .or(() -> reader.similar(flag))
+                  .map(known -> "; did you mean " + Setting.variableOf(known) + "?")
+                  .orElse("");
+      if (!value.isBlank() && OwnSettings.isMistake(name, reader)) {
+        throw new ConfigException(problem);
+      }
+      reader.warn(problem);
     }
 
     private void variable(String name, String value) {
@@ -231,12 +263,7 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
       String flag = name.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
       Setting<?> setting = reader.find(flag);
       if (!reader.isKnown(flag) || !Setting.variableOf(flag).equals(name)) {
-        String suggestion =
-            reader
-                .similar(flag)
-                .map(known -> "; did you mean " + Setting.variableOf(known) + "?")
-                .orElse("");
-        reader.warn("unrecognized environment variable " + name + suggestion);
+        unknownVariable(name, value, flag);
       } else if (setting != null && flagged.contains(setting)) {
         throw new ConfigException(
             "conflicting environment variable "

@@ -131,6 +131,10 @@ final class ConfigFile {
       read.entries.put("host-whitelist", new Entry(names, lineOf(hosts)));
     }
     read.unusable.forEach(read::refuseWithTls);
+    String allowedNames = ClientTlsSettings.CLIENT_CERT_ALLOWED_CN.name();
+    if (!keys.containsKey(allowedNames) && !read.isOn("cert-file") && !read.isOn("auto-tls")) {
+      read.entries.remove(allowedNames); // etcd ignores its allowed-cn without TLS
+    }
     return read.entries;
   }
 
@@ -251,9 +255,19 @@ final class ConfigFile {
               .toList();
       entries.put(flag, new Entry(String.join(",", names), lineOf(value)));
     } else if (!isNull(value)) {
-      // An unknown key only causes a warning, whatever it holds: files keep their anchors there.
+      // An unknown key may hold anything: files keep their anchors there.
       String text = settings.isKnown(flag) ? text(path, value) : "";
       entries.put(flag, new Entry(text, lineOf(value)));
+      if (value instanceof MappingNode section && value.getAnchor().isEmpty()) {
+        fields(section).forEach((key, inner) -> addIfMisplaced(path, key, inner));
+      }
+    }
+  }
+
+  /** One of Balsa's own keys in an unknown section counts as an unknown key, which is refused. */
+  private void addIfMisplaced(String section, String key, Node value) {
+    if (key.startsWith("balsa-")) {
+      entries.put(section + "." + key, new Entry("", lineOf(value)));
     }
   }
 

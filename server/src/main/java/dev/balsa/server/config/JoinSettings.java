@@ -127,11 +127,7 @@ public final class JoinSettings {
    */
   static List<String> check(BalsaConfig config) {
     if (!isOn(config)) {
-      return group().settings().stream()
-          .filter(setting -> !setting.equals(JOIN) && !setting.equals(SECRET_FILE))
-          .filter(config::isGiven)
-          .map(setting -> setting + " has no effect without --balsa-join")
-          .toList();
+      return List.of();
     }
     if (DiscoverySettings.isAskedFor(config)) {
       throw new ConfigException(

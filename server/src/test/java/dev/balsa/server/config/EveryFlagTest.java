@@ -39,7 +39,6 @@ class EveryFlagTest {
     SAMPLES.put("discovery-endpoints", "http://10.0.0.1:2379 discovery-token=t");
     SAMPLES.put("discovery-token", "t discovery-endpoints=http://10.0.0.1:2379");
     SAMPLES.put("discovery-fallback", "exit");
-    SAMPLES.put("balsa-audit-strict", "true balsa-audit-log=stdout");
     SAMPLES.put("balsa-console", "off");
     SAMPLES.put("election-timeout", "2000");
     SAMPLES.put("enable-log-rotation", "true log-outputs=/nowhere/log");
@@ -66,6 +65,15 @@ class EveryFlagTest {
     SAMPLES.put("tls-max-version", "TLS1.3");
   }
 
+  /** The settings without which others are refused, by a pattern for their names. */
+  private static final Map<String, Map<String, String>> NEEDS =
+      Map.of(
+          "balsa-(voters|founders|voter-timeout|bootstrap|ephemeral)", Map.of("balsa-join", "a"),
+          "balsa-backup-(?!dir).*", Map.of("balsa-backup-dir", "a"),
+          "balsa-audit-(?!log).*", Map.of("balsa-audit-log", "stdout"),
+          "balsa-discovery-dns", Map.of("discovery-srv", "a"),
+          "balsa-client-cert-allowed-cn", Map.of("auto-tls", "true"));
+
   @TempDir Path directory;
 
   /** A setting in the test: its value, and the other settings that it needs. */
@@ -79,6 +87,12 @@ class EveryFlagTest {
         int equals = words[i].indexOf('=');
         all.put(words[i].substring(0, equals), words[i].substring(equals + 1));
       }
+      NEEDS.forEach(
+          (flags, needed) -> {
+            if (setting.name().matches(flags)) {
+              all.putAll(needed);
+            }
+          });
       return new Given(setting, words[0], all);
     }
 

@@ -61,13 +61,6 @@ class JoinSettingsTest {
   }
 
   @Test
-  void settingsWithoutTheJoinListAreReported() {
-    assertEquals(
-        List.of("--balsa-voters has no effect without --balsa-join"),
-        parse("--balsa-voters=5").notices());
-  }
-
-  @Test
   void certificatesAloneTurnOnTlsWithoutAWarning() {
     BalsaConfig config =
         parse("--balsa-join=a", "--peer-cert-file=a", "--peer-key-file=b", "--auto-tls");

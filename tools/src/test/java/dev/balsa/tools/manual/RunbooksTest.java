@@ -114,8 +114,8 @@ class RunbooksTest {
   @Test
   @Tag("extended")
   void compactedKeysAreRecoveredFromScheduledBackups() throws Exception {
-    site.machine(1).set("balsa-backup-lag", "1s");
     site.start("balsa", 1);
+    site.machine(1).set("balsa-backup-lag", "1s"); // for the restart with a backup directory
     site.follow("backup.md", "Scheduled backups");
     site.ctl(M1, "put shop/name corner");
     site.ctl(M1, "del --prefix shop/");

@@ -1,0 +1,127 @@
+package dev.balsa.server.config;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The rules for the settings that etcd does not have: each takes effect, or the start is refused.
+ * etcd ignores many mistakes with a warning, which here could leave data plain or without backups.
+ */
+final class OwnSettings {
+
+  private static final Set<Setting<?>> WITHOUT_PREFIX =
+      Set.of(
+          AuthSettings.ROOT_PASSWORD, AuthSettings.ROOT_PASSWORD_FILE, UnsafeSettings.API_VERSION);
+
+  /** Has the word balsa, but is no extension key, under which files keep their anchors. */
+  private static final Pattern PREFIXED = Pattern.compile("(?!x-)(.*-)?balsa.*");
+
+  /** Settings that protect data, and that no script for etcd would have without their prefix. */
+  private static final Pattern PROTECTIVE =
+      Pattern.compile("encryption-.*|join-secret-file|backup-recipient");
+
+  /** The variables that Kubernetes sets for a Service such as etcd-balsa. */
+  private static final Pattern SERVICE_LINK =
+      Pattern.compile(".*_(SERVICE_(HOST|PORT.*)|PORT|PORT_\\d+_(TCP|UDP|SCTP).*)");
+
+  /** Settings that only adjust what another one turns on. */
+  private record Dependency(Setting<String> required, List<Setting<?>> dependents) {}
+
+  private static final List<Dependency> DEPENDENCIES =
+      List.of(
+          new Dependency(
+              JoinSettings.JOIN,
+              List.of(
+                  JoinSettings.VOTERS,
+                  JoinSettings.FOUNDERS,
+                  JoinSettings.VOTER_TIMEOUT,
+                  JoinSettings.BOOTSTRAP,
+                  JoinSettings.EPHEMERAL)),
+          new Dependency(
+              BackupSettings.DIRECTORY,
+              List.of(
+                  BackupSettings.INTERVAL,
+                  BackupSettings.RETENTION,
+                  BackupSettings.LAG,
+                  BackupSettings.RECIPIENT,
+                  BackupSettings.COMMAND,
+                  BackupSettings.COMMAND_TIMEOUT,
+                  BackupSettings.READ_ONLY,
+                  BackupSettings.IDENTITY)),
+          new Dependency(
+              AuditSettings.AUDIT_LOG,
+              List.of(
+                  AuditSettings.AUDIT_METHODS,
+                  AuditSettings.AUDIT_PREFIXES,
+                  AuditSettings.AUDIT_USERS)),
+          new Dependency(
+              DiscoverySettings.DISCOVERY_SRV, List.of(DiscoverySettings.DISCOVERY_DNS)));
+
+  private OwnSettings() {}
+
+  /** Whether this is one of them; false for null. */
+  static boolean has(Setting<?> setting) {
+    return setting != null
+        && (setting.name().startsWith("balsa-") || WITHOUT_PREFIX.contains(setting));
+  }
+
+  /** Returns the flag that an unknown key or variable was probably meant to be, if it is one. */
+  static Optional<String> meantBy(String unknown, SettingsReader settings) {
+    String flag = dashed(unknown);
+    return PROTECTIVE.matcher(flag).matches() && settings.isKnown("balsa-" + flag)
+        ? Optional.of("balsa-" + flag)
+        : settings.similar(flag).filter(name -> has(settings.find(name)));
+  }
+
+  /** Whether an unknown key or variable is a mistake in one of them. */
+  static boolean isMistake(String unknown, SettingsReader settings) {
+    return !SERVICE_LINK.matcher(unknown).matches()
+        && (PREFIXED.matcher(dashed(unknown)).matches() || meantBy(unknown, settings).isPresent());
+  }
+
+  private static String dashed(String name) {
+    return name.toLowerCase(Locale.ROOT).replaceAll("[._]", "-").replaceFirst("^(-+|etcd-)", "");
+  }
+
+  /** Refuses a variable such as BALSA_JOIN, unless the setting has got its value in another way. */
+  static void checkPrefixes(BalsaConfig config, Map<String, String> variables) {
+    for (Setting<?> setting : Settings.all()) {
+      String bare = setting.variable().substring("ETCD_".length());
+      if (bare.startsWith("BALSA_")
+          && !config.isGiven(setting)
+          && !variables.getOrDefault(bare, "").isBlank()) {
+        throw new ConfigException(
+            "unrecognized environment variable %s; did you mean %s?"
+                .formatted(bare, setting.variable()));
+      }
+    }
+  }
+
+  /** Refuses a setting that would have no effect with the others. */
+  static void check(BalsaConfig config) {
+    for (Dependency each : DEPENDENCIES) {
+      if (config.get(each.required()).isBlank()) {
+        each.dependents().forEach(dependent -> refuse(config, dependent, each.required()));
+      }
+    }
+    if (config.get(ClientTlsSettings.CERT_FILE).isEmpty()
+        && !config.get(ClientTlsSettings.AUTO_TLS)) {
+      refuse(config, ClientTlsSettings.CLIENT_CERT_ALLOWED_CN, ClientTlsSettings.CERT_FILE);
+    }
+  }
+
+  /** Templates write an empty value, or false, for what they leave out. */
+  private static void refuse(BalsaConfig config, Setting<?> setting, Setting<?> missing) {
+    Object value = config.get(setting);
+    boolean leftOut =
+        value.equals("") || (setting.isSwitch() && value.equals(setting.defaultValue()));
+    if (config.isGiven(setting) && !leftOut) {
+      throw new ConfigException(
+          "%s has no effect without %s: set both, or neither".formatted(setting, missing));
+    }
+  }
+}
