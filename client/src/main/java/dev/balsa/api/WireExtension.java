@@ -72,6 +72,8 @@ public enum WireExtension {
   LEASE_PROGRESS("LeaseCheckpointRequest", 1_000),
   /** {@code balsapb.TokenUses}, in the log. */
   TOKEN_USES("InternalAuthenticateRequest", 1_000),
+  /** {@code balsapb.RaiseRevision}, a command in the log. */
+  RAISE_REVISION("InternalRaftRequest", 2_042),
   /** {@code uint64}, in the log: the most heap for the values that a transaction keeps. */
   KEPT_VALUES_LIMIT("InternalRaftRequest", 2_043),
   /** {@code balsapb.RaiseFormat}, a command in the log. */

@@ -11,7 +11,8 @@ import java.util.Arrays;
  * The empty record with which {@code etcdutl snapshot restore --bump-revision} advances the
  * revision. etcd treats it as a version of a key with an empty name, which no compaction removes,
  * so it is included in all of that etcd's hashes. A store copied from etcd notes the position of
- * the record to return the same hashes; a store restored by Balsa itself never included it.
+ * the record to return the same hashes, and so does {@link Store#raiseRevision}, whose store may be
+ * sent to etcd. A store restored by Balsa itself never included it.
  */
 public final class RevisionBump {
 

@@ -267,6 +267,22 @@ public final class Store implements AutoCloseable {
   }
 
   /**
+   * Jumps to a higher revision without changing a key, and compacts the history below it. The
+   * result is that of etcd's {@code --bump-revision} with {@code --mark-compacted}.
+   */
+  public void raiseRevision(long revision) {
+    checkInBatch();
+    if (revision <= revision()) {
+      throw new IllegalArgumentException(revision + " is not above the revision " + revision());
+    }
+    byte[] key = RevisionKey.of(revision, 0, false);
+    batch.put(Space.KEY, key, new byte[0]);
+    RevisionBump.note(batch, key);
+    contents.writer.jumpTo(revision);
+    compact(revision);
+  }
+
+  /**
    * Starts hashing the history before the first {@link #compactStep} of a compaction removes
    * anything.
    *

@@ -66,6 +66,10 @@ final class Writer implements ValueSource {
     return revision;
   }
 
+  void jumpTo(long higher) {
+    revision = higher;
+  }
+
   long compactRevision() {
     return compactRevision;
   }

@@ -76,7 +76,7 @@ record BackupSteps(Dice dice, StoreModel model, boolean hasScheduledBackups) {
     String peer = Ports.url(ports[1]);
     try {
       command
-          .plus("--data-dir", data, "--initial-advertise-peer-urls", peer)
+          .plus("--bump-revision=0", "--data-dir", data, "--initial-advertise-peer-urls", peer)
           .plus("--initial-cluster", "default=" + peer)
           .run(members, null);
       try (ServerProcess process = members.startAlone(data, ports);

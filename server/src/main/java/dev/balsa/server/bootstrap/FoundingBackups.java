@@ -42,14 +42,6 @@ final class FoundingBackups implements Backups, AutoCloseable {
 
   private static final Log LOG = Log.of(FoundingBackups.class);
 
-  private static final long MIN_BUMP = 1_000_000_000L;
-
-  /**
-   * More than any cluster writes. So revisions also rise if the same state is restored twice,
-   * because the restored cluster was lost before its first backup.
-   */
-  private static final long BUMP_PER_SECOND = 1_000_000L;
-
   /** Enough for any time in milliseconds. */
   private static final int MILLIS_BITS = 44;
 
@@ -149,7 +141,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
     return Finding.waitFor(
         ("%s %s, so no empty cluster is founded. To restore them, %sstop one member, %srun balsautl"
                 + " snapshot restore --backup-dir '%s' --data-dir %s%s%s --name %s"
-                + " --initial-advertise-peer-urls %s --bump-revision %d --mark-compacted, and"
+                + " --initial-advertise-peer-urls %s, and"
                 + " start it again. To start empty, %s")
             .formatted(
                 store,
@@ -164,7 +156,6 @@ final class FoundingBackups implements Backups, AutoCloseable {
                 config.initialAdvertisePeerUrls().stream()
                     .map(URI::toString)
                     .collect(Collectors.joining(",")),
-                MIN_BUMP,
                 startEmpty));
   }
 
@@ -205,11 +196,8 @@ final class FoundingBackups implements Backups, AutoCloseable {
             MemberFiles.of(environment.disk(), dataDir).walDir(),
             revision -> List.of(self),
             this::encryption);
-    long bump =
-        Math.max(
-            MIN_BUMP + BUMP_PER_SECOND * Math.max(0, age.toSeconds()),
-            newest.bumpBeyondEarlierRestores(MIN_BUMP));
-    NewestState.Restored restored = newest.restore(store, identities, restore, bump);
+    NewestState.Restored restored =
+        newest.restore(store, identities, restore, environment.clock().wallMicros());
     RestoredMemberWriter.Result result = restored.result();
     recordDescent(restored);
     LOG.warn(

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.platform.env.Clock;
 import dev.balsa.mvcc.Store;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
@@ -54,7 +55,11 @@ import java.util.stream.Stream;
  * like an accepted one in the log.
  */
 record Bootstrap(
-    Disk disk, Path walDirectory, WalConfig walConfig, MemberConfig.Membership membership) {
+    Disk disk,
+    Path walDirectory,
+    WalConfig walConfig,
+    MemberConfig.Membership membership,
+    Clock clock) {
 
   /**
    * The state a member starts from.
@@ -209,10 +214,14 @@ record Bootstrap(
 
     if (membership.forceNewCluster() && !fresh) {
       NewCluster alone =
-          NewCluster.of(metadata.nodeId(), membership.peerUrls(), applied, facts, recovered);
-      if (!alone.isNothing()) {
-        recovered.wal().append(alone.hardState(), alone.appended(), true);
-      }
+          NewCluster.of(
+              metadata.nodeId(),
+              membership.peerUrls(),
+              applied,
+              facts,
+              recovered,
+              clock.wallMicros());
+      recovered.wal().append(alone.hardState(), alone.appended(), true);
       state = alone.hardState();
       entries = alone.entries();
       repairs.add(alone.toString());

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.mvcc.Event;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
@@ -153,7 +154,7 @@ final class KvStateMachine
   /**
    * Applies entries as one batch of the store, and returns how many. A change of users or roles
    * ends the batch: each grant writes its whole role again, and watchers may have to end before the
-   * next event.
+   * next event. So does a jump of the revision.
    */
   private int applySome(List<Entry> batch, Results<CommandOutcome> results) throws IOException {
     store.beginBatch();
@@ -161,7 +162,9 @@ final class KvStateMachine
     long addedBytes = 0;
     long copyLimit = store.copiedIndexBytes() + MAX_COPIED_BYTES;
     AuthSnapshot users = state.auth().snapshot();
+    RevisionRaise raise = state.cluster().lastRaise();
     while (count < batch.size()
+        && state.cluster().lastRaise().equals(raise)
         && state.auth().snapshot() == users
         && addedBytes < MAX_ADDED_BYTES
         && store.copiedIndexBytes() < copyLimit) {
@@ -179,6 +182,10 @@ final class KvStateMachine
     applier.endBatch();
     store.publishBatch(last.index(), last.term());
     publishEvents();
+    if (!state.cluster().lastRaise().equals(raise)) {
+      watchers.restored();
+      LOG.info("raised the revision, and compacted the history", "revision", store.revision());
+    }
     long nowNanos = clock.nanoTime();
     for (int i = 0; i < commands.size(); i++) {
       AppliedEntry applied = commands.get(i);
@@ -306,11 +313,12 @@ final class KvStateMachine
 
   /**
    * Once a move from etcd is finished, new members know nothing of it, and would apply etcd's
-   * entries by Balsa's rules.
+   * entries by Balsa's rules. And neither etcd nor earlier releases can raise the revision.
    */
   @Override
-  public boolean requiresSnapshot() {
-    return state.etcdMode().beganWithEtcd() && !state.etcdMode().isOn();
+  public long lastWithheldIndex() {
+    boolean moved = state.etcdMode().beganWithEtcd() && !state.etcdMode().isOn();
+    return Math.max(moved ? 1 : 0, state.cluster().lastRaise().index());
   }
 
   /** During a tie, a member that catches up from the log keeps its data, and may end the tie. */

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.RaftConfig;
@@ -70,6 +71,7 @@ public final class Member implements AutoCloseable {
   private final DuplicateGuard duplicates;
   private final DamageMonitor damage;
   private final FoundingFormat founding;
+  private final RestoredRevision restoredRevision;
   private volatile TaskRunner tasks;
 
   /** Starts a member without a listener for its own commands. */
@@ -117,7 +119,8 @@ public final class Member implements AutoCloseable {
                     metrics.disk),
                 config.walDirectory(),
                 config.wal(),
-                config.membership())
+                config.membership(),
+                environment.clock())
             .open(location, config.memberId(), config.firstMembers());
     Member member = null;
     try {
@@ -182,6 +185,7 @@ public final class Member implements AutoCloseable {
     MarkerFile mark =
         DirectoryEntry.FOUNDING_FORMAT.marker(environment.disk(), config.walDirectory());
     founding = new FoundingFormat(cluster, writes, peers, mark, start.foundingFormat());
+    restoredRevision = new RestoredRevision(cluster, writes, peers, environment.clock());
     damage = new DamageMonitor(cluster, peers, environment, metrics.disk);
     LocalHost.Services services = buildServices(config, environment, metrics, state);
     host.serve(services);
@@ -250,6 +254,7 @@ public final class Member implements AutoCloseable {
         .setSupportedFormat(ClusterFormat.LATEST)
         .setName(Build.CURRENT.label())
         .setFoundingFormat(founding.wanted())
+        .setRaisesRevision(true)
         .build();
   }
 
@@ -280,6 +285,7 @@ public final class Member implements AutoCloseable {
             heapGuard,
             quota,
             founding,
+            restoredRevision,
             publisher,
             profile,
             health,
@@ -363,6 +369,11 @@ public final class Member implements AutoCloseable {
   /** Whether this member's state says that the member with that ID was removed. */
   public boolean wasRemoved(long memberId) {
     return cluster.state().cluster().snapshot().removed().contains(memberId);
+  }
+
+  /** The last jump of the revision in this member's log. */
+  public RevisionRaise lastRaise() {
+    return cluster.state().cluster().lastRaise();
   }
 
   /** Stops this member, because another one reports that it was removed from the cluster. */

@@ -29,6 +29,7 @@ public record MemberParts(
     HeapGuard heapGuard,
     QuotaGuard quota,
     FoundingFormat founding,
+    RestoredRevision restoredRevision,
     MemberAttributesPublisher attributes,
     ProfilePublisher profile,
     HealthMonitor health,

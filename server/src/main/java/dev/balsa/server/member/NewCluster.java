@@ -1,5 +1,9 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandCodec;
+import dev.balsa.server.state.command.FormatProto.RaiseRevision;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
@@ -23,7 +27,7 @@ import java.util.List;
  * member continues as the only one. The last resort when a majority is lost for good.
  *
  * <pre>
- *   ... | committed | not known to be committed | becomes a voter | 2 is removed | 3 is removed |
+ *   ... | committed | not known to be committed | becomes a voter | 2, 3 are removed | raise |
  *                     kept, up to this member's   if it is none     all committed, in a term that
  *                     own removal                                   no other member ever led
  * </pre>
@@ -33,16 +37,14 @@ import java.util.List;
  * kept: only this member's own removal is dropped, with everything after it, if it is not known to
  * be committed.
  *
+ * <p>The last entry is a {@link RevisionRaise}, because the lost members may have issued revisions
+ * that this one has never seen.
+ *
  * @param hardState to be written with {@code appended}
  * @param appended the entries to write; the first may replace older ones
  * @param entries the whole log after its mark, including the new entries
  */
 record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries) {
-
-  /** Whether nothing has to be written: the member is the only one already. */
-  boolean isNothing() {
-    return appended.isEmpty();
-  }
 
   /**
    * @param peerUrls the member's peer URLs, in case the log does not know the member
@@ -55,23 +57,18 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
       List<String> peerUrls,
       long applied,
       ClusterSnapshot facts,
-      Recovered recovered)
+      Recovered recovered,
+      long wallMicros)
       throws IOException {
     HardState state = recovered.hardState();
     List<Entry> kept = kept(memberId, applied, facts, recovered);
-    boolean cut = kept.size() < recovered.entries().size();
     MemberRegistry roster = MemberRegistry.of(facts);
     advance(roster, applied, kept);
     List<Proposal> changes = changes(memberId, peerUrls, roster);
     long lastIndex = recovered.snapshot().index() + kept.size();
-    if (changes.isEmpty() && !cut) {
-      return new NewCluster(new HardState(state.term(), state.vote(), lastIndex), List.of(), kept);
-    }
+    changes.add(raise(wallMicros, changes.isEmpty()));
     long term = state.term() + 1;
     List<Entry> appended = new ArrayList<>();
-    if (changes.isEmpty()) {
-      appended.add(new Entry(term, lastIndex + 1, EntryType.NORMAL, new byte[0]));
-    }
     for (Proposal change : changes) {
       appended.add(new Entry(term, lastIndex + 1 + appended.size(), change.type(), change.data()));
     }
@@ -85,13 +82,13 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
   @Override
   public String toString() {
     return "--force-new-cluster: "
-        + (isNothing()
+        + (appended.size() == 1
             ? "this member is already the only one"
             : "removed all other members with "
-                + appended.size()
+                + (appended.size() - 1)
                 + " entries from index "
-                + appended.get(0).index()
-                + "; omit the flag at the next start");
+                + appended.get(0).index())
+        + "; the revision is raised; omit the flag at the next start";
   }
 
   private static List<Entry> kept(
@@ -149,6 +146,13 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
       }
     }
     return changes;
+  }
+
+  private static Proposal raise(long wallMicros, boolean wasAlone) {
+    RaiseRevision command =
+        RaiseRevision.newBuilder().setWallMicros(wallMicros).setRepeated(wasAlone).build();
+    byte[] data = CommandCodec.encode(0, CommandKind.RAISE_REVISION, command.toByteArray());
+    return new Proposal(0, EntryType.NORMAL, data);
   }
 
   private static Proposal change(ConfChangeType type, long id, byte[] context) {

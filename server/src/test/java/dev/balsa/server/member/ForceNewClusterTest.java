@@ -57,9 +57,10 @@ class ForceNewClusterTest {
     List<CommandOutcome> again = put(cluster, survivor, "again");
     cluster.turnUntil(() -> isDone(again), "a write succeeds");
     assertAlone(cluster, survivor);
-    long revision = machine.store.view().revision();
-    assertTrue(revision > lastRevision, "an acknowledged write is lost");
-    // Starting without the flag, or with it again, changes nothing.
+    assertTrue(machine.store.view().compactRevision() > lastRevision + 1, "no revision repeats");
+    long shared = machine.member.lastRaise().from();
+    assertTrue(shared >= lastRevision, "an acknowledged write is lost");
+    // It also starts without the flag, or with it again.
     for (MemberConfig.Membership next :
         List.of(MemberConfig.Membership.DEFAULT, machine.membership)) {
       cluster.crash(survivor);

@@ -1,6 +1,8 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.state.apply.RevisionRaise;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.Entry;
@@ -54,12 +56,13 @@ class NewClusterTest {
         new Recovered(
             null, new byte[0], new HardState(2, 0, 3), SnapshotMetadata.EMPTY, log, List.of());
     ClusterSnapshot facts = new ClusterSnapshot(FOUNDERS, List.of(), List.of(), null);
-    return NewCluster.of(1, FOUNDERS.get(0).peerUrls(), 3, facts, recovered);
+    return NewCluster.of(1, FOUNDERS.get(0).peerUrls(), 3, facts, recovered, 0);
   }
 
   private static List<Long> removedBy(NewCluster alone) throws IOException {
+    assertTrue(RevisionRaise.isCommand(alone.entries().get(alone.entries().size() - 1).data()));
     List<Long> ids = new ArrayList<>();
-    for (Entry entry : alone.appended()) {
+    for (Entry entry : alone.appended().subList(0, alone.appended().size() - 1)) {
       ids.add(ConfChangeCodec.decode(entry.data()).memberId());
     }
     return ids;

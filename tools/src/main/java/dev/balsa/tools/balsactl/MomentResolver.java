@@ -22,8 +22,8 @@ final class MomentResolver {
   private static final String TIME = "yyyy-MM-dd HH:mm:ss";
 
   private static final String BACKUP_HINT =
-      ("%nto go further back, use a backup: balsautl snapshot restore, then balsactl undo"
-              + " --from-server")
+      ("%nto go further back, use a backup: balsautl snapshot restore --bump-revision 0, then"
+              + " balsactl undo --from-server")
           .formatted();
 
   /** The revision of a new store, before the first change. */

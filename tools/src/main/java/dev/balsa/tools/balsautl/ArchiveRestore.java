@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.server.storage.restore.RevisionPolicy;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.state.apply.AppliedEntry;
@@ -82,13 +83,14 @@ final class ArchiveRestore {
    * @throws UtlException if the directory has no backup, or those of several clusters
    */
   RestoredMemberWriter.Result run(
-      Moment moment, LastChange before, RestoreConfig config, long bumpBy) throws IOException {
+      Moment moment, LastChange before, RestoreConfig config, RevisionPolicy revisions)
+      throws IOException {
     Archive archive =
         Archive.outline(
             directory, moment instanceof Moment.Time time ? time.instant() : Instant.MAX);
     for (int attempt = 1; ; attempt++) {
       try {
-        return restore(archive, moment, before, config, bumpBy);
+        return restore(archive, moment, before, config, revisions);
       } catch (IOException e) {
         // A running member may have merged the file, or another one may have the same entries.
         boolean unreadable =
@@ -103,7 +105,11 @@ final class ArchiveRestore {
   }
 
   private RestoredMemberWriter.Result restore(
-      Archive archive, Moment moment, LastChange before, RestoreConfig config, long bumpBy)
+      Archive archive,
+      Moment moment,
+      LastChange before,
+      RestoreConfig config,
+      RevisionPolicy revisions)
       throws IOException {
     restorePaths =
         new ArrayList<>(ClusterChoice.in(archive, backups).choose(cluster).restorePaths());
@@ -117,7 +123,7 @@ final class ArchiveRestore {
       }
       Goal goal = goal(moment, restorePath);
       try {
-        return found(before == null ? goal : before(before, goal, config), config, bumpBy);
+        return found(before == null ? goal : before(before, goal, config), config, revisions);
       } catch (TooNewException e) {
         // A backup may contain slightly more than its name says; then the previous one is used.
         err.println(restorePath.backup().text() + " is newer than the restore point; skipping it");
@@ -239,11 +245,11 @@ final class ArchiveRestore {
         backups, restorePath.backup(), identities, config.dataDir().toAbsolutePath());
   }
 
-  private RestoredMemberWriter.Result found(Goal goal, RestoreConfig config, long bumpBy)
-      throws IOException {
+  private RestoredMemberWriter.Result found(
+      Goal goal, RestoreConfig config, RevisionPolicy revisions) throws IOException {
     try (BackupFile backup = open(goal.restorePath(), config)) {
       return new RestoredMemberWriter(config, ProgressReporter.on(err), true)
-          .run(backup, bumpBy, store -> replay(goal, store, (index, applied) -> {}));
+          .run(backup, revisions, store -> replay(goal, store, (index, applied) -> {}));
     }
   }
 

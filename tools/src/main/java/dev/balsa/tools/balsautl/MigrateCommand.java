@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.server.storage.restore.RevisionPolicy;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.directory.MemberFiles;
@@ -74,9 +75,11 @@ final class MigrateCommand implements Callable<Integer>, Program.Action {
     try (BackupFile file = BackupFile.open(source.db())) {
       BoltBackend state = new BoltBackend(file.bolt());
       printReplaySummary(source.tail(), members(state), err);
+      RevisionPolicy revisions =
+          isMinorityOf(members(state)) ? RestoreCommand.raise(config) : RevisionPolicy.KEEP;
       RestoredMemberWriter.Result result =
           new RestoredMemberWriter(config, ProgressReporter.on(err), false)
-              .run(file, 0, source.tail()::replay);
+              .run(file, revisions, source.tail()::replay);
       RestoreCommand.report(result, output);
     }
     return 0;
@@ -142,15 +145,20 @@ final class MigrateCommand implements Callable<Integer>, Program.Action {
               + " of them were not marked as committed yet; they are kept, as etcd keeps them when"
               + " it starts again");
     }
-    if (fromDataDirs.size() <= members / 2) {
+    if (isMinorityOf(members)) {
       err.println(
           "only "
               + fromDataDirs.size()
               + " of the cluster's "
               + members
-              + " members were specified; without a majority, acknowledged writes may be missing");
+              + " members were specified; without a majority, acknowledged writes may be missing,"
+              + " so the revision is raised and the history compacted");
     }
     err.flush();
+  }
+
+  private boolean isMinorityOf(int members) {
+    return fromDataDirs.size() <= members / 2;
   }
 
   private static int members(BoltBackend state) {

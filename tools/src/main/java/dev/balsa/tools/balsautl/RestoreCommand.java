@@ -1,5 +1,8 @@
 package dev.balsa.tools.balsautl;
 
+import java.time.temporal.ChronoUnit;
+import java.time.Instant;
+import dev.balsa.server.storage.restore.RevisionPolicy;
 import dev.balsa.server.state.history.Moment;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.restore.BackupFile;
@@ -18,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description =
-        "Creates a data directory from a Balsa or etcd snapshot, with all keys, their"
-            + " history and revisions, leases, users and roles. The old membership is not"
+        "Creates a data directory from a Balsa or etcd snapshot, with all keys,"
+            + " leases, users and roles. The old membership is not"
             + " restored: the directory belongs to a new cluster.",
     footer = {
       "",
@@ -35,9 +38,9 @@ import picocli.CommandLine.Parameters;
       "  balsautl snapshot restore --backup-dir backups --at 09:30 --data-dir m1.etcd",
       "  balsautl snapshot restore --backup-dir backups --data-dir m1.etcd \\",
       "    --before 'delete app/*'",
-      "If watchers or caches (such as Kubernetes informers) outlive the restore, they must"
-          + " not resume at revisions that now hold other data: add --bump-revision 1000000000"
-          + " --mark-compacted.",
+      "The revision is raised and the history compacted, so that fencing tokens keep growing and"
+          + " watchers reload. To read the history, as undo --from-server --to does, add"
+          + " --bump-revision 0.",
     })
 final class RestoreCommand implements Callable<Integer>, Program.Action {
 
@@ -58,8 +61,10 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
   @Option(
       names = "--bump-revision",
       paramLabel = "N",
-      description = "Increase the current revision by this amount; requires --mark-compacted.")
-  private long bumpBy;
+      description =
+          "Increase the revision by exactly this amount; requires --mark-compacted. 0 keeps the"
+              + " revision and the history (default: beyond all revisions issued so far).")
+  private Long bumpBy;
 
   @Option(
       names = "--mark-compacted",
@@ -80,7 +85,8 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
 
   @Override
   public Integer call() throws IOException {
-    if (bumpBy < 0 || (bumpBy > 0) != markCompacted) {
+    long amount = bumpBy == null ? 0 : bumpBy;
+    if (amount < 0 || (amount > 0) != markCompacted) {
       throw output.usageError(
           "--bump-revision (greater than 0) and --mark-compacted must be used together");
     }
@@ -93,14 +99,15 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
     }
     RestoreConfig config = cluster.restoredMemberConfig();
     PrintWriter err = output.err();
+    RevisionPolicy revisions = bumpBy == null ? raise(config) : RevisionPolicy.bumpBy(bumpBy);
     RestoredMemberWriter.Result result =
-        file == null ? fromArchive(config, err) : fromFile(config, err);
+        file == null ? fromArchive(config, revisions, err) : fromFile(config, revisions, err);
     report(result, output);
     return 0;
   }
 
-  private RestoredMemberWriter.Result fromArchive(RestoreConfig config, PrintWriter err)
-      throws IOException {
+  private RestoredMemberWriter.Result fromArchive(
+      RestoreConfig config, RevisionPolicy revisions, PrintWriter err) throws IOException {
     Moment at;
     LastChange before;
     try {
@@ -111,17 +118,23 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
     }
     try (BackupStore store = BackupStores.open(moment.backupDir())) {
       return ArchiveRestore.of(store, identity.identities(), moment.cluster(), err)
-          .run(at, before, config, bumpBy);
+          .run(at, before, config, revisions);
     }
   }
 
-  private RestoredMemberWriter.Result fromFile(RestoreConfig config, PrintWriter err)
-      throws IOException {
+  private RestoredMemberWriter.Result fromFile(
+      RestoreConfig config, RevisionPolicy revisions, PrintWriter err) throws IOException {
     try (BackupFile backup =
         BackupFile.open(file, identity.identities(), config.dataDir().toAbsolutePath())) {
       return new RestoredMemberWriter(config, ProgressReporter.on(err), !skipHashCheck)
-          .run(backup, bumpBy, RestoredMemberWriter.Finish.NOTHING);
+          .run(backup, revisions, RestoredMemberWriter.Finish.NOTHING);
     }
+  }
+
+  /** The default: a revision that no client has seen. */
+  static RevisionPolicy raise(RestoreConfig config) {
+    long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    return RevisionPolicy.raise(config.size(), nowMicros);
   }
 
   static void report(RestoredMemberWriter.Result result, OutputFlags output) {

@@ -1,5 +1,6 @@
 package dev.balsa.tools.waldump;
 
+import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import static java.util.Map.entry;
 
 import com.google.protobuf.ByteString;
@@ -44,6 +45,7 @@ final class ExtensionDecoder {
           entry(WireExtension.LEASE_PROGRESS, bytes(ExtensionDecoder::leaseProgress)),
           entry(WireExtension.TOKEN_USES, message(TokenUses.parser())),
           entry(WireExtension.RAISE_FORMAT, message(RaiseFormat.parser())),
+          entry(WireExtension.RAISE_REVISION, message(RaiseRevision.parser())),
           entry(WireExtension.AUTOPILOT_UPDATE, message(Update.parser())),
           entry(WireExtension.FINISH_MOVE, message(Empty.parser())),
           entry(WireExtension.ENTRY_TIME, number(ExtensionDecoder::time)));

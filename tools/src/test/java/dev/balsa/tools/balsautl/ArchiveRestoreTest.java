@@ -130,7 +130,7 @@ class ArchiveRestoreTest extends OwnDirectory {
       Seen then = moments.get(i);
       Path restored = directory.resolve("restored-" + i);
       UtlRun.ok(
-          "snapshot restore --backup-dir",
+          "snapshot restore --bump-revision=0 --backup-dir",
           backups,
           "--revision",
           then.revision(),
@@ -179,7 +179,8 @@ class ArchiveRestoreTest extends OwnDirectory {
 
   private String greetingFrom(Path archive, Object... moment) throws IOException {
     Path restored = directory.resolve("restored-" + ++restores);
-    List<Object> arguments = new ArrayList<>(List.of("snapshot restore --backup-dir", archive));
+    List<Object> arguments =
+        new ArrayList<>(List.of("snapshot restore --bump-revision=0 --backup-dir", archive));
     arguments.addAll(List.of(moment));
     arguments.addAll(List.of("--data-dir", restored));
     UtlRun.ok(arguments.toArray());
@@ -296,7 +297,12 @@ class ArchiveRestoreTest extends OwnDirectory {
       state.put("name", "second", 0);
     }
     Path restored = directory.resolve("goes-on");
-    UtlRun.ok("snapshot restore --backup-dir", backups, "--revision=2", "--data-dir", restored);
+    UtlRun.ok(
+        "snapshot restore --bump-revision=0 --backup-dir",
+        backups,
+        "--revision=2",
+        "--data-dir",
+        restored);
     long clusterId =
         StoppedMemberDirectories.in(restored, null).identity().orElseThrow().clusterId();
     try (BalsaServer member = member(restored, "", "");

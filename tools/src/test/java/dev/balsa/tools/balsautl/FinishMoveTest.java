@@ -211,7 +211,7 @@ class FinishMoveTest extends ServerCluster {
     stop(0);
 
     assertContains("finish-move", UtlRun.refused("convert-to-etcd --data-dir", data(0)));
-    String restore = "snapshot restore --backup-dir";
+    String restore = "snapshot restore --bump-revision=0 --backup-dir";
     Path restored = directory.resolve("restored");
     assertContains(
         "move from etcd was unfinished",

@@ -94,11 +94,12 @@ class ReleasedDataTest extends OwnDirectory {
     switch (part) {
       case "data" -> assertSameAnswers(written, false);
       case "snapshot.db" -> {
-        UtlRun.ok("snapshot restore", written, "--data-dir", restored);
+        UtlRun.ok("snapshot restore --bump-revision=0", written, "--data-dir", restored);
         assertSameAnswers(restored, true);
       }
       default -> {
-        List<Object> command = new ArrayList<>(List.of("snapshot restore --backup-dir", written));
+        List<Object> command =
+            new ArrayList<>(List.of("snapshot restore --bump-revision=0 --backup-dir", written));
         command.addAll(List.of("--data-dir", restored));
         if (Files.exists(directory.resolve("identity.txt"))) {
           command.addAll(List.of("--identity", directory.resolve("identity.txt")));

@@ -1,6 +1,8 @@
 package dev.balsa.tools.balsautl;
 
+import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -77,32 +79,24 @@ class RestoreTest extends OwnDirectory {
     return file;
   }
 
-  @Test
-  void threeMembersRestoredFromOneSnapshotFormACluster() throws Exception {
-    Path file = snapshot(3_000);
-    List<String> names = List.of("m1", "m2", "m3");
-    List<String> peers = new ArrayList<>();
-    while (peers.size() < names.size()) {
-      peers.add("http://127.0.0.1:" + Ports.free());
-    }
-    String cluster = "m1=" + peers.get(0) + ",m2=" + peers.get(1) + ",m3=" + peers.get(2);
+  /** Restores each member by itself into a new directory, and starts the first ones. */
+  private List<BalsaServer> restoreAndStart(Path file, int size, int started, String... flags)
+      throws Exception {
+    Path home = Files.createTempDirectory(directory, "cluster");
+    List<String> peers = Stream.generate(() -> Ports.url(Ports.free())).limit(size).toList();
+    String cluster =
+        IntStream.range(0, size).mapToObj(i -> "m" + i + "=" + peers.get(i)).collect(joining(","));
     List<Future<BalsaServer>> starting = new ArrayList<>();
-    for (int i = 0; i < names.size(); i++) {
-      Path data = directory.resolve(names.get(i));
-      UtlRun.ok(
-          "snapshot restore",
-          file,
-          "--data-dir",
-          data,
-          "--name",
-          names.get(i),
-          "--initial-cluster",
-          cluster,
-          "--initial-advertise-peer-urls",
-          peers.get(i));
+    for (int i = 0; i < started; i++) {
+      Path data = home.resolve("m" + i);
+      List<Object> line = new ArrayList<>(List.of("snapshot restore", file, "--data-dir", data));
+      line.addAll(List.of("--name=m" + i, "--initial-cluster=" + cluster));
+      line.add("--initial-advertise-peer-urls=" + peers.get(i));
+      line.addAll(List.of(flags));
+      UtlRun.ok(line.toArray());
       BalsaConfig config =
           SingleServer.onFreePort(data)
-              .set(MemberSettings.NAME, names.get(i))
+              .set(MemberSettings.NAME, "m" + i)
               .peerUrl(peers.get(i))
               .set(ClusterSettings.INITIAL_CLUSTER, cluster)
               .build();
@@ -111,19 +105,45 @@ class RestoreTest extends OwnDirectory {
       starting.add(start);
     }
     List<BalsaServer> servers = new ArrayList<>();
-    try {
-      for (Future<BalsaServer> each : starting) {
-        servers.add(each.get(60, TimeUnit.SECONDS));
-      }
-      try (HeldState one = new HeldState(servers.get(0).clientPort());
-          HeldState three = new HeldState(servers.get(2).clientPort())) {
-        assertEquals(3_001, one.revision());
-        one.put("new", "thing", 7);
-        HeldState.same(one, three, 1_500);
-        assertEquals("100 [new]", three.leases().get(7L));
-      }
+    for (Future<BalsaServer> each : starting) {
+      servers.add(each.get(60, TimeUnit.SECONDS));
+    }
+    return servers;
+  }
+
+  @Test
+  void threeMembersRestoredFromOneSnapshotFormACluster() throws Exception {
+    List<BalsaServer> servers = restoreAndStart(snapshot(3_000), 3, 3, "--bump-revision=0");
+    try (HeldState one = new HeldState(servers.get(0).clientPort());
+        HeldState three = new HeldState(servers.get(2).clientPort())) {
+      assertEquals(3_001, one.revision());
+      one.put("new", "thing", 7);
+      HeldState.same(one, three, 1_500);
+      assertEquals("100 [new]", three.leases().get(7L));
     } finally {
       servers.forEach(BalsaServer::close);
+    }
+  }
+
+  @Test
+  void everyRestoreOfOneBackupBeginsAboveTheLastAndCompactsTheHistory() throws Exception {
+    Path file = snapshot(40);
+    long reached = 1_000;
+    for (int[] shape : new int[][] {{1, 1}, {3, 3}, {3, 2}, {1, 1}}) {
+      List<BalsaServer> servers = restoreAndStart(file, shape[0], shape[1]);
+      try (HeldState first = new HeldState(servers.get(0).clientPort());
+          HeldState last = new HeldState(servers.get(servers.size() - 1).clientPort())) {
+        long begin = last.revision();
+        assertTrue(begin > reached && begin < 1L << 53, begin + " after " + reached);
+        assertEquals(begin, first.hashKv(0).compactRevision());
+        assertEquals(40, first.keys(0).size());
+        first.put("one", "x", 0);
+        first.put("two", "x", 7);
+        HeldState.same(first, last, begin + 1);
+        reached = first.revision();
+      } finally {
+        servers.forEach(BalsaServer::close);
+      }
     }
   }
 
@@ -249,8 +269,8 @@ class RestoreTest extends OwnDirectory {
   void checkComparesTheSavedKeyIndexWithTheHistory() throws Exception {
     Path data = directory.resolve("data");
     Path other = directory.resolve("other");
-    UtlRun.ok("snapshot restore", snapshot(500), "--data-dir", data);
-    UtlRun.ok("snapshot restore", snapshot(400), "--data-dir", other);
+    UtlRun.ok("snapshot restore", snapshot(500), "--data-dir", data, "--bump-revision=0");
+    UtlRun.ok("snapshot restore", snapshot(400), "--data-dir", other, "--bump-revision=0");
     Path store = data.resolve("member/store");
     Path index = store.resolve("key-index");
     try (Store whole = Store.open(RocksBackend.open(store), StoreConfig.DEFAULT);
@@ -279,7 +299,7 @@ class RestoreTest extends OwnDirectory {
   @Test
   void theFirstStartOfALargeStoreNeedNotReadItsHistory() throws Exception {
     Path data = directory.resolve("data");
-    UtlRun.ok("snapshot restore", snapshot(50_000), "--data-dir", data);
+    UtlRun.ok("snapshot restore", snapshot(50_000), "--data-dir", data, "--bump-revision=0");
     String found = UtlRun.ok("check", data);
     assertTrue(found.contains("index, ok, saved at revision 50001"), found);
   }
@@ -323,8 +343,8 @@ class RestoreTest extends OwnDirectory {
   void aPendingCopyCountsAsTheStoreOnceTheLogHasItsMark() throws Exception {
     Path data = directory.resolve("data");
     Path other = directory.resolve("other");
-    UtlRun.ok("snapshot restore", snapshot(100), "--data-dir", data);
-    UtlRun.ok("snapshot restore", snapshot(50), "--data-dir", other);
+    UtlRun.ok("snapshot restore", snapshot(100), "--data-dir", data, "--bump-revision=0");
+    UtlRun.ok("snapshot restore", snapshot(50), "--data-dir", other, "--bump-revision=0");
     String expected = UtlRun.ok("hashkv", data);
     // The mark is at 1, and both stores have reached it: the plain name has priority.
     Files.move(other.resolve("member/store"), data.resolve("member/store-0000000000000001"));
@@ -360,7 +380,7 @@ class RestoreTest extends OwnDirectory {
       }
     }
     assertTrue(cutOff > 0, "no restore was caught in the middle");
-    UtlRun.ok("snapshot restore", file, "--data-dir", data);
+    UtlRun.ok("snapshot restore --bump-revision=0", file, "--data-dir", data);
     assertFalse(Files.exists(unfinished));
     try (BalsaServer server = SingleServer.onFreePort(data).start();
         HeldState state = new HeldState(server.clientPort())) {

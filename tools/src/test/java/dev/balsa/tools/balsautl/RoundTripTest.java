@@ -57,7 +57,8 @@ class RoundTripTest extends OwnDirectory {
       log("a snapshot is taken");
       statusIsEtcdctls(first);
       UtlRun.ok("snapshot verify", first);
-      UtlRun.ok("snapshot restore", first, "--data-dir", directory.resolve("balsa"));
+      UtlRun.ok(
+          "snapshot restore --bump-revision=0", first, "--data-dir", directory.resolve("balsa"));
       try (BalsaServer balsa = SingleServer.onFreePort(directory.resolve("balsa")).start();
           HeldState moved = new HeldState(balsa.clientPort(), KEYS)) {
         log("Balsa runs");

@@ -48,7 +48,13 @@ final class KilledRestore {
   private Process begin() throws IOException {
     String program = run.setup.balsautl().toString();
     return new ProcessBuilder(
-            program, "snapshot", "restore", snapshot.toString(), "--data-dir", restored.toString())
+            program,
+            "snapshot",
+            "restore",
+            snapshot.toString(),
+            "--bump-revision=0",
+            "--data-dir",
+            restored.toString())
         .redirectErrorStream(true)
         .start();
   }

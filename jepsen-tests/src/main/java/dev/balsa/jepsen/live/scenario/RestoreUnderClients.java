@@ -128,6 +128,8 @@ record RestoreUnderClients(ScenarioRun run) {
     command.addAll(from);
     command.addAll(
         List.of(
+            "--bump-revision=0", // the hardest case for clients, and comparable with the saved
+            // state
             "--data-dir=" + restored(member),
             "--name=m" + member,
             "--initial-cluster=" + initialCluster,

@@ -253,6 +253,9 @@ final class ApplyAgent<R, V> implements Agent {
     results.deliver(last.index());
     hooks.afterBatch();
     inbox.applied(last.index());
+    if (machine instanceof SnapshotHooks snapshots) {
+      checkpoints.cover(snapshots.lastWithheldIndex()); // so that no later start has those entries
+    }
     checkpoints.applied(last.index(), last.term(), bytes);
     return count;
   }

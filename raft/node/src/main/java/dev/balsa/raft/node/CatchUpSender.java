@@ -53,7 +53,7 @@ final class CatchUpSender {
 
   private long firstKept = Long.MAX_VALUE;
 
-  /** Entries before this one could not be read. */
+  /** Entries before this one could not be read, or are withheld. */
   private long firstReadable;
 
   private long ticks;
@@ -69,6 +69,12 @@ final class CatchUpSender {
   /** Sets the first entry that is offered; a member that needs an earlier one gets a snapshot. */
   void offerFrom(long index) {
     firstKept = index;
+    announce();
+  }
+
+  /** Never offers the entries up to an index again. */
+  void withholdUpTo(long index) {
+    firstReadable = Math.max(firstReadable, index + 1);
     announce();
   }
 

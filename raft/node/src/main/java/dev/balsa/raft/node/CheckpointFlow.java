@@ -74,8 +74,8 @@ final class CheckpointFlow {
   private volatile boolean atLimit;
 
   /**
-   * Whether the last requested checkpoint could not start because the background queue was full, so
-   * that it is still due.
+   * Whether the last requested checkpoint could not start because the background queue was full, or
+   * does not {@link #cover} enough, so that one is still due.
    */
   private volatile boolean refused;
 
@@ -128,6 +128,13 @@ final class CheckpointFlow {
     }
     if (atLimit != (bytesBefore + bytesSince >= limits.maxReplayBytes)) {
       atLimit = !atLimit;
+    }
+  }
+
+  /** Makes the next checkpoint due if none covers an index yet. Apply thread. */
+  void cover(long index) {
+    if (lastIndex < index) {
+      refused = true;
     }
   }
 

@@ -17,6 +17,9 @@ public interface SnapshotHooks {
    */
   long snapshotBytes();
 
-  /** Whether new members need a snapshot even if the whole log is there. Any thread. */
-  boolean requiresSnapshot();
+  /**
+   * The last entry that is never sent once it is applied: a member that lacks it gets a snapshot,
+   * even if the whole log is there. 0 for none. Any thread.
+   */
+  long lastWithheldIndex();
 }

@@ -34,6 +34,7 @@ final class Snapshots {
   private final Transport peers;
   private DiskRetention kept = new DiskRetention(Long.MAX_VALUE, Long.MAX_VALUE);
   private long ticks;
+  private long withheld;
 
   /**
    * A received snapshot that Raft has accepted and whose mark is not in the log yet; null if none.
@@ -73,11 +74,18 @@ final class Snapshots {
     if (++ticks % RETENTION_TICKS == 0) {
       retainOnDisk();
     }
-    if (core.firstIndex() == 1
-        && core.appliedIndex() > 0
-        && machine instanceof SnapshotHooks hooks
-        && hooks.requiresSnapshot()) {
-      core.compactLog(1); // without the first entry, a new member gets a snapshot
+    withhold();
+  }
+
+  /** Drops the entries that must reach other members only as part of a snapshot. */
+  private void withhold() {
+    long index = machine instanceof SnapshotHooks hooks ? hooks.lastWithheldIndex() : 0;
+    if (index > withheld && core.appliedIndex() >= index) {
+      withheld = index;
+      if (core.firstIndex() <= index) {
+        core.compactLog(index);
+      }
+      catchUp.withholdUpTo(index);
     }
   }
 
@@ -115,6 +123,7 @@ final class Snapshots {
   /** Called when this member has applied more of the log. */
   void applied() {
     retention.applied();
+    withhold();
   }
 
   /** Whether a message fits into the log's memory; the leader repeats entries that are dropped. */

@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.join;
 
+import dev.balsa.server.state.apply.RevisionRaise;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
@@ -134,14 +135,17 @@ public final class Joiner implements AutoCloseable {
   public void attach(Member member) {
     loop.post(() -> run(member));
     CompletableFuture<Void> unused = member.failure().thenRun(() -> loop.post(this::noteRemoval));
-    unused = member.ready().thenRun(() -> noteReady(member.api()));
+    unused = member.ready().thenRun(() -> noteReady(member));
   }
 
   /** Reads the revision at once, before clients raise it. */
-  private void noteReady(MemberApi api) {
+  private void noteReady(Member member) {
+    MemberApi api = member.api();
     long revision = api.reads().view().revision();
     boolean alone = api.cluster().members().size() == 1;
-    loop.post(() -> ReturningPhase.finishRecovery(context, alone, revision));
+    RevisionRaise raise = member.lastRaise();
+    long last = raise.equals(RevisionRaise.NONE) ? revision : raise.from();
+    loop.post(() -> ReturningPhase.finishRecovery(context, alone, last, revision));
   }
 
   private void run(Member member) throws IOException {

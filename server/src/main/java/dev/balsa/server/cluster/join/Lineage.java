@@ -79,8 +79,9 @@ record Lineage(Report self, Report other) {
     } else if (self.getClusterId() == other.getClusterId() && !own.isEmpty()) {
       long from = own.get(0).getRevision();
       long shared = lacking().isEmpty() ? from : Math.min(from, lacking().get(0).getRevision());
+      long first = Math.max(from, own.get(0).getFirstRevision());
       return "%s was recovered with --force-new-cluster at revision %d and %s"
-          .formatted(name, from, writesAfter(shared));
+          .formatted(name, from, writesAfter(from > shared ? shared : first));
     } else if (self.getClusterId() == other.getClusterId() && !lacking().isEmpty()) {
       return name + " is the original and " + writesAfter(lacking().get(0).getRevision());
     } else if (self.hasRestore() && restore.getFromCluster() == other.getClusterId()) {

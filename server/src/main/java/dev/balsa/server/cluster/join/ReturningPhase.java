@@ -181,13 +181,20 @@ final class ReturningPhase implements Phase {
    * kept the flag from acting.
    *
    * @param alone whether the member is the only one
+   * @param last the last revision that it shares with the lost cluster
+   * @param first the higher one with which it goes on
    */
-  static void finishRecovery(JoinContext context, boolean alone, long revision) throws IOException {
+  static void finishRecovery(JoinContext context, boolean alone, long last, long first)
+      throws IOException {
     Stored stored = context.file().content();
     Stored.Builder next = stored.toBuilder().clearRecoveries().addAllRecoveries(finished(stored));
     for (Recovery each : stored.getRecoveriesList()) {
       if (each.getRevision() == 0 && alone) {
-        next.addRecoveries(each.toBuilder().setSurvivor(stored.getMemberId()).setRevision(revision))
+        next.addRecoveries(
+                each.toBuilder()
+                    .setSurvivor(stored.getMemberId())
+                    .setRevision(last)
+                    .setFirstRevision(first))
             .setForceUsed(context.config().forceNewCluster());
       }
     }

@@ -1,5 +1,6 @@
 package dev.balsa.server.member.maintenance;
 
+import dev.balsa.server.member.RestoredRevision;
 import dev.balsa.server.member.DamageMonitor;
 import dev.balsa.server.member.FoundingFormat;
 import dev.balsa.server.member.MaintenanceConfig;
@@ -91,7 +92,12 @@ public final class MemberTasks {
     MemberAttributesPublisher attributes = member.attributes();
     tasks.eachTick(founding).when(founding::isPending).alsoBetweenTicks();
     tasks.eachTick(attributes::publishVersion).onLeader().alsoBetweenTicks();
-    tasks.every(SECOND, attributes::publish).when(attributes::isDue).alsoBetweenTicks();
+    RestoredRevision restored = member.restoredRevision();
+    tasks.eachTick(restored).when(restored::isPending);
+    tasks
+        .every(SECOND, attributes::publish)
+        .when(() -> attributes.isDue() && !restored.isPending())
+        .alsoBetweenTicks();
   }
 
   private void leases() {

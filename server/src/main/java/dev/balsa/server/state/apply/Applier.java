@@ -204,6 +204,7 @@ public final class Applier {
       }
       case AUTOPILOT -> updateAutopilot(command);
       case RAISE_FORMAT -> raiseFormat(command);
+      case RAISE_REVISION -> raiseRevision(index, command);
       default -> result(command, authCommands.execute(index, kind, r));
     };
   }
@@ -338,6 +339,15 @@ public final class Applier {
       cluster.raiseFormat(ClusterFormat.commandIn(command.message()).getFormat());
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot decode the log entry of a cluster format", e);
+    }
+    return done(command);
+  }
+
+  private AppliedEntry raiseRevision(long index, Command command) {
+    try {
+      cluster.raiseRevision(index, RevisionRaise.commandIn(command.message()));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot decode the log entry that raises the revision", e);
     }
     return done(command);
   }

@@ -1,5 +1,6 @@
 package dev.balsa.server.state.apply;
 
+import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.balsa.api.AlarmMember;
 import dev.balsa.api.AlarmRequest;
@@ -63,6 +64,7 @@ public final class ClusterState {
   private int format;
 
   private volatile ClusterSnapshot snapshot;
+  private volatile RevisionRaise lastRaise;
 
   private ClusterState(Store store) {
     this.store = store;
@@ -94,6 +96,7 @@ public final class ClusterState {
   public void reload() {
     format = ClusterFormat.decode(store.getAux(Space.META, FORMAT_KEY));
     retries.reload();
+    lastRaise = RevisionRaise.load(store);
     registry.clear();
     alarms.clear();
     store.scanAux(
@@ -170,6 +173,15 @@ public final class ClusterState {
       store.putAux(Space.META, FORMAT_KEY, ClusterFormat.encode(next));
       publish();
     }
+  }
+
+  void raiseRevision(long index, RaiseRevision command) {
+    lastRaise = lastRaise.apply(store, index, command);
+  }
+
+  /** The last jump of the revision in this log. Any thread. */
+  public RevisionRaise lastRaise() {
+    return lastRaise;
   }
 
   /** The outcomes of recent writes. */

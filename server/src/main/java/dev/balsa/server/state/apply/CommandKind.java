@@ -49,6 +49,9 @@ public enum CommandKind {
   /** Raises the {@link ClusterFormat}. */
   RAISE_FORMAT(WireExtension.RAISE_FORMAT.number()),
 
+  /** See {@link RevisionRaise}. */
+  RAISE_REVISION(WireExtension.RAISE_REVISION.number()),
+
   /** Changes the {@link AutopilotState}; see {@link AutopilotCodec}. */
   AUTOPILOT(WireExtension.AUTOPILOT_UPDATE.number()),
 
@@ -69,6 +72,7 @@ public enum CommandKind {
           CLUSTER_MEMBER_ATTR_SET,
           CLUSTER_VERSION_SET,
           RAISE_FORMAT,
+          RAISE_REVISION,
           FINISH_MOVE,
           AUTOPILOT,
           DOWNGRADE_INFO_SET,
@@ -125,7 +129,8 @@ public enum CommandKind {
       case LEASE_CHECKPOINT -> r.hasLeaseCheckpoint();
       case CLUSTER_MEMBER_ATTR_SET -> r.hasClusterMemberAttrSet();
       case CLUSTER_VERSION_SET -> r.hasClusterVersionSet();
-      case RAISE_FORMAT, FINISH_MOVE, AUTOPILOT -> r.getUnknownFields().hasField(fieldNumber);
+      case RAISE_FORMAT, RAISE_REVISION, FINISH_MOVE, AUTOPILOT ->
+          r.getUnknownFields().hasField(fieldNumber);
       case DOWNGRADE_INFO_SET -> r.hasDowngradeInfoSet();
       case AUTHENTICATE -> r.hasAuthenticate();
       case AUTH_ENABLE -> r.hasAuthEnable();

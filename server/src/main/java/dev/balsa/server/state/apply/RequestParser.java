@@ -1,5 +1,6 @@
 package dev.balsa.server.state.apply;
 
+import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -49,6 +50,8 @@ public final class RequestParser {
       return new byte[0]; // has no fields, and no place in etcd's message
     } else if (kind == CommandKind.RAISE_FORMAT) {
       return parse(RaiseFormat.parser(), request).toByteArray();
+    } else if (kind == CommandKind.RAISE_REVISION) {
+      return parse(RaiseRevision.parser(), request).toByteArray();
     } else if (kind == CommandKind.AUTOPILOT) {
       return parse(Update.parser(), request).toByteArray();
     }

@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.archive;
 
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.server.platform.env.Environment;
@@ -233,7 +234,7 @@ public final class ArchiveAgent implements Agent {
   /** Starts a new lineage. It needs a backup, because the log before it may not be archived. */
   private void begin(long applied) throws IOException {
     archived = Math.max(0, applied - OVERLAP_ENTRIES);
-    while (archived < applied && !log.startAfter(archived)) {
+    while (archived < applied && !log.continuesAfter(archived, applied)) {
       archived++;
     }
     long id = random.nextLong();
@@ -343,6 +344,9 @@ public final class ArchiveAgent implements Agent {
     wroteLast = true;
     marks.forget(last);
     coordination.known(backups);
+    if (entries.stream().anyMatch(entry -> RevisionRaise.isCommand(entry.data()))) {
+      coordination.wantBackup(); // earlier releases cannot replay that entry
+    }
     metrics.segments.inc();
     metrics.bytes.inc((double) size);
     metrics.newestTimestampSeconds.set((double) newest.getEpochSecond());

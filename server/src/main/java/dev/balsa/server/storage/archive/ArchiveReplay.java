@@ -158,7 +158,8 @@ public final class ArchiveReplay {
       if (applied.kind() == CommandKind.AUTOPILOT) {
         cluster.resetAutopilotForRestore();
       }
-      compacted = applied.kind() == CommandKind.COMPACTION;
+      compacted =
+          applied.kind() == CommandKind.COMPACTION || applied.kind() == CommandKind.RAISE_REVISION;
       listener.accept(index, applied);
     }
   }

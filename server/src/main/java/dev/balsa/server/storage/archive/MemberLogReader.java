@@ -80,6 +80,23 @@ final class MemberLogReader implements Closeable {
     return tail != null;
   }
 
+  /**
+   * As {@link #startAfter}, but looks for a gap first. The log of a member that has joined with a
+   * snapshot, as all do after a restore, begins with one.
+   */
+  boolean continuesAfter(long index, long applied) throws IOException {
+    if (!startAfter(index)) {
+      return false;
+    }
+    try {
+      readAhead(applied);
+      return true;
+    } catch (NoSuchFileException | GapException e) {
+      close();
+      return false;
+    }
+  }
+
   /** Whether an earlier read has found that entries after this index are missing. */
   boolean hasGapAfter(long index) {
     return index < gapEnd;

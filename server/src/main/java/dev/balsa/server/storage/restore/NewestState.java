@@ -1,5 +1,7 @@
 package dev.balsa.server.storage.restore;
 
+import java.util.concurrent.atomic.AtomicLong;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.backend.Backend;
@@ -202,12 +204,12 @@ public final class NewestState {
   }
 
   /**
-   * The bump that takes the revision at least a margin beyond the start of every earlier restore,
+   * Whatever the clock says, the revision goes a margin beyond the start of every recorded restore,
    * also of one that was lost before its first backup.
    */
-  public long bumpBeyondEarlierRestores(long margin) {
-    long lowest = paths.stream().mapToLong(path -> path.backup().revision()).min().orElseThrow();
-    return margin + Math.max(0, descent.highestFirstRevision() - lowest);
+  private long raised(long revision, long wallMicros) {
+    long highest = Math.max(revision, descent.highestFirstRevision());
+    return Math.max(highest + RevisionRaise.MARGIN, RevisionRaise.target(highest, wallMicros));
   }
 
   /** Records beside the backups that the restored cluster descends from all those found there. */
@@ -233,10 +235,10 @@ public final class NewestState {
    * Creates a data directory with this state. If a backup is damaged, an older one with a longer
    * log is used.
    *
-   * @param bumpBy how far to advance the revision
+   * @param wallMicros the time, from which the new revision follows
    */
   public Restored restore(
-      BackupStore store, Identities identities, RestoreConfig config, long bumpBy)
+      BackupStore store, Identities identities, RestoreConfig config, long wallMicros)
       throws IOException {
     ArchiveDirectory archive = new ArchiveDirectory(store, identities);
     for (int i = 0; ; i++) {
@@ -244,15 +246,19 @@ public final class NewestState {
       try (BackupFile backup =
           BackupFile.open(store, path.backup(), identities, config.dataDir().toAbsolutePath())) {
         List<String> urls = new ArrayList<>();
+        AtomicLong fromRevision = new AtomicLong();
+        RevisionPolicy revisions =
+            new RevisionPolicy(revision -> raised(revision, wallMicros), false);
         RestoredMemberWriter.Finish verified =
             state -> {
               urls.addAll(peerUrls(new BoltBackend(backup.bolt())));
               replay(archive, path, state);
+              fromRevision.set(state.revision());
             };
         RestoredMemberWriter.Result result =
             new RestoredMemberWriter(config, RestoreProgress.NONE, true)
-                .run(backup, bumpBy, verified);
-        return new Restored(result, source.id(), result.revision() - bumpBy, urls);
+                .run(backup, revisions, verified);
+        return new Restored(result, source.id(), fromRevision.get(), urls);
       } catch (IOException | MvccException | IllegalStateException e) {
         if (i + 1 == paths.size()) {
           throw new IOException(

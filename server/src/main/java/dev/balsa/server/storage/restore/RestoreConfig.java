@@ -36,6 +36,11 @@ public record RestoreConfig(
     }
   }
 
+  /** The number of members. */
+  public int size() {
+    return membersAt.apply(0).size();
+  }
+
   Membership membership(long revision) {
     List<MemberInfo> members = membersAt.apply(revision);
     return new Membership(

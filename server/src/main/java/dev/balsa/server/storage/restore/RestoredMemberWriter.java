@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.restore;
 
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
@@ -62,12 +63,11 @@ public record RestoredMemberWriter(
   /**
    * Verifies and imports a backup, and creates the directory, completely or not at all.
    *
-   * @param bumpBy how far to advance the revision; 0 for not at all
    * @throws MvccException if the state is inconsistent
    */
-  public Result run(BackupFile backup, long bumpBy, Finish finish) throws IOException {
+  public Result run(BackupFile backup, RevisionPolicy revisions, Finish finish) throws IOException {
     try (NewMemberDirectory member = NewMemberDirectory.begin(config)) {
-      Result result = makeStore(member, backup, bumpBy, finish);
+      Result result = makeStore(member, backup, revisions, finish);
       makeLog(member, result.membership());
       member.complete();
       return result;
@@ -80,26 +80,28 @@ public record RestoredMemberWriter(
    */
   public void dryRun(BackupFile backup, Finish finish) throws IOException {
     try (NewMemberDirectory member = NewMemberDirectory.begin(config)) {
-      makeStore(member, backup, 0, finish);
+      makeStore(member, backup, RevisionPolicy.KEEP, finish);
     }
   }
 
-  private Result makeStore(NewMemberDirectory member, BackupFile backup, long bumpBy, Finish finish)
+  private Result makeStore(
+      NewMemberDirectory member, BackupFile backup, RevisionPolicy revisions, Finish finish)
       throws IOException {
     Executor workers = SystemEnvironment.threadPerTask("balsa-restore");
     Backend backend = member.openStore(workers);
     try (BackupVerification verification =
         new BackupVerification(backup, withChecksum, progress, workers)) {
       boolean changes = finish != Finish.NOTHING;
-      Store store = copy(backup, verification, backend, changes ? 0 : bumpBy);
+      Store store = copy(backup, verification, backend, changes ? RevisionPolicy.KEEP : revisions);
       verification.await();
       finish.on(store);
-      if (changes && bumpBy > 0) {
-        StateImport.bump(backend, store.revision() + bumpBy);
+      long target = changes ? revisions.target().applyAsLong(store.revision()) : 0;
+      if (target > store.revision()) {
+        StateImport.bump(backend, target);
         store = check(backend, store.view().keyCount());
       }
       RestoreConfig.Membership identified = config.membership(store.revision());
-      beginCluster(store, identified.members());
+      beginCluster(store, identified.members(), revisions);
       store.flush();
       StoreDirectory.saveIndex(member.disk(), member.storeDirectory(), store);
       Result result =
@@ -118,12 +120,12 @@ public record RestoredMemberWriter(
   }
 
   private Store copy(
-      BackupFile backup, BackupVerification verification, Backend backend, long bumpBy)
+      BackupFile backup, BackupVerification verification, Backend backend, RevisionPolicy revisions)
       throws IOException {
     long size = backup.sizeBytes();
     try (RestoreProgress.Step step = progress.begin("importing", RestoreProgress.BYTES, size)) {
       LongConsumer checked = step.andThen(bytes -> verification.failFast());
-      Store store = new StateImport(backup.bolt(), backend, checked).run(bumpBy);
+      Store store = new StateImport(backup.bolt(), backend, checked).run(revisions.target());
       step.accept(size);
       return store;
     } catch (IOException | RuntimeException e) {
@@ -140,8 +142,13 @@ public record RestoredMemberWriter(
     }
   }
 
-  private static void beginCluster(Store store, List<MemberInfo> members) {
+  private static void beginCluster(
+      Store store, List<MemberInfo> members, RevisionPolicy revisions) {
     store.beginBatch();
+    RevisionRaise.deleteFrom(store);
+    if (revisions.raisedAtStart()) {
+      RevisionRaise.markDue(store);
+    }
     RetryCache.deleteFrom(store);
     TokenTable.deleteFrom(store);
     for (MemberInfo member : members) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.restore;
 
+import java.util.function.LongUnaryOperator;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
@@ -58,14 +59,16 @@ final class StateImport {
   /**
    * Copies the state, and opens a store on it.
    *
-   * @param bumpBy how far to advance the revision, see {@link #bump}; 0 for not at all
+   * @param newRevision gives the store's revision from that of the state; see {@link #bump}
    */
-  Store run(long bumpBy) throws IOException {
+  Store run(LongUnaryOperator newRevision) throws IOException {
     copySmallSpaces();
     byte[] bump = null;
-    if (bumpBy > 0) {
-      byte[] last = from.file().lastKey("key");
-      bump = revision(Math.max(lastRevision, last == null ? 0 : mainOf(last)) + bumpBy);
+    byte[] last = from.file().lastKey("key");
+    long current = Math.max(lastRevision, last == null ? 0 : mainOf(last));
+    long next = newRevision.applyAsLong(current);
+    if (next > current) {
+      bump = revision(next);
       copy(Space.META, SCHEDULED, bump);
     }
     write();

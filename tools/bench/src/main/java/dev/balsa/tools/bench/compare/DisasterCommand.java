@@ -202,7 +202,7 @@ public final class DisasterCommand implements Callable<Integer> {
                   "--data-dir=" + restored.path().resolve("m1"),
                   "--name=m1"));
       if (moment != null) {
-        arguments.add("--revision=" + moment.revision());
+        arguments.addAll(List.of("--revision=" + moment.revision(), "--bump-revision=0"));
       }
       long begin = System.nanoTime();
       if (BalsaUtl.commandLine().execute(arguments.toArray(String[]::new)) != 0) {
