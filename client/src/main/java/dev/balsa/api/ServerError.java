@@ -159,6 +159,10 @@ public enum ServerError {
       Code.FAILED_PRECONDITION,
       "etcdserver: the lease has as many keys as a member's Java heap can delete at once; use"
           + " another lease"),
+  /** Ends a stream of watches. With this code, clients log in and resume them by themselves. */
+  WATCH_USER_UNKNOWN(
+      Code.UNAVAILABLE,
+      "etcdserver: users or authentication have changed; log in and resume the watches"),
   /** The member has not executed the request; another member may serve it. */
   AUDIT_LOG_UNAVAILABLE(
       Code.UNAVAILABLE,

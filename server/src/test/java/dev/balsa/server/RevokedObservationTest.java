@@ -22,7 +22,7 @@ class RevokedObservationTest extends ServerCluster {
 
   @Override
   protected void adjust(BalsaConfig.Builder builder) {
-    builder.set(AuthSettings.RECHECK_WATCHES, true).set(AuthSettings.BCRYPT_COST, 4L);
+    builder.set(AuthSettings.BCRYPT_COST, 4L);
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -107,6 +108,11 @@ public final class WatchStream {
       remove(watcher);
       outbox.send(WatchMessage.canceled(hub.revision(), watcher.id));
     }
+  }
+
+  /** Returns whether the range of any watcher matches. */
+  public boolean watchesAny(Predicate<KeyRange> test) {
+    return Arrays.stream(byId()).anyMatch(watcher -> test.test(watcher.group.range()));
   }
 
   /**

@@ -51,10 +51,13 @@ public final class AuthSettings {
   public static final Setting<String> ROOT_PASSWORD_FILE =
       Setting.text("root-password-file", "FILE", "File with the password for --root-password.");
 
-  /** Off by default, because programs may rely on etcd's behavior. */
+  /** In etcd, a watch outlives its permission. */
   public static final Setting<Boolean> RECHECK_WATCHES =
-      Setting.off(
-          "balsa-recheck-watches", "End a watch as soon as its user may no longer read its range.");
+      Setting.of(
+          "balsa-recheck-watches",
+          ValueTypes.bool(),
+          "true",
+          "End a watch as soon as its user may no longer read its range.");
 
   static SettingGroup group() {
     return new SettingGroup(

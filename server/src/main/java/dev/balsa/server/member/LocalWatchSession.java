@@ -10,6 +10,7 @@ import dev.balsa.watch.WatchSink;
 import dev.balsa.watch.WatchStream;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * The watchers of one stream. Every call becomes a task of the apply agent, so that any thread can
@@ -21,7 +22,7 @@ final class LocalWatchSession implements WatchSession {
   private final WatchAuthorizer authorizer;
   private final HeapMeter heap;
   private final WatchSink sink;
-  private final Runnable overloaded;
+  private final Consumer<EtcdError> failed;
   private final RaftNode<?, ?> node;
 
   /** Whether the apply agent has a pending task for a drained transport. */
@@ -36,12 +37,12 @@ final class LocalWatchSession implements WatchSession {
    * @param identity null if the events stay inside the member
    */
   LocalWatchSession(
-      LocalWatches watches, CallIdentity identity, WatchSink sink, Runnable overloaded) {
+      LocalWatches watches, CallIdentity identity, WatchSink sink, Consumer<EtcdError> failed) {
     this.hub = watches.hub();
     this.authorizer = watches.authorizer();
     this.heap = watches.heap();
     this.sink = sink;
-    this.overloaded = overloaded;
+    this.failed = failed;
     this.node = watches.node();
     node.execute(now -> open(identity));
   }
@@ -49,7 +50,7 @@ final class LocalWatchSession implements WatchSession {
   private void open(CallIdentity identity) {
     if (!closed) {
       stream = hub.open(sink);
-      authorizer.add(stream, identity);
+      authorizer.add(stream, identity, failed);
     }
   }
 
@@ -57,7 +58,7 @@ final class LocalWatchSession implements WatchSession {
     return node.tryExecute(
         now -> {
           if (stream != null && !onStream.getAsBoolean()) {
-            overloaded.run();
+            failed.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
           }
         });
   }

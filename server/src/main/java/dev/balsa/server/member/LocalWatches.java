@@ -4,6 +4,7 @@ import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.member.heap.HeapMeter;
 import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.DeleteMonitor;
 import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.watch.StreamReport;
@@ -42,12 +43,12 @@ record LocalWatches(
 
   @Override
   public WatchSession openWatch(WatchSink sink, Runnable overloaded) {
-    return openWatch(null, sink, overloaded);
+    return openWatch(null, sink, error -> overloaded.run());
   }
 
   @Override
-  public WatchSession openWatch(CallIdentity identity, WatchSink sink, Runnable overloaded) {
-    return new LocalWatchSession(this, identity, sink, overloaded);
+  public WatchSession openWatch(CallIdentity identity, WatchSink sink, Consumer<EtcdError> failed) {
+    return new LocalWatchSession(this, identity, sink, failed);
   }
 
   @Override

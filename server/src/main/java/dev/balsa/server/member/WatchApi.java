@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.DeleteMonitor;
 import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.watch.StreamReport;
@@ -21,10 +22,13 @@ public interface WatchApi {
   WatchSession openWatch(WatchSink sink, Runnable overloaded);
 
   /**
-   * The same for events that go to a client: the member may cancel watchers when their user loses
-   * the permission. The caller checks it before it creates one.
+   * The same for events that go to a client: the member cancels watchers when their user loses the
+   * permission. The caller checks it before it creates one.
+   *
+   * @param failed must end the stream with the error: the stream is overloaded, or its client has
+   *     to authenticate again
    */
-  WatchSession openWatch(CallIdentity identity, WatchSink sink, Runnable overloaded);
+  WatchSession openWatch(CallIdentity identity, WatchSink sink, Consumer<EtcdError> failed);
 
   /**
    * Asks for the state of the watch streams.

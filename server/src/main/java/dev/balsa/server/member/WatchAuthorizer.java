@@ -12,17 +12,23 @@ import dev.balsa.watch.WatchRequest;
 import dev.balsa.watch.WatchStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
- * Cancels watchers whose user may no longer read their range, if the operator has asked for that.
- * It runs on the apply thread, between a change of permissions and the next entry, so no later
- * event escapes.
+ * Cancels watchers whose user may no longer read their range. It runs on the apply thread, between
+ * a change of permissions and the next entry, so no later event escapes.
+ *
+ * <p>A stream cannot present new credentials. So if the member cannot tell who its user is, the
+ * stream ends like a lost connection. Clients then log in and resume their watches, and each of
+ * those is checked as a new one.
  */
 final class WatchAuthorizer {
 
+  private record Client(CallIdentity identity, Consumer<EtcdError> failed) {}
+
   private final AuthState auth;
   private final boolean enabled;
-  private final Map<WatchStream, CallIdentity> streams = new LinkedHashMap<>();
+  private final Map<WatchStream, Client> streams = new LinkedHashMap<>();
 
   /** The users and roles by which all watchers are permitted. */
   private AuthSnapshot checked;
@@ -34,9 +40,9 @@ final class WatchAuthorizer {
   }
 
   /** Adds a stream, unless its identity is null. */
-  void add(WatchStream stream, CallIdentity identity) {
+  void add(WatchStream stream, CallIdentity identity, Consumer<EtcdError> failed) {
     if (enabled && identity != null) {
-      streams.put(stream, identity);
+      streams.put(stream, new Client(identity, failed));
     }
   }
 
@@ -46,12 +52,17 @@ final class WatchAuthorizer {
 
   /** Denies a request if its permission was taken away on its way to this thread. */
   WatchRequest check(WatchStream stream, WatchRequest request) {
-    CallIdentity identity = streams.get(stream);
-    if (identity == null || request.denial() != null) {
+    Client client = checked.isEnabled() ? streams.get(stream) : null;
+    if (client == null || request.denial() != null) {
       return request;
     }
+    Caller owner = client.identity().ownerAt(checked);
+    if (owner == null) {
+      interrupt(stream, client);
+      return request; // a closed stream ignores it
+    }
     byte[] key = request.key().length == 0 ? new byte[1] : request.key();
-    String denial = denial(identity.ownerAt(checked), KeyRange.of(key, request.rangeEnd()));
+    String denial = denial(owner, KeyRange.of(key, request.rangeEnd()));
     return denial == null ? request : request.denied(denial);
   }
 
@@ -59,22 +70,34 @@ final class WatchAuthorizer {
   void recheck() {
     AuthSnapshot before = checked;
     checked = auth.snapshot();
-    if (checked == before) {
+    if (checked != before && checked.isEnabled()) {
+      streams.forEach((stream, client) -> recheck(stream, client, before));
+    }
+  }
+
+  private void recheck(WatchStream stream, Client client, AuthSnapshot before) {
+    if (stream.watchers() == 0) {
       return;
     }
-    streams.forEach(
-        (stream, identity) -> {
-          Caller owner = identity.ownerAt(checked);
-          if (owner == null || !checked.permitsAsBefore(owner.user(), before)) {
-            stream.cancelDenied(range -> denial(owner, range));
-          }
-        });
+    Caller owner = client.identity().ownerAt(checked);
+    if (owner == null) {
+      interrupt(stream, client);
+    } else if (!before.isEnabled()) {
+      // The client may have a password, with which it could not log in until now.
+      if (stream.watchesAny(range -> denial(owner, range) != null)) {
+        interrupt(stream, client);
+      }
+    } else if (!checked.permitsAsBefore(owner.user(), before)) {
+      stream.cancelDenied(range -> denial(owner, range));
+    }
+  }
+
+  private static void interrupt(WatchStream stream, Client client) {
+    stream.close();
+    client.failed().accept(EtcdError.WATCH_USER_UNKNOWN);
   }
 
   private String denial(Caller owner, KeyRange range) {
-    if (owner == null) {
-      return EtcdError.PERMISSION_DENIED.printed();
-    }
     EtcdError error = new RequiredPermissions(checked, owner, AttachedKeys.NONE, true).read(range);
     return error == null ? null : error.printed();
   }

@@ -42,6 +42,7 @@ class WatchAuthorizerTest {
 
   private static final long SEED = Long.getLong("fuzz.seed", 1);
   private static final String DENIED = EtcdError.PERMISSION_DENIED.printed();
+  private static final String INTERRUPTED = EtcdError.WATCH_USER_UNKNOWN.text();
 
   private final SimulatedCluster cluster = new SimulatedCluster(SEED, 3);
   private final List<CommandOutcome> outcomes = new ArrayList<>();
@@ -64,7 +65,7 @@ class WatchAuthorizerTest {
 
     Received(CallIdentity identity, String... keys) throws Exception {
       MemberApi member = cluster.replica(follower);
-      session = member.watches().openWatch(identity, this, () -> texts.add("overloaded"));
+      session = member.watches().openWatch(identity, this, error -> texts.add(error.text()));
       for (String key : keys) {
         assertTrue(session.create(WatchRequest.of(key.getBytes(UTF_8), new byte[0])));
       }
@@ -94,7 +95,7 @@ class WatchAuthorizerTest {
   @BeforeEach
   void form() throws Exception {
     for (int i = 0; i < cluster.size(); i++) {
-      cluster.machine(i).auth = new AuthConfig(AuthConfig.DEFAULT.tokens(), 4, true, true);
+      cluster.machine(i).auth = new AuthConfig(AuthConfig.DEFAULT.tokens(), 4);
       cluster.machine(i).nodeConfig = NodeConfig.of(100, 1_000, 5, 2, 1 << 20, 0);
     }
     cluster.start().agree();
@@ -208,12 +209,16 @@ class WatchAuthorizerTest {
   }
 
   @Test
-  void enablingAuthenticationEndsTheWatchesOfStrangers() throws Exception {
+  void enablingAuthenticationInterruptsTheStreamsThatNameNoPermittedUser() throws Exception {
     Received stranger = new Received((String) null, "a");
+    Received certificateOfNoUser = new Received("host", "a");
+    Received idle = new Received((String) null);
     Received ann = new Received("ann", "a");
     enable();
     put("a", "secret");
-    stranger.expect(EtcdError.USER_EMPTY.printed());
+    stranger.expect(INTERRUPTED);
+    certificateOfNoUser.expect(INTERRUPTED);
+    idle.expect();
     ann.expect("secret");
   }
 
@@ -239,11 +244,41 @@ class WatchAuthorizerTest {
     createAnnAgain(hash.isEmpty() ? "" : "bmV3");
     put("a", "secret");
     catchUpBySnapshot();
+    ann.expect(INTERRUPTED);
+  }
+
+  @Test
+  void aUserWhomASnapshotLacksIsDenied() throws Exception {
+    enable();
+    Received ann = new Received(annLogsIn(), "a");
+    cutOff();
+    propose(CommandKind.AUTH_USER_DELETE, AuthUserDeleteRequest.newBuilder().setName("ann"));
+    put("a", "secret");
+    catchUpBySnapshot();
     ann.expect(DENIED);
   }
 
   @Test
-  void aDeletedUsersLateRequestIsDeniedAlthoughThereIsANewUserOfThatName() throws Exception {
+  void aUserWhomASnapshotLeavesInDoubtIsNotDeniedAndResumesAfterALogIn() throws Exception {
+    enable();
+    Received ann = new Received(annLogsIn(), "a");
+    Received certificate = new Received("ann", "a");
+    cutOff();
+    changeAnnsPassword("bmV3");
+    for (int i = 0; i < 10; i++) {
+      addUser("user" + i, "b2xk");
+    }
+    put("a", "missed");
+    catchUpBySnapshot();
+    ann.expect(INTERRUPTED);
+    certificate.expect("missed");
+    Received resumed = new Received(annLogsIn(), "a");
+    put("a", "after");
+    resumed.expect("after");
+  }
+
+  @Test
+  void aDeletedUsersLateRequestGetsNothingAlthoughThereIsANewUserOfThatName() throws Exception {
     enable();
     CallIdentity deleted = annLogsIn();
     createAnnAgain("bmV3");
@@ -251,7 +286,7 @@ class WatchAuthorizerTest {
     Received late = new Received(deleted, "a");
     Received successor = new Received(annLogsIn(), "a");
     put("a", "secret");
-    late.expect(DENIED);
+    late.expect(INTERRUPTED);
     successor.expect("secret");
   }
 

@@ -113,10 +113,7 @@ public final class LeaderWatch implements AutoCloseable {
         calls
             .memberApi()
             .watches()
-            .openWatch(
-                calls.identity(),
-                follower,
-                () -> listener.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException()));
+            .openWatch(calls.identity(), follower, error -> listener.failed(error.asException()));
     WatchRequest request =
         new WatchRequest(key, new byte[0], fromRevision, false, Set.of(), false, 0, false);
     StatusRuntimeException refused = calls.refusal(KeyRange.single(key));

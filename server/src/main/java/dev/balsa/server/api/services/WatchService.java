@@ -99,10 +99,7 @@ final class WatchService {
       this.call = call;
       this.identity = new CallIdentity(context.authority(), call.credentials());
       this.responses = new WatchResponseStream(call, context, spareBatches, this::onReady);
-      this.session =
-          context
-              .watches()
-              .openWatch(identity, responses, () -> call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS));
+      this.session = context.watches().openWatch(identity, responses, call::fail);
     }
 
     @Override

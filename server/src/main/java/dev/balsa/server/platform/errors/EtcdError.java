@@ -91,7 +91,8 @@ public enum EtcdError {
   DELETION_TOO_LARGE,
   KEPT_VALUES_TOO_LARGE,
   WRITE_ID_EXPIRED,
-  LEASE_TOO_LARGE;
+  LEASE_TOO_LARGE,
+  WATCH_USER_UNKNOWN;
 
   private final ServerError wire = ServerError.valueOf(name());
 

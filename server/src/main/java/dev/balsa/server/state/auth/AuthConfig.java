@@ -17,13 +17,13 @@ import java.util.random.RandomGenerator;
 public record AuthConfig(
     TokenKind tokens, int bcryptCost, boolean cachesPasswords, boolean rechecksWatches) {
 
-  /** etcd's defaults: simple tokens with a TTL of five minutes. */
+  /** The defaults: simple tokens with a TTL of five minutes. */
   public static final AuthConfig DEFAULT =
       new AuthConfig(TokenKind.simple(300_000_000_000L, Long.MAX_VALUE), 10);
 
-  /** Settings that cache passwords, and check a watch only when it is created. */
+  /** Settings that cache passwords, and end a watch with its permission. */
   public AuthConfig(TokenKind tokens, int bcryptCost) {
-    this(tokens, bcryptCost, true, false);
+    this(tokens, bcryptCost, true, true);
   }
 
   /** Creates the token provider of a member. */

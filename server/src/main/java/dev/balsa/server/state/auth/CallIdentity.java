@@ -71,7 +71,7 @@ public final class CallIdentity {
    * The caller to whom the call's work in progress belongs, whatever has become of their token. If
    * it began before authentication was enabled, only a certificate names one.
    *
-   * @return null if the token's user may have been deleted: a new user with that name is another
+   * @return null if the user of that name may be a new one, who must not inherit the work
    */
   public Caller ownerAt(AuthSnapshot now) {
     if (credentials.token() == null) {
@@ -82,6 +82,7 @@ public final class CallIdentity {
     if (owner == null || !now.isEnabled()) {
       return Caller.ANONYMOUS;
     }
-    return authority.stillExists(owner) ? new Caller(owner.user(), now.revision()) : null;
+    boolean mayBeReplaced = now.user(owner.user()) != null && !authority.stillExists(owner);
+    return mayBeReplaced ? null : new Caller(owner.user(), now.revision());
   }
 }

@@ -144,8 +144,9 @@ final class SteppedReplica implements AutoCloseable {
     }
 
     @Override
-    public WatchSession openWatch(CallIdentity identity, WatchSink sink, Runnable overloaded) {
-      return openWatch(sink, overloaded);
+    public WatchSession openWatch(
+        CallIdentity identity, WatchSink sink, Consumer<EtcdError> failed) {
+      return openWatch(sink, () -> failed.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS));
     }
 
     @Override
