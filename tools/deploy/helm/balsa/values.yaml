@@ -95,6 +95,8 @@ backup:
   # The age public key that encrypts backups, and a Secret whose key "identity" holds the private key for restore.
   recipient: ""
   identitySecret: ""
+  # With encryption at rest, backups need either a recipient or this permission to be plain.
+  unencrypted: false
 
 # Encryption at rest. To rotate the key, add the new one to the Secret, and name both files.
 encryption:

@@ -61,6 +61,9 @@ ETCD_BALSA_BACKUP_RETENTION: {{ include "balsa.text" $backup.retention | quote }
 ETCD_BALSA_BACKUP_LAG: {{ $backup.lag | quote }}
 ETCD_BALSA_BACKUP_RESTORE: {{ $backup.restore | quote }}
 ETCD_BALSA_BACKUP_RECIPIENT: {{ $backup.recipient | quote }}
+{{- if $backup.unencrypted }}
+ETCD_BALSA_BACKUP_UNENCRYPTED: "true"
+{{- end }}
 AWS_ENDPOINT_URL: {{ $backup.endpoint | quote }}
 AWS_REGION: {{ $backup.region | quote }}
 {{- if $backup.caSecret }}

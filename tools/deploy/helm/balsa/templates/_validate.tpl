@@ -8,6 +8,8 @@
 {{- fail "backup.restore needs backups: set backup.url or backup.existingClaim" -}}
 {{- else if and $backup.restore $backup.recipient (not $backup.identitySecret) -}}
 {{- fail "backup.restore cannot read encrypted backups without backup.identitySecret" -}}
+{{- else if and $values.encryption.existingSecret $values.encryption.keyFilename (or $backup.url $backup.existingClaim) (not (or $backup.recipient $backup.unencrypted)) -}}
+{{- fail "backups of encrypted members need a choice: set backup.recipient to a public key of age for encrypted backups, or backup.unencrypted=true for plain backups" -}}
 {{- else if and $values.auth.client.enableAuthentication (not $values.auth.client.secureTransport) -}}
 {{- fail "auth.client.enableAuthentication needs auth.client.secureTransport" -}}
 {{- else if and $values.auth.rbac.create (not $values.auth.peer.secureTransport) (not $values.auth.peer.joinSecret.enabled) -}}

@@ -183,6 +183,7 @@ unencrypted=
 data_flags=
 backup_flags='--balsa-backup-interval 1s --balsa-backup-retention 1'
 ! has --balsa-backup-lag || backup_flags='--balsa-backup-lag 1s'
+! has --balsa-backup-unencrypted || backup_flags="$backup_flags --balsa-backup-unencrypted"
 make "$name"
 
 if [ "$name" != 238e671 ] && [ "$name" != 468d72b ]; then # these cannot take over

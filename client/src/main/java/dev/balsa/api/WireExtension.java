@@ -50,6 +50,8 @@ public enum WireExtension {
   ZONE("StatusResponse", 1_000),
   /** {@code bool}: see {@link MoveMethods}. */
   MOVE_UNFINISHED("StatusResponse", 1_001),
+  /** {@code string}: if backups have to be encrypted, the keys of age, separated by commas. */
+  BACKUP_RECIPIENTS("StatusResponse", 1_003),
   /** {@code bool}: asks only for the header, the version, the leader, the role and the zone. */
   BRIEF_STATUS("StatusRequest", 1_000),
 

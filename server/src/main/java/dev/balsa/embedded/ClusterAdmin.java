@@ -1,5 +1,15 @@
 package dev.balsa.embedded;
 
+import java.util.Optional;
+import java.util.List;
+import java.nio.channels.Channels;
+import java.io.OutputStream;
+import dev.balsa.server.storage.archive.Recipients;
+import dev.balsa.api.WireExtension;
+import dev.balsa.api.StatusResponse;
+import dev.balsa.api.StatusRequest;
+import dev.balsa.api.MaintenanceGrpc;
+import com.google.protobuf.ByteString;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
@@ -22,6 +32,11 @@ import java.nio.file.Path;
  */
 public final class ClusterAdmin {
 
+  static final String BACKUP_CHOICE =
+      "backups of an encrypted member need a choice: call flag(\"balsa-backup-recipient\", KEY) with a"
+          + " public key of age for encrypted backups, or flag(\"balsa-backup-unencrypted\", \"true\")"
+          + " for plain backups";
+
   private final BalsaClient client;
 
   /** Sends the commands through a client, usually {@link EmbeddedBalsa#client()}. */
@@ -40,31 +55,52 @@ public final class ClusterAdmin {
 
   /**
    * Saves a member's store as {@code balsactl snapshot save} does. Only a login needs a quorum. The
-   * file gets its name when it is complete and synced. It is not encrypted, and only its owner can
-   * read it.
+   * file gets its name when it is complete and synced. Only its owner can read it. If the member is
+   * encrypted, the file is encrypted to its {@code balsa-backup-recipient}, unless it has the flag
+   * {@code balsa-backup-unencrypted}.
    *
    * @return its size in bytes
    * @throws FileAlreadyExistsException instead of replacing a file
+   * @throws IllegalStateException if an encrypted member has neither of those flags
    */
   public long saveSnapshot(Path file) throws IOException {
     if (Files.exists(file)) {
       throw new FileAlreadyExistsException(file.toString(), null, "the file exists already");
     }
+    Recipients recipients = recipients();
     Path directory = file.toAbsolutePath().getParent();
     Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".part");
     try {
-      long bytes;
-      try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
-        bytes = client.maintenance().snapshot(out).await();
-        out.getFD().sync();
+      try (OutputStream plain = new FileOutputStream(partial.toFile());
+          OutputStream out =
+              recipients.isEmpty()
+                  ? plain
+                  : Channels.newOutputStream(recipients.seal(Channels.newChannel(plain)))) {
+        client.maintenance().snapshot(out).await();
+      }
+      try (FileOutputStream complete = new FileOutputStream(partial.toFile(), true)) {
+        complete.getFD().sync();
       }
       Files.move(partial, file);
       new FileDisk().syncDirectory(directory);
-      return bytes;
+      return Files.size(file);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } finally {
       Files.deleteIfExists(partial);
     }
+  }
+
+  /** Asks the member to whom its backups have to be encrypted. */
+  private Recipients recipients() {
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    StatusResponse status = client.raw().read(MaintenanceGrpc.getStatusMethod(), request).await();
+    Optional<ByteString> keys = WireExtension.BACKUP_RECIPIENTS.bytesIn(status);
+    if (keys.isEmpty()) {
+      return Recipients.NONE;
+    } else if (keys.get().isEmpty()) {
+      throw new IllegalStateException(BACKUP_CHOICE);
+    }
+    return new Recipients(List.of(keys.get().toStringUtf8().split(",", -1)));
   }
 }

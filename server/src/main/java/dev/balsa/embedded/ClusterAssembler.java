@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import dev.balsa.server.config.BackupSettings;
 import dev.balsa.api.GrpcThreads;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.api.calls.MemoryAccount;
@@ -23,6 +24,9 @@ final class ClusterAssembler {
     List<Addresses> all =
         IntStream.range(0, settings.size()).mapToObj(settings::addresses).toList();
     List<BalsaConfig> configs = all.stream().map(self -> settings.config(self, all)).toList();
+    if (configs.stream().anyMatch(BackupSettings::lacksChoice)) {
+      throw new IllegalArgumentException(ClusterAdmin.BACKUP_CHOICE);
+    }
     LocalNetwork network =
         settings.usesPeerPorts()
             ? null

@@ -1,5 +1,7 @@
 package dev.balsa.server;
 
+import dev.balsa.server.config.ConfigException;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -76,17 +78,21 @@ class DataPlacesTest {
   }
 
   @Test
-  void unencryptedBackupsOfAnEncryptedMemberAreWarnedOf() throws IOException {
+  void anEncryptedMemberWritesPlainBackupsOnlyIfAsked() throws IOException {
     Path key = Files.writeString(root.resolve("key"), "ab".repeat(32));
-    Path backups = Files.createDirectory(root.resolve("backups"));
-    try (LogTap log = new LogTap(BackupSetup.class.getName())) {
-      startAndStop(
-          config()
-              .set(EncryptionSettings.KEY_FILE, key.toString())
-              .set(BackupSettings.DIRECTORY, backups.toString())
-              .build());
-      assertTrue(log.lines.toString().contains("--balsa-backup-recipient"), log.lines.toString());
+    Path backups = root.resolve("backups");
+    var config = config().set(EncryptionSettings.KEY_FILE, key.toString());
+    for (String place :
+        List.of("s3://bucket/prefix?endpoint=http://127.0.0.1:1", backups.toString())) {
+      for (String recipient : List.of("", " , ")) {
+        config.set(BackupSettings.DIRECTORY, place).set(BackupSettings.RECIPIENT, recipient);
+        String why =
+            assertThrows(ConfigException.class, () -> startAndStop(config.build())).getMessage();
+        assertTrue(why.matches(".*--balsa-backup-recipient .*--balsa-backup-unencrypted .*"), why);
+      }
     }
+    assertArrayEquals(new String[] {"key"}, root.toFile().list());
+    startAndStop(config.set(BackupSettings.UNENCRYPTED, true).build());
   }
 
   @Test

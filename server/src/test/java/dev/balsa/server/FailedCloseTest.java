@@ -44,6 +44,7 @@ class FailedCloseTest {
             "--auto-tls",
             "--listen-metrics-urls=" + Ports.url(ports[1]),
             "--balsa-encryption-key-file=" + key,
+            "--balsa-backup-unencrypted",
             "--balsa-backup-dir=" + directory.resolve("backups"));
   }
 

@@ -264,6 +264,7 @@ public class OperatedMemberTest {
               "--balsa.embedded.client-port=-1",
               "--balsa.embedded.prometheus=false",
               "--balsa.embedded.encryption-key=" + key,
+              "--balsa.embedded.flags.balsa-backup-unencrypted=true",
               "--balsa.embedded.flags.root-password=root",
               "--balsa.embedded.snapshot-directory=" + backups);
       try (BalsaClient root =

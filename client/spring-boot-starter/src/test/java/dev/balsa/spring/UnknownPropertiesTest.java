@@ -79,6 +79,22 @@ class UnknownPropertiesTest {
   }
 
   @Test
+  void backupsOfAnEncryptedMemberWithoutAChoiceNameBoth() {
+    for (String backups : List.of("flags.balsa-backup-dir=", "snapshot-directory=")) {
+      for (String more : List.of("--balsa.embedded.flags.balsa-backup-unencrypted=false", IMPORT)) {
+        assertHas(
+            refusal(
+                data(),
+                "--balsa.embedded.encryption-key=" + directory.resolve("key"),
+                "--balsa.embedded." + backups + directory.resolve("backups"),
+                more),
+            "balsa.embedded.flags.balsa-backup-recipient",
+            "balsa.embedded.flags.balsa-backup-unencrypted=true");
+      }
+    }
+  }
+
+  @Test
   void anUnknownPropertyStopsTheStartBeforeTheMemberTouchesItsDirectory() {
     for (String more : List.of("--other=1", IMPORT, "--spring.config.import=optional:balsa:a/")) {
       String message = refusal(data(), "--balsa.embedded.encryption-kee=hidden", more);

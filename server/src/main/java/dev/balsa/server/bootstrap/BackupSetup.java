@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import java.util.Optional;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.raft.node.CloseSteps;
@@ -7,7 +8,6 @@ import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
-import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MemorySettings;
 import dev.balsa.server.member.MemberApi;
@@ -90,7 +90,6 @@ public final class BackupSetup implements AutoCloseable {
       mount = BackupMount.of(target, config.dataDir());
       warnAboutLocation(target, config);
     }
-    warnIfUnencrypted(config);
     Recipients recipients = recipients(config);
     BackupConfig backupConfig =
         new BackupConfig(
@@ -175,6 +174,12 @@ public final class BackupSetup implements AutoCloseable {
       throw new ConfigException(
           "--balsa-backup-restore needs --balsa-join and --balsa-backup-dir; otherwise use balsautl snapshot restore");
     }
+    if (BackupSettings.lacksChoice(config)) {
+      throw new ConfigException(
+          "this member is encrypted, so --balsa-backup-dir needs a choice: set"
+              + " --balsa-backup-recipient to a public key of age for encrypted backups, or"
+              + " --balsa-backup-unencrypted for plain backups");
+    }
     if (config.get(BackupSettings.READ_ONLY)) {
       LOG.warn("this member takes no backups, because it has --balsa-backup-read-only");
     }
@@ -190,9 +195,11 @@ public final class BackupSetup implements AutoCloseable {
     }
   }
 
-  /** Whether the settings ask this member to take backups. */
-  static boolean isOn(BalsaConfig config) {
-    return !config.get(BackupSettings.DIRECTORY).isEmpty() && !config.get(BackupSettings.READ_ONLY);
+  /** The recipients of the backups that an application takes; empty if those may be plain. */
+  static Optional<Recipients> requiredRecipients(BalsaConfig config) {
+    return BackupSettings.requiresEncryption(config)
+        ? Optional.of(recipients(config))
+        : Optional.empty();
   }
 
   static BackupStore store(BalsaConfig config, Environment environment) {
@@ -201,17 +208,6 @@ public final class BackupSetup implements AutoCloseable {
           config.get(BackupSettings.DIRECTORY), ArchiveDirectory.disk(environment));
     } catch (IOException e) {
       throw new ConfigException("--balsa-backup-dir: " + e.getMessage());
-    }
-  }
-
-  private static void warnIfUnencrypted(BalsaConfig config) {
-    boolean encrypts =
-        !config.get(EncryptionSettings.KEY_FILE).isBlank()
-            || !config.get(EncryptionSettings.COMMAND).isBlank();
-    if (encrypts && config.get(BackupSettings.RECIPIENT).isEmpty()) {
-      LOG.warn(
-          "the data directory is encrypted, but the backups are not; encrypt them with "
-              + BackupSettings.RECIPIENT);
     }
   }
 

@@ -154,6 +154,7 @@ public final class ClientEndpoints implements AutoCloseable {
         config.quotaBytes(),
         config.electionTimeout().toMillis(),
         config.get(LoggingSettings.WARNING_UNARY_REQUEST_DURATION).toNanos(),
-        JoinConfig.authWarning(config));
+        JoinConfig.authWarning(config),
+        BackupSetup.requiredRecipients(config));
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.server.bootstrap;
 import dev.balsa.mvcc.ReaderMemory;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.api.calls.MemoryAccount;
+import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.MemorySettings;
 import dev.balsa.server.member.Member;
@@ -32,7 +33,7 @@ final class MemorySetup {
     Store store = member.store();
     LongSupplier share = member.heap()::totalBytes;
     LongSupplier tokens = member.api().authority().tokens()::heapBytes;
-    long backups = BackupSetup.isOn(config) ? ARCHIVE_COPIES * plan.archiveChunkBytes() : 0;
+    long backups = BackupSettings.isOn(config) ? ARCHIVE_COPIES * plan.archiveChunkBytes() : 0;
     MemoryAccount account =
         new MemoryAccount(
             plan,

@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.config.BackupSettings;
 import dev.balsa.mvcc.backend.Reencryption;
 import dev.balsa.mvcc.backend.Reencryption.Progress;
 import dev.balsa.raft.node.AgentHandle;
@@ -201,7 +202,7 @@ public final class ServerComponents implements AutoCloseable {
         ClientEndpoints.open(
             platform, checked.listen(), ListenAddresses.forHttp(config), api, pages);
     startReencryption(metrics);
-    if (BackupSetup.isOn(config)) {
+    if (BackupSettings.isOn(config)) {
       backups = BackupSetup.start(config, environment.forOptionalAgents(), metrics, memberApi);
     }
     memberApi.maintenance().damage().verifyEvery(config.get(GuardSettings.VERIFY_INTERVAL));

@@ -46,6 +46,12 @@ public final class BackupSettings {
           "KEY|FILE,...",
           "Encrypt backups and the archived log to these age public keys (age1...).");
 
+  /** Whether an encrypted member may write plain backups. */
+  public static final Setting<Boolean> UNENCRYPTED =
+      Setting.off(
+          "balsa-backup-unencrypted",
+          "Let an encrypted member without --balsa-backup-recipient write plain backups.");
+
   /** The upload command; empty for none. */
   public static final Setting<String> COMMAND =
       Setting.text(
@@ -86,6 +92,25 @@ public final class BackupSettings {
     return location.matches("(?s)\\s*[A-Za-z][A-Za-z0-9]+://.*");
   }
 
+  /** Whether the settings ask this member to take scheduled backups. */
+  public static boolean isOn(BalsaConfig config) {
+    return !config.get(DIRECTORY).isEmpty() && !config.get(READ_ONLY);
+  }
+
+  /** Whether the member is encrypted, and the user has not asked for plain backups. */
+  public static boolean requiresEncryption(BalsaConfig config) {
+    boolean encrypts =
+        !config.get(EncryptionSettings.KEY_FILE).isEmpty()
+            || !config.get(EncryptionSettings.COMMAND).isEmpty();
+    return encrypts && !config.get(UNENCRYPTED);
+  }
+
+  /** Whether the user has yet to choose between encrypted and plain scheduled backups. */
+  public static boolean lacksChoice(BalsaConfig config) {
+    boolean hasRecipient = !config.get(RECIPIENT).replace(",", "").isBlank();
+    return isOn(config) && requiresEncryption(config) && !hasRecipient;
+  }
+
   static SettingGroup group() {
     return new SettingGroup(
         "Backups",
@@ -95,6 +120,7 @@ public final class BackupSettings {
             RETENTION,
             LAG,
             RECIPIENT,
+            UNENCRYPTED,
             COMMAND,
             COMMAND_TIMEOUT,
             RESTORE,

@@ -47,7 +47,6 @@ final class OwnSettings {
                   BackupSettings.INTERVAL,
                   BackupSettings.RETENTION,
                   BackupSettings.LAG,
-                  BackupSettings.RECIPIENT,
                   BackupSettings.COMMAND,
                   BackupSettings.COMMAND_TIMEOUT,
                   BackupSettings.READ_ONLY,
@@ -107,6 +106,11 @@ final class OwnSettings {
       if (config.get(each.required()).isBlank()) {
         each.dependents().forEach(dependent -> refuse(config, dependent, each.required()));
       }
+    }
+    // An encrypted member also needs the recipient for the backups that an application takes.
+    if (config.get(BackupSettings.DIRECTORY).isBlank()
+        && !BackupSettings.requiresEncryption(config)) {
+      refuse(config, BackupSettings.RECIPIENT, BackupSettings.DIRECTORY);
     }
     if (config.get(ClientTlsSettings.CERT_FILE).isEmpty()
         && !config.get(ClientTlsSettings.AUTO_TLS)) {

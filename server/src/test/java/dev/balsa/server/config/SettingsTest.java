@@ -52,6 +52,7 @@ class SettingsTest {
       balsa-backup-lag 10s
       balsa-backup-recipient ""
       balsa-backup-retention 7
+      balsa-backup-unencrypted false
       balsa-bootstrap true
       balsa-client-cert-allowed-cn ""
       balsa-console on

@@ -274,7 +274,11 @@ class RollbackTest {
 
   private void launch(int member, Path release, String... flags) throws IOException {
     members.get(member).becomes(program(release));
-    members.get(member).launch(flags);
+    List<String> all = new ArrayList<>(List.of(flags));
+    if (release.equals(CURRENT)) {
+      all.add("--balsa-backup-unencrypted");
+    }
+    members.get(member).launch(all.toArray(String[]::new));
   }
 
   private void start(int member, Path release) throws Exception {

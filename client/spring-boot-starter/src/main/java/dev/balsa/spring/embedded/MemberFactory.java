@@ -23,6 +23,7 @@ final class MemberFactory {
               + " storage, which outlasts the instance, or balsa.embedded.temporary-directory for"
               + " temporary storage, with which all data are lost once all instances have stopped");
     }
+    BackupChoice.require(properties, binder);
     EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder();
     if (properties.joins()) {
       builder.join(properties.join().toArray(String[]::new));

@@ -54,6 +54,7 @@ record Deployment(ScenarioRun run) {
       flags.add("--balsa-backup-dir=" + backups(member));
       flags.add("--balsa-backup-interval=20s");
       flags.add("--balsa-backup-lag=1s");
+      flags.add("--balsa-backup-unencrypted");
     }
     return flags;
   }

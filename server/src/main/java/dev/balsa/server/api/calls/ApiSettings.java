@@ -1,5 +1,8 @@
 package dev.balsa.server.api.calls;
 
+import dev.balsa.server.storage.archive.Recipients;
+import java.util.Optional;
+
 /**
  * Limits of the services, and what they report about the member.
  *
@@ -12,6 +15,8 @@ package dev.balsa.server.api.calls;
  * @param electionTimeoutMillis how often streams that need a leader are checked
  * @param slowCallNanos a unary call that takes longer is logged; 0 or less for never
  * @param authWarning what the operator who enables authentication is told; usually empty
+ * @param backupRecipients to whom the backups of an encrypted member have to be encrypted; none if
+ *     the user has not chosen yet, and empty if they may be plain
  */
 public record ApiSettings(
     String serverVersion,
@@ -20,7 +25,8 @@ public record ApiSettings(
     long quotaBytes,
     long electionTimeoutMillis,
     long slowCallNanos,
-    String authWarning) {
+    String authWarning,
+    Optional<Recipients> backupRecipients) {
 
   /** What gRPC accepts beyond the size of a request, for its envelope. */
   public static final int RECEIVE_MARGIN_BYTES = 512 << 10;
@@ -44,7 +50,8 @@ public record ApiSettings(
         quotaBytes,
         electionTimeoutMillis,
         slowCallNanos,
-        "");
+        "",
+        Optional.empty());
   }
 
   /** The largest message that is accepted. */
@@ -61,6 +68,7 @@ public record ApiSettings(
         quotaBytes,
         electionTimeoutMillis,
         nanos,
-        authWarning);
+        authWarning,
+        backupRecipients);
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.server.api.services;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.api.AlarmMember;
 import dev.balsa.api.AlarmRequest;
 import dev.balsa.api.AlarmResponse;
@@ -134,6 +135,11 @@ final class MaintenanceService {
       response.addErrors(textOf(alarm));
     }
     addBackupErrors(response);
+    context
+        .settings()
+        .backupRecipients()
+        .map(recipients -> ByteString.copyFromUtf8(String.join(",", recipients.keys())))
+        .ifPresent(keys -> WireExtension.BACKUP_RECIPIENTS.set(response, keys));
     if (context.cluster().etcdMode().isOn()) {
       MoveMethods.markUnfinished(response);
     }
