@@ -70,6 +70,9 @@ final class CompactionFlow {
   /** The finished compaction at that time. */
   private long reclaimedRevision;
 
+  /** The compaction whose space has been returned. */
+  private volatile long freedRevision = -1;
+
   /** Whether the engine has more space to return, even if the store does not change. */
   private volatile boolean reclaiming;
 
@@ -100,6 +103,11 @@ final class CompactionFlow {
         new StoreMaintenanceTask(environment, BackgroundTask.SAVING, SAVING_NANOS, onFailure);
     this.space =
         new StoreMaintenanceTask(environment, BackgroundTask.MERGING, SPACE_NANOS, onFailure);
+  }
+
+  /** Whether the store's size still includes what a compaction removes. Any thread. */
+  boolean isFreeingSpace() {
+    return store.view().compactRevision() > freedRevision;
   }
 
   /** Whether an answer has to wait until the removal is finished; if so, it is kept here. */
@@ -185,6 +193,9 @@ final class CompactionFlow {
   private void giveBack(long nowNanos) {
     long removed = store.compactedVersions();
     boolean hasRemoved = removed != versionsBefore;
+    if (!hasRemoved && !space.isUnderWay()) {
+      freedRevision = store.finishedCompactRevision();
+    }
     boolean hasGrown =
         store.finishedCompactRevision() > 0
             && versionsWritten != writtenBefore

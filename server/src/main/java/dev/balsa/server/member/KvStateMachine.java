@@ -379,6 +379,11 @@ final class KvStateMachine
     return count;
   }
 
+  /** See {@link CompactionFlow#isFreeingSpace}. */
+  boolean isFreeingSpace() {
+    return compactions.isFreeingSpace();
+  }
+
   @Override
   public long deadlineNanos() {
     long removal = watchers.readsCompactedVersions() ? Long.MAX_VALUE : compactions.deadlineNanos();

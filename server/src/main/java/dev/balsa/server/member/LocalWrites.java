@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import java.util.function.BooleanSupplier;
 import dev.balsa.api.WriteId;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
@@ -32,6 +33,7 @@ final class LocalWrites implements WriteApi {
   private final Store store;
   private final NodeConfig config;
   private final QuotaGuard quota;
+  private final BooleanSupplier freeingSpace;
   private final HeapGuard heap;
   private final OwnCommandListener ownCommands;
   private volatile LongPredicate makesRoom = costBytes -> false;
@@ -42,6 +44,7 @@ final class LocalWrites implements WriteApi {
       Store store,
       NodeConfig config,
       QuotaGuard quota,
+      BooleanSupplier freeingSpace,
       HeapGuard heap,
       OwnCommandListener ownCommands) {
     this.node = node;
@@ -49,6 +52,7 @@ final class LocalWrites implements WriteApi {
     this.store = store;
     this.config = config;
     this.quota = quota;
+    this.freeingSpace = freeingSpace;
     this.heap = heap;
     this.ownCommands = ownCommands;
   }
@@ -60,10 +64,22 @@ final class LocalWrites implements WriteApi {
 
   @Override
   public EtcdError quotaError(long costBytes) {
+    boolean alarmed = !cluster.alarms().isEmpty();
+    EtcdError refusal = reserve(costBytes, alarmed);
+    if (refusal == null && alarmed) {
+      quota.release(costBytes); // the alarm will refuse the write, so it takes no space
+    }
+    return refusal;
+  }
+
+  private EtcdError reserve(long costBytes, boolean alarmed) {
     if (quota.reserve(costBytes)) {
       return null;
     } else if (makesRoom.test(costBytes)) {
       return EtcdError.REQUEST_TOO_MANY_REQUESTS;
+    } else if (!alarmed && freeingSpace.getAsBoolean()) {
+      // An alarm lasts, so it must not rest on a size from before a compaction.
+      return quota.reserveAfterReading(costBytes) ? null : EtcdError.REQUEST_TOO_MANY_REQUESTS;
     }
     return quota.admits(costBytes, cluster, this) ? null : EtcdError.NO_SPACE;
   }

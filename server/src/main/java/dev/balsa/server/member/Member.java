@@ -172,7 +172,15 @@ public final class Member implements AutoCloseable {
         new QuotaGuard(
             state.store(), environment.clock(), start.memberId(), config.node().quotaBytes());
     writes =
-        new LocalWrites(node, cluster, state.store(), config.node(), quota, heapGuard, ownCommands);
+        new LocalWrites(
+            node,
+            cluster,
+            state.store(),
+            config.node(),
+            quota,
+            machine::isFreeingSpace,
+            heapGuard,
+            ownCommands);
     snapshotReceiver = new SnapshotReceiver(cluster, environment, node.inbound(), metrics.disk);
     claims = new RemovalClaims(cluster);
     duplicates = new DuplicateGuard(cluster, id -> peers().isConnected(id), environment);

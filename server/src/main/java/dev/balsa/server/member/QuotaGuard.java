@@ -75,13 +75,25 @@ public final class QuotaGuard {
     if (raising.get()) {
       return false;
     }
-    // An alarm lasts, so it must not rest on a size from before a compaction.
-    sizeBytes.accumulateAndGet(store.sizeBytes(), Math::min);
-    if (reserve(costBytes)) {
+    if (reserveAfterReading(costBytes)) {
       return true;
     }
     raise(cluster, writes);
     return false;
+  }
+
+  /** Like {@link #reserve}, but notices space that was freed a moment ago. */
+  boolean reserveAfterReading(long costBytes) {
+    long size = store.sizeBytes();
+    if (size < sizeBytes.getAndAccumulate(size, Math::min)) {
+      addedBytes.set(0);
+    }
+    return reserve(costBytes);
+  }
+
+  /** Takes back a reservation. */
+  void release(long costBytes) {
+    addedBytes.updateAndGet(added -> Math.max(0, added - costBytes));
   }
 
   /** Counts this many bytes as stored, if there is room for them. */
@@ -107,12 +119,13 @@ public final class QuotaGuard {
   }
 
   private void raise(ClusterView cluster, WriteApi writes) {
-    if (!raising.compareAndSet(false, true)) {
+    Alarm alarm = new Alarm(memberId, Alarm.NOSPACE);
+    // A second proposal could enter the log behind the disarm.
+    if (cluster.alarms().contains(alarm) || !raising.compareAndSet(false, true)) {
       return;
     }
-    Alarm alarm = new Alarm(memberId, Alarm.NOSPACE);
     long now = clock.nanoTime();
-    if (now - warnedNanos >= WARNING_INTERVAL_NANOS && !cluster.alarms().contains(alarm)) {
+    if (now - warnedNanos >= WARNING_INTERVAL_NANOS) {
       warnedNanos = now;
       log.warn(
           "the store has reached its quota: the cluster refuses writes until you compact the"

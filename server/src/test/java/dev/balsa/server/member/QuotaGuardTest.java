@@ -138,7 +138,7 @@ class QuotaGuardTest {
       active = List.of(new Alarm(MEMBER_ID, Alarm.NOSPACE));
       replies.get(0).done(new CommandOutcome.Failed(EtcdError.TIMEOUT));
       assertFalse(guard.admits(1, cluster, writes));
-      assertEquals(2, alarms.size());
+      assertEquals(1, alarms.size(), "a second one could follow the disarm");
       assertEquals(1, log.lines.size(), log.lines::toString);
       assertTrue(log.lines.get(0).contains("reached its quota"), log.lines::toString);
     }

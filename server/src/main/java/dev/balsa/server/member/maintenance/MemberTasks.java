@@ -1,5 +1,6 @@
 package dev.balsa.server.member.maintenance;
 
+import java.util.function.LongUnaryOperator;
 import dev.balsa.server.member.RestoredRevision;
 import dev.balsa.server.member.DamageMonitor;
 import dev.balsa.server.member.FoundingFormat;
@@ -142,7 +143,8 @@ public final class MemberTasks {
       member.heap().keepsHistory();
     }
     var disk = new QuotaMonitor(api, member.environment(), member.quota()::quotaBytes);
-    if (settings.spaceCompaction() == SpaceCompaction.EARLY) {
+    boolean early = settings.spaceCompaction() == SpaceCompaction.EARLY;
+    if (early) {
       api.writes().beforeAlarm(disk::makesRoomFor);
       tasks.every(SECOND / 10, disk);
     }
@@ -159,12 +161,26 @@ public final class MemberTasks {
     tasks.every(
         SECOND / 5, new HeapAlarm(api.cluster().health(), member.config().name(), member.heap()));
     if (node.quotaBytes() > 0) {
-      tasks.every(5 * SECOND, new QuotaNotice(api, member.config().name(), node.quotaBytes()));
+      LongUnaryOperator lasting = early ? disk::lastingBytes : LongUnaryOperator.identity();
+      tasks.every(
+          SECOND,
+          new QuotaNotice(
+              api, member.config().name(), node.quotaBytes(), lasting, this::largestQuota));
     }
     if (node.quotaBytes() > 0 && settings.autoDisarm()) {
       tasks.every(
           SECOND, new NoSpaceAlarmReset(api, peers::isConnected, member.quota()::quotaBytes));
     }
+  }
+
+  /** A member without a quota reports 0. */
+  private long largestQuota() {
+    return member.health().reports(Map.of()).values().stream()
+        .filter(report -> report.hasSpace())
+        .mapToLong(report -> report.getSpace().getQuotaBytes())
+        .map(bytes -> bytes > 0 ? bytes : Long.MAX_VALUE)
+        .max()
+        .orElse(0);
   }
 
   private void membership() {

@@ -56,7 +56,10 @@ public final class QuotaMonitor implements PeriodicTask {
   private boolean measuredFull;
 
   /** What the current values took when they were last measured. */
-  private long floorBytes;
+  private volatile long floorBytes;
+
+  /** The same without space that the store has yet to return. */
+  private volatile long currentBytes;
 
   /** The compaction whose space has been freed. */
   private long freedCompaction;
@@ -84,6 +87,11 @@ public final class QuotaMonitor implements PeriodicTask {
         && costBytes <= NoSpaceAlarmReset.marginBytes(quota.getAsLong());
   }
 
+  /** Returns the part of the store's size that no early compaction will free. Any thread. */
+  public long lastingBytes(long sizeBytes) {
+    return makesRoomFor(0) ? Math.min(sizeBytes, Math.min(floorBytes, currentBytes)) : sizeBytes;
+  }
+
   /** Sets whether the voters let history go to make room. */
   void setPermitted(boolean byVoters) {
     permitted = byVoters;
@@ -102,7 +110,9 @@ public final class QuotaMonitor implements PeriodicTask {
     long size = maintenance.storeSizeBytes();
     View view = reads.view();
     long compacted = view.compactRevision();
-    floorBytes = Math.min(floorBytes, size);
+    if (size < floorBytes) {
+      floorBytes = size;
+    }
     Room assumed = Room.ofQuota(compacted, quotaBytes, size, size - floorBytes);
     futileAttempts = assumed.isFull() ? futileAttempts : 0;
     if (!assumed.isFull() && !assumed.needsCompaction()) {
@@ -129,8 +139,11 @@ public final class QuotaMonitor implements PeriodicTask {
     View view = reads.view();
     try {
       long size = maintenance.storeSizeBytes();
-      long history = (long) (size * HistorySize.storedPart(view));
+      long inUse = maintenance.storeSizeInUseBytes();
+      double historyPart = HistorySize.storedPart(view);
+      long history = (long) (size * historyPart);
       floorBytes = size - history;
+      currentBytes = (long) (inUse * (1 - historyPart));
       long nowNanos = environment.clock().nanoTime();
       measureNanos = nowNanos + PAUSE_PER_MEASUREMENT * (nowNanos - beganNanos);
       measuredRevision = view.revision();
