@@ -26,6 +26,18 @@ export class CallError extends Error {
   }
 }
 
+const UNAVAILABLE = 14;
+
+/** @param {string} message */
+const withoutPrefix = message => message.replace(/^(rpc error: .*? desc = )?(etcdserver: )?/, '');
+
+/**
+ * The error that ends a stream.
+ *
+ * @param {{message?: string, code?: number}} error
+ */
+const streamError = ({ message, code = 0 }) => new CallError(withoutPrefix(message || 'error ' + code), code === UNAVAILABLE ? 0 : 400, code);
+
 /** @type {() => Promise<boolean>} */
 let askForLogin = async () => false;
 
@@ -69,18 +81,19 @@ async function send(path, body, options, token) {
     answer = await fetch(BASE + path, { method: 'POST', headers, body: JSON.stringify(body), signal: options.signal });
   } catch (e) {
     if (options.signal?.aborted) throw e;
-    throw new CallError('this member does not answer', 0, 14);
+    throw new CallError('this member does not answer', 0, UNAVAILABLE);
   }
   if (answer.ok) return answer;
   const text = await answer.text();
   let message = text.trim();
   let code = 0;
   try {
-    ({ message, code } = JSON.parse(text));
+    const json = JSON.parse(text);
+    ({ message = '', code = 0 } = json.error?.code ? json.error : json); // a stream wraps its error
   } catch {
     // The text itself is the message.
   }
-  throw new CallError(message.replace(/^etcdserver: /, '') || 'HTTP ' + answer.status, answer.status, code);
+  throw new CallError(withoutPrefix(message) || 'HTTP ' + answer.status, answer.status, code);
 }
 
 /** @type {Promise<boolean>|null} */
@@ -138,7 +151,7 @@ export async function* stream(path, body, signal) {
       rest = [];
       if (line) {
         const message = JSON.parse(line);
-        if (message.error) throw new CallError(message.error.message.replace(/^etcdserver: /, ''), 0, message.error.code);
+        if (message.error) throw streamError(message.error);
         yield message.result;
       }
     }
@@ -148,16 +161,34 @@ export async function* stream(path, body, signal) {
 }
 
 /**
- * Watches keys from now on, or from a revision on.
+ * Watches keys from now on, or from a revision on. If the server wants a login, it asks for one and
+ * then ends, so that the caller watches again as after a lost connection.
  *
- * This is a WebSocket because a browser opens only six HTTP connections to a server, for all tabs
- * together. If a proxy does not let it through, a streaming call takes its place.
- *
- * @param {object} range key and range_end, start_revision, prev_kv, as the gateway takes them
+ * @param {{key: string, range_end?: string, start_revision?: string}} range as the gateway takes it
  * @param {AbortSignal} signal
  * @returns {AsyncGenerator<any>} the gateway's answers; the first confirms the watch
  */
 export async function* watch(range, signal) {
+  try {
+    for await (const answer of watchAnswers(range, signal)) {
+      if (answer.canceled && !answer.compact_revision) throw streamError({ message: answer.cancel_reason || 'the server has ended the watch' });
+      yield answer;
+    }
+  } catch (e) {
+    if (!(e instanceof CallError && (e.wantsLogin || e.isDenied))) throw e;
+    // The watch of a deleted user is just "denied". A read tells whether a login helps, and asks for it.
+    await call('/v3/kv/range', { key: range.key, range_end: range.range_end, count_only: true, serializable: true }, { signal });
+  }
+}
+
+/**
+ * This is a WebSocket because a browser opens only six HTTP connections to a server, for all tabs
+ * together. If a proxy does not let it through, a streaming call takes its place.
+ *
+ * @param {object} range @param {AbortSignal} signal
+ * @returns {AsyncGenerator<any>}
+ */
+async function* watchAnswers(range, signal) {
   const query = { create_request: range };
   const token = sessionStorage.getItem(TOKEN);
   const socket = new WebSocket(location.origin.replace(/^http/, 'ws') + BASE + '/v3/watch', token ? ['Bearer', token] : []);
@@ -185,10 +216,7 @@ export async function* watch(range, signal) {
       if (text !== undefined) {
         any = true;
         const message = JSON.parse(text);
-        if (message.error || message.code) {
-          const error = message.error || message;
-          throw new CallError(error.message.replace(/^etcdserver: /, ''), 0, error.code);
-        }
+        if (message.error || message.code) throw streamError(message.error || message);
         yield message.result;
       } else if (over) {
         break;

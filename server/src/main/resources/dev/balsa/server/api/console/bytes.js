@@ -46,6 +46,17 @@ export function toText(bytes) {
 export const toLooseText = bytes => lenient.decode(toArray(bytes));
 
 /**
+ * At most so many bytes from the start. The cut is between characters, so that text stays text.
+ *
+ * @param {Bytes} bytes @param {number} length
+ * @returns {Bytes}
+ */
+export function beginning(bytes, length) {
+  const start = bytes.slice(0, length);
+  return /[\x80-\xbf]/.test(bytes.charAt(length)) ? start.replace(/[\xc2-\xf4][\x80-\xbf]{0,2}$/, '') : start;
+}
+
+/**
  * What the server sends, where nothing is left out.
  *
  * @param {string|undefined} base64

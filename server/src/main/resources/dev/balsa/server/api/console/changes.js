@@ -39,6 +39,7 @@ export function recentChanges(prefix, signal, past) {
 export default function changes(first, leaving) {
   let params = first;
   const list = h('ol', { class: 'changes card' });
+  const prefix = prefixField('history', () => params);
   const summary = h('p', { class: 'summary' });
   /** @type {string|undefined} */
   let day;
@@ -86,9 +87,10 @@ export default function changes(first, leaving) {
   return {
     element: h('div', { class: 'page' },
       h('header', null, h('h1', null, 'History'), h('p', null, 'All changes, newest first. Select a key to see its versions.')),
-      h('div', { class: 'bar' }, prefixField('history', () => params), button('Refresh', begin, { icon: 'history' })), summary, list),
+      h('div', { class: 'bar' }, prefix.element, button('Refresh', begin, { icon: 'history' })), summary, list),
     update(next) {
       params = next;
+      prefix.update();
       begin();
     },
   };

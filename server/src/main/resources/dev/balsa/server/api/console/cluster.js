@@ -147,7 +147,7 @@ export default function cluster(_, leaving) {
       h('div', { class: 'bar' },
         button('Compact history', () => compact(own.header.revision), { icon: 'history', kind: 'writes' }),
         button('Defragment', () => defragment(own).then(again), { icon: 'cluster', kind: 'writes' }),
-        button('Take a snapshot', () => snapshot(own, leaving), { icon: 'down' })));
+        button('Take a snapshot', () => snapshot(own), { icon: 'down' })));
   }
 
   /**

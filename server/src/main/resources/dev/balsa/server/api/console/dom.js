@@ -115,20 +115,33 @@ export const icon = name =>
   s('svg', { class: 'icon', viewBox: '0 0 24 24', 'aria-hidden': 'true' }, s('path', { d: ICONS[name] }));
 
 /**
+ * A listener that ignores events while it is at work, as the second click of a double click. What it throws is shown.
+ *
+ * @param {() => any} action
+ */
+export function oneAtATime(action) {
+  let busy = false;
+  return async () => {
+    if (busy) return;
+    busy = true;
+    try {
+      await action();
+    } catch (e) {
+      complain(e);
+    }
+    busy = false;
+  };
+}
+
+/**
  * @param {Child} label
- * @param {(event: MouseEvent) => any} action what it throws is shown
+ * @param {() => any} action what it throws is shown
  * @param {{icon?: Icon, kind?: string, title?: string, disabled?: boolean}} [look]
  */
 export function button(label, action, look = {}) {
   return h('button', {
     type: 'button', class: look.kind || '', title: look.title, 'aria-label': label ? undefined : look.title, disabled: !!look.disabled,
-    onclick: async (/** @type {MouseEvent} */ event) => {
-      try {
-        await action(event);
-      } catch (e) {
-        complain(e);
-      }
-    },
+    onclick: oneAtATime(action),
   }, look.icon && icon(look.icon), label && h('span', null, label));
 }
 
@@ -164,24 +177,27 @@ export function complain(e) {
  *
  * @param {string} title
  * @param {Child} content the form's fields
- * @param {{ok: string, danger?: boolean, wide?: boolean, act: (form: FormData) => any, cancel?: string}} ways act may refuse by throwing
+ * @param {{ok: string, danger?: boolean, wide?: boolean, act: (form: FormData, closed: AbortSignal) => any, cancel?: string|false}} ways
+ *   act may refuse by throwing; cancel: false for no such button
  * @returns {Promise<any>} what act returned; undefined if the user cancelled
  */
 export function ask(title, content, ways) {
   return new Promise(resolve => {
     /** @type {any} */
     let result;
+    const closed = new AbortController();
     const wrong = h('p', { class: 'wrong', role: 'alert' });
     const ok = h('button', { class: ways.danger ? 'danger' : 'primary' }, ways.ok);
-    const cancel = h('button', { type: 'button', onclick: () => close() }, ways.cancel || 'Cancel');
+    const cancel = h('button', { type: 'button', hidden: ways.cancel === false, onclick: () => close() }, ways.cancel || 'Cancel');
     const form = h('form', {
       method: 'dialog',
       onsubmit: async (/** @type {SubmitEvent} */ event) => {
         event.preventDefault();
+        if (ok.disabled) return;
         ok.disabled = true;
         wrong.textContent = '';
         try {
-          result = await ways.act(new FormData(form));
+          result = await ways.act(new FormData(form), closed.signal);
           if (result === undefined) result = true;
           dialog.close();
         } catch (e) {
@@ -204,6 +220,7 @@ export function ask(title, content, ways) {
         close();
       },
       onclose: () => {
+        closed.abort();
         dialog.remove();
         resolve(result);
       },

@@ -2,8 +2,8 @@
 /** Writing values: a new key, a new value, an old version restored. */
 import { call } from './api.js';
 import { decode, encode, fromField, fromText, toField, toText } from './bytes.js';
-import { ask, button, complain, count, discard, field, fill, h, keyText, notify } from './dom.js';
-import { protect } from './route.js';
+import { ask, button, complain, count, discard, field, fill, h, keyText, notify, oneAtATime } from './dom.js';
+import { here, protect } from './route.js';
 import { showChange } from './values.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
@@ -19,15 +19,33 @@ export async function read(key, signal, revision) {
  * Puts a value if the key has not changed since it was read.
  *
  * @param {Bytes} key @param {Bytes} value
- * @param {any} known the version that was read; null if there was none. Its lease stays
- * @param {object} [lease] the field of the put that attaches a lease
+ * @param {any} known the version that was read; null if there was none
+ * @param {object} lease the field of the put that attaches or keeps a lease
  */
-async function putIfUnchanged(key, value, known, lease = known?.lease ? { ignore_lease: true } : {}) {
+async function putIfUnchanged(key, value, known, lease) {
   const answer = await call('/v3/kv/txn', {
     compare: [{ key: encode(key), target: 'MOD', result: 'EQUAL', mod_revision: known?.mod_revision || '0' }],
     success: [{ request_put: { key: encode(key), value: encode(value), ...lease } }],
+  }).catch(e => {
+    throw /requested lease not found/.test(e.message) ? new Error('The lease has just ended. Nothing was written; close this window and try again.') : e;
   });
   return !!answer.succeeded;
+}
+
+/**
+ * The lease of a key that gets the value of an earlier version: that version's if it still exists, else the current one.
+ *
+ * @param {any} earlier @param {any} current null if the key does not exist
+ * @returns {Promise<{lease: object, permanent: boolean, note: import('./dom.js').Child}>} lease: the field of the put;
+ *   permanent: whether the earlier version was meant to expire and the key will not, which the user has to confirm
+ */
+async function leaseFor(earlier, current) {
+  const differs = !!earlier?.lease && earlier.lease !== current?.lease;
+  if (differs && Number((await call('/v3/lease/timetolive', { ID: earlier.lease })).TTL || 0) >= 0) {
+    return { lease: { lease: earlier.lease }, permanent: false, note: h('p', null, 'It gets its former lease back, and expires with it.') };
+  }
+  if (current?.lease) return { lease: { ignore_lease: true }, permanent: false, note: h('p', null, 'It keeps its current lease, and expires with it.') };
+  return { lease: {}, permanent: differs, note: differs && h('p', { class: 'note' }, 'This key was meant to expire with a lease, but that lease is gone. If you write it, it stays for ever.') };
 }
 
 /**
@@ -63,26 +81,27 @@ function jsonTrouble(text) {
   }
 }
 
-/** @param {string} seconds @returns {Promise<object>} the field of a put that attaches a new lease; none for no time */
-async function leaseFor(seconds) {
-  if (!seconds) return {};
-  const lease = await call('/v3/lease/grant', { TTL: seconds });
-  return { lease: lease.ID };
-}
-
-/** @param {Bytes} prefix what the field for the key starts with @param {Changed} changed @param {Bytes} [value] */
-export async function editNew(prefix, changed, value = '') {
-  const { written, read: readValue } = writing(value);
+/** @param {Bytes} prefix what the field for the key starts with @param {Changed} changed @param {any} [original] the version to duplicate */
+export async function editNew(prefix, changed, original) {
+  const { written, read: readValue } = writing(decode(original?.value));
   const name = h('input', { name: 'key', required: true, spellcheck: 'false', autocapitalize: 'off', autocomplete: 'off', value: toField(prefix), autofocus: true });
   const key = await ask('New key', [
     field('Key', name, 'Write bytes that are not text as \\x00'),
     field('Value', h('textarea', { name: 'value', rows: '8', spellcheck: 'false', value: written })),
-    field('Expires after', h('input', { name: 'ttl', type: 'number', min: '1', placeholder: 'seconds; leave empty to keep it' })),
+    field('Expires after', h('input', { name: 'ttl', type: 'number', min: '1', placeholder: original?.lease ? 'seconds' : 'seconds; leave empty to keep it' })),
+    original?.lease && h('label', { class: 'check' }, h('input', { type: 'checkbox', name: 'shared', checked: true }), 'Without a time of its own, expire with the original'),
   ], {
     ok: 'Create', wide: true, act: async form => {
       const made = fromField(String(form.get('key')));
-      if (!await putIfUnchanged(made, readValue(String(form.get('value')).replace(/\r\n/g, '\n')), null, await leaseFor(String(form.get('ttl'))))) {
-        throw new Error('This key already exists. Open it to change it.');
+      const value = readValue(String(form.get('value')).replace(/\r\n/g, '\n'));
+      const granted = form.get('ttl') ? (await call('/v3/lease/grant', { TTL: form.get('ttl') })).ID : undefined;
+      try {
+        if (!await putIfUnchanged(made, value, null, { lease: granted || (form.get('shared') ? original.lease : undefined) })) {
+          throw new Error('This key already exists. Open it to change it.');
+        }
+      } catch (e) {
+        if (granted) await call('/v3/lease/revoke', { ID: granted }, { quiet: true }).catch(complain);
+        throw e;
       }
       return made;
     },
@@ -102,12 +121,13 @@ export async function editNew(prefix, changed, value = '') {
 export async function restore(key, old) {
   const latest = await read(key);
   const value = decode(old.value);
+  const { lease, permanent, note } = await leaseFor(old, latest);
   const done = await ask('Restore this version?', [
     h('p', null, keyText(key), ' gets the value again that it had at revision ', count(old.mod_revision), '. The current value stays in its history.'),
-    showChange(decode(latest?.value), value),
+    note, showChange(decode(latest?.value), value),
   ], {
-    ok: 'Restore', wide: true, act: async () => {
-      if (!await putIfUnchanged(key, value, latest)) throw new Error('Another client has just changed this key. Close this window and compare again.');
+    ok: permanent ? 'Restore as a permanent key' : 'Restore', danger: permanent, wide: true, act: async () => {
+      if (!await putIfUnchanged(key, value, latest, lease)) throw new Error('Another client has just changed this key. Close this window and compare again.');
     },
   });
   if (done) notify('Restored');
@@ -127,8 +147,9 @@ export function editor(key, base, signal, closed) {
   const { plain, written, read: readValue } = writing(decode(base.value));
   const area = h('textarea', { class: 'editor', 'aria-label': 'Value', spellcheck: 'false', value: written });
   const trouble = h('p', { class: 'wrong' });
+  const opened = here().params;
   const unprotect = protect(({ page, params }) =>
-    area.value !== written && (page !== 'keys' || params.key !== key || !!params.tab || !!params.then));
+    area.value !== written && (page !== 'keys' || ['key', 'tab', 'rev', 'to', 'then'].some(name => params[name] !== opened[name])));
   signal.addEventListener('abort', unprotect);
 
   /** @param {boolean} saved */
@@ -140,26 +161,27 @@ export function editor(key, base, signal, closed) {
     if (area.value === written || await discard()) close(false);
   };
 
-  async function save() {
+  const save = oneAtATime(async () => {
     const mine = readValue(area.value);
     const theirs = await read(key);
     const conflict = theirs?.mod_revision !== base.mod_revision;
+    const { lease, permanent, note } = await leaseFor(theirs || base, theirs);
     const done = await ask(conflict ? 'Another client has changed this key' : 'Save this change?', [
-      conflict && h('p', null, theirs ? 'This is how your version differs from theirs.' : 'They have deleted it. Saving creates it again.'),
-      showChange(decode(theirs?.value), mine),
+      conflict && h('p', null, theirs ? 'This is how your version differs from theirs.' : 'It has been deleted. Saving creates it again.'),
+      note, showChange(decode(theirs?.value), mine),
     ], {
-      ok: conflict ? 'Overwrite their version' : 'Save', danger: conflict, wide: true, cancel: 'Keep editing', act: async () => {
-        if (!await putIfUnchanged(key, mine, theirs)) throw new Error('Another client has just changed this key. Nothing was saved; keep editing and save again.');
+      ok: permanent ? 'Save as a permanent key' : conflict ? 'Overwrite their version' : 'Save', danger: conflict, wide: true, cancel: 'Keep editing', act: async () => {
+        if (!await putIfUnchanged(key, mine, theirs, lease)) throw new Error('Another client has just changed this key. Nothing was saved; keep editing and save again.');
       },
     });
     if (done) {
       notify('Saved');
       close(true);
     }
-  }
+  });
 
   area.addEventListener('keydown', event => {
-    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) save().catch(complain);
+    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) save();
     if (event.key === 'Escape') {
       event.preventDefault(); // else it also closes the dialog that this may open
       cancel().catch(complain);

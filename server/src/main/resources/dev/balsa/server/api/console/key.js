@@ -113,9 +113,9 @@ export function showKey(key, params, changed, signal, past) {
       download(),
     ] : [
       button('Edit', edit, { icon: 'edit', kind: 'writes' }),
-      button('Duplicate', () => editNew(key, changed, decode(kv.value)), { icon: 'copy', kind: 'minor writes', title: 'Duplicate this key' }),
+      button('Duplicate', () => editNew(key, changed, kv), { icon: 'copy', kind: 'minor writes', title: 'Duplicate this key' }),
       download(),
-      button('Delete', remove, { icon: 'trash', kind: 'danger writes' }),
+      button('Delete', remove, { icon: 'trash', kind: 'danger writes', title: 'Delete this key' }),
     ]));
     if (!past) actions.firstElementChild?.setAttribute('data-key', 'e');
     renderChips();

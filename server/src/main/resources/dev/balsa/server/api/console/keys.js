@@ -1,16 +1,17 @@
 // @ts-check
 /** The page with all keys as a tree, and the selected one beside it; now, or at a moment of the past. */
 import { call } from './api.js';
-import { encode, fromField, fromText, toField, toLooseText } from './bytes.js';
+import { decode, encode, fromField, fromText, prefixEnd, toField, toLooseText } from './bytes.js';
 import { recentChanges } from './changes.js';
 import { button, complain, count, fill, h, icon, keyText, some, stamp, when } from './dom.js';
 import { editNew } from './edit.js';
+import { prefixField } from './events.js';
 import { showKey } from './key.js';
 import { pastAt } from './moment.js';
 import { address, go } from './route.js';
 import { prefixMenu, restoreAll } from './transfer.js';
 import { keyTree } from './tree.js';
-import { ownRanges, problem } from './trouble.js';
+import { ownRanges, ownRights, problem } from './trouble.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
 
@@ -27,25 +28,19 @@ export default function keys(first, leaving) {
   let past = null;
   /** The newest revision that the tree has. */
   let shown = '';
-  /** @type {number|undefined} */
-  let typing;
+  /** Counts the searches, so that only the latest one shows its result. */
+  let searches = 0;
 
   const at = () => params.at || '';
   const separator = () => (params.sep === ' ' ? '' : params.sep || '/');
   const create = () => editNew(at(), changed).catch(complain);
 
-  const search = h('input', {
-    type: 'search', placeholder: 'Search keys', 'aria-label': 'Search keys', spellcheck: 'false', autocapitalize: 'off', autocomplete: 'off',
-    oninput: () => {
-      clearTimeout(typing);
-      typing = setTimeout(() => go('keys', { ...params, at: fromField(search.value) }, true), 120);
-    },
-    onkeydown: (/** @type {KeyboardEvent} */ event) => {
-      if (event.key === 'ArrowDown') {
-        event.preventDefault();
-        tree.focus();
-      }
-    },
+  const search = prefixField('keys', () => params, 'Search keys');
+  search.input.addEventListener('keydown', event => {
+    if (event.key === 'ArrowDown') {
+      event.preventDefault();
+      tree.focus();
+    }
   });
   const separatorField = h('input', {
     class: 'separator', 'aria-label': 'Separator of levels', title: 'Separator of levels', maxlength: '8', spellcheck: 'false',
@@ -58,14 +53,14 @@ export default function keys(first, leaving) {
   const tree = keyTree({
     read: (prefix, from, limit) => readTree({ prefix: encode(prefix), from: encode(from), limit }),
     params: () => ({ at: params.at, sep: params.sep, then: params.then, key: params.key }),
-    leaveUp: () => search.focus(),
+    leaveUp: () => search.input.focus(),
   });
   const summary = h('p', { class: 'summary' });
   const banner = h('div', { class: 'banner', role: 'status' });
   const detail = h('section', { class: 'detail', 'aria-label': 'Key' });
   const element = h('div', { class: 'keys' }, banner,
     h('section', { class: 'browse', 'aria-label': 'Keys' },
-      h('div', { class: 'bar' }, h('span', { class: 'searching' }, icon('search'), search), separatorField,
+      h('div', { class: 'bar' }, search.element, separatorField,
         h('button', { type: 'button', class: 'primary writes', title: 'New key (n)', 'data-key': 'n', onclick: create }, icon('plus'), h('span', null, 'New')),
         prefixMenu(at, changed, () => past?.revision)),
       h('label', { class: 'moment' }, 'View at', moment, h('datalist', { id: 'moments' }, ['10m', '1h', '1d', 'yesterday 18:00'].map(value => h('option', { value })))),
@@ -94,12 +89,24 @@ export default function keys(first, leaving) {
       if (asked !== wanted()) return;
       fill(summary, at() && level.keys === '0' ? ['No key begins with ', keyText(at())] : [some(level.keys, 'key'), at() && [' under ', keyText(at())]], ' · revision ', count(past?.revision || level.revision));
       if (level.keys === '0' && !at()) fill(tree.element, empty());
-      if (!again && at() && (level.keys === '0' || !at().endsWith(separator()))) searchInside(at(), () => asked === wanted()).catch(complain);
+      if (!at() || (level.keys !== '0' && at().endsWith(separator()))) {
+        tree.showFound(null, []);
+        return;
+      }
     } catch (e) {
-      if (again || leaving.aborted) return; // what was read before stays
-      fill(summary);
-      fill(tree.element, /** @type {any} */ (e).isDenied ? await ownRanges('keys') : problem(e, () => load()));
+      const denied = /** @type {any} */ (e).isDenied;
+      if (!again && !leaving.aborted) { // else what was read before stays
+        const why = denied ? await ownRanges('keys') : problem(e, () => load());
+        if (asked !== wanted()) return;
+        fill(summary);
+        tree.clear();
+        fill(tree.element, why, tree.found);
+      }
+      if (!denied || !at()) return;
     }
+    const number = ++searches;
+    const searching = searchInside(at(), again, () => asked === wanted() && number === searches);
+    if (again) await searching; // the next look for changes waits for it; the first paint does not
   }
 
   const empty = () => h('div', { class: 'nothing' }, icon('keys'), h('h3', null, past ? 'There were no keys at this time' : 'No keys yet'), !past && [
@@ -108,25 +115,46 @@ export default function keys(first, leaving) {
   ]);
 
   /**
-   * Finds keys that contain a text but do not begin with it.
+   * Shows the keys that contain a text but do not begin with it.
    *
-   * @param {Bytes} text @param {() => boolean} wanted
+   * @param {Bytes} text @param {boolean} again whether the last result stays meanwhile @param {() => boolean} wanted
    */
-  async function searchInside(text, wanted) {
-    const state = h('p', { class: 'summary' }, 'Searching…');
-    fill(tree.found, state);
-    let number = 0;
-    let from = '';
-    do {
-      const part = await readTree({ contains: encode(text), from, limit: PAGE });
+  async function searchInside(text, again, wanted) {
+    if (!again) tree.showFound('Searching…', []);
+    try {
+      const { entries, more, where } = await find(text, [''], wanted).then(all => ({ ...all, where: '' }), async e => {
+        if (!e.isDenied) throw e;
+        return { ...await find(text, await ownPrefixes(), wanted), where: ' under the prefixes that you may read' };
+      });
       if (!wanted()) return;
-      const entries = part.entries.filter((/** @type {any} */ entry) => !atob(entry.prefix || entry.key).startsWith(text));
-      if (entries.length) tree.found.append(tree.rows(entries));
-      number += entries.length;
-      from = part.next;
-    } while (from && number < PAGE);
-    fill(state, number ? ['Names that contain ', keyText(text), from && ` (the first ${number})`] : ['No name contains ', keyText(text)]);
-    if (!number && tree.element.querySelector('.row')) fill(tree.found);
+      const heading = entries.length ? ['Names that contain ', keyText(text), where, more && ` (the first ${entries.length})`]
+        : !tree.element.querySelector(':scope > .level .row') && ['No name contains ', keyText(text), where];
+      tree.showFound(heading, entries);
+    } catch (e) {
+      if (wanted() && !leaving.aborted) tree.showFound('The search has failed: ' + /** @type {Error} */ (e).message, []);
+    }
+  }
+
+  /** @param {Bytes} text @param {Bytes[]} prefixes @param {() => boolean} wanted */
+  async function find(text, prefixes, wanted) {
+    /** @type {any[]} */
+    const entries = [];
+    for (const prefix of prefixes) {
+      let from = '';
+      do {
+        if (entries.length >= PAGE || !wanted()) return { entries, more: true };
+        const part = await readTree({ prefix: encode(prefix), contains: encode(text), from, limit: PAGE });
+        entries.push(...part.entries.filter((/** @type {any} */ entry) => !decode(entry.prefix || entry.key).startsWith(text)));
+        from = part.next;
+      } while (from);
+    }
+    return { entries, more: false };
+  }
+
+  /** The prefixes that the user may read, without those inside another one. */
+  async function ownPrefixes() {
+    const all = (await ownRights()).filter(right => decode(right.range_end) === prefixEnd(decode(right.key))).map(right => decode(right.key));
+    return [...new Set(all)].filter(prefix => !all.some(other => other !== prefix && prefix.startsWith(other))).sort();
   }
 
   /** Finds the revision of the moment in the address, and names the moment there so that the link means the same everywhere. */
@@ -189,7 +217,7 @@ export default function keys(first, leaving) {
   function update(next, start) {
     const before = params;
     params = next;
-    if (document.activeElement !== search) search.value = toField(at());
+    search.update();
     separatorField.value = toField(separator());
     element.classList.toggle('looks', next.key !== undefined);
     if (start || before.then !== next.then) {

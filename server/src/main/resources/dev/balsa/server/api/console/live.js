@@ -15,6 +15,10 @@ export default function live(first, leaving) {
   let params = first;
   let paused = false;
   let seen = 0;
+  /** The value of seen when the pause began. */
+  let seenBeforePause = 0;
+  /** Whether changes were compacted before they could be shown. */
+  let missed = false;
   /** Whether the server has confirmed the watch: no change is missed from then on. */
   let there = false;
   /** @type {{text: string, element: HTMLElement}[]} newest last */
@@ -27,12 +31,14 @@ export default function live(first, leaving) {
   const list = h('ol', { class: 'changes card', 'aria-live': 'off' });
   const empty = h('li', { class: 'nothing' }, icon('live'), h('h3', null, 'No changes yet'), h('p', null, 'Every put and delete appears here as soon as it is committed.'));
   const state = h('span', { class: 'summary', role: 'status' });
+  const prefix = prefixField('live', () => params);
   const filter = h('input', {
     placeholder: 'Filter by text', 'aria-label': 'Filter by text', spellcheck: 'false', value: toLooseText(params.has || ''),
     oninput: () => go('live', { ...params, has: fromText(filter.value) }, true),
   });
   const pause = h('button', { type: 'button', onclick: () => {
     paused = !paused;
+    seenBeforePause = seen;
     if (!paused) {
       held.forEach(show);
       held = [];
@@ -42,7 +48,9 @@ export default function live(first, leaving) {
 
   function showState(/** @type {string} */ trouble = '') {
     fill(pause, icon(paused ? 'play' : 'pause'), h('span', null, paused ? 'Resume' : 'Pause'));
-    state.textContent = trouble || (paused ? 'Paused. ' + some(held.length, 'new change') + '.' : seen ? some(seen, 'change') + '.' : there ? 'Waiting for changes…' : 'Connecting…');
+    const changes = some(seen, 'change') + (seen > MOST ? `. The latest ${MOST} are listed.` : '.');
+    fill(state, trouble || (paused ? 'Paused. ' + some(seen - seenBeforePause, 'new change') + '.' : seen ? changes : there ? 'Waiting for changes…' : 'Connecting…'),
+      missed && ' Some changes were compacted before they could be shown.');
   }
 
   /** @param {{text: string, element: HTMLElement}} entry */
@@ -85,6 +93,8 @@ export default function live(first, leaving) {
     rows = [];
     held = [];
     seen = 0;
+    seenBeforePause = 0;
+    missed = false;
     there = false;
     fill(list, empty);
     showState();
@@ -94,12 +104,7 @@ export default function live(first, leaving) {
         for await (const answer of watch({ ...prefixRange(params.at || ''), start_revision: from ? String(from) : undefined }, signal)) {
           if (answer.canceled) {
             from = 0n;
-            if (/permission/i.test(answer.cancel_reason || '')) {
-              state.textContent = '';
-              fill(list, h('li', null, await ownRanges('live')));
-              return;
-            }
-            showState(answer.compact_revision ? 'Some changes were compacted before they could be shown.' : answer.cancel_reason || 'The server has ended the watch.');
+            missed = true;
             break;
           }
           there = true;
@@ -116,7 +121,8 @@ export default function live(first, leaving) {
         if (signal.aborted) return;
         if (/** @type {any} */ (e).status !== 0) {
           state.textContent = '';
-          fill(list, h('li', null, problem(e, follow)));
+          const why = /** @type {any} */ (e).isDenied ? await ownRanges('live').catch(() => problem(e)) : problem(e, () => { follow().catch(complain); });
+          if (!signal.aborted) fill(list, h('li', null, why));
           return;
         }
         showState('This member does not answer. Reconnecting…');
@@ -129,10 +135,12 @@ export default function live(first, leaving) {
   return {
     element: h('div', { class: 'page' },
       h('header', null, h('h1', null, 'Live'), h('p', null, 'Changes as they happen, on all members. After a lost connection the missed ones follow.')),
-      h('div', { class: 'bar' }, prefixField('live', () => params), filter, pause), state, list),
+      h('div', { class: 'bar' }, prefix.element, filter, pause), state, list),
     update(next) {
       const before = params;
       params = next;
+      prefix.update();
+      if (fromText(filter.value) !== (next.has || '')) filter.value = toLooseText(next.has || '');
       if (before.at !== next.at) follow().catch(complain);
       for (const entry of rows) entry.element.hidden = !fits(entry);
     },

@@ -7,7 +7,7 @@
  * Jobs and partition groups have keys of the same form, and a page of their own.
  */
 import { call } from './api.js';
-import { decode, encode } from './bytes.js';
+import { beginning, decode, encode } from './bytes.js';
 import { button, fill, h, icon, keyText, refill, some, span } from './dom.js';
 import { inspect, revoke } from './leases.js';
 import { GROUP, JOB } from './recipes.js';
@@ -59,7 +59,7 @@ export default function locks(_, leaving) {
     const [holder, ...others] = queue;
     const election = queue.some(place => place.kv.value);
     /** @param {Place} place */
-    const who = place => h('a', { href: address('keys', { key: place.key }) }, place.kv.value ? keyText(decode(place.kv.value).slice(0, 200)) : h('code', null, BigInt(place.lease.ID).toString(16)));
+    const who = place => h('a', { href: address('keys', { key: place.key }) }, place.kv.value ? keyText(beginning(decode(place.kv.value), 200)) : h('code', null, BigInt(place.lease.ID).toString(16)));
     return h('article', { class: 'card member' },
       h('header', null, h('h2', null, keyText(name)), h('span', { class: 'role leader' }, election ? 'election' : 'lock')),
       h('dl', null,

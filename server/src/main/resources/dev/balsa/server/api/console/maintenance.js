@@ -111,20 +111,20 @@ export async function defragment(own) {
   if (done) notify('Defragmented');
 }
 
-/** @param {any} own @param {AbortSignal} signal */
-export async function snapshot(own, signal) {
+/** @param {any} own */
+export async function snapshot(own) {
   const progress = h('progress', { max: '1', value: '0', hidden: true });
   const done = await ask('Take a snapshot?', [
     h('p', null, 'Saves all data of the cluster to one file, about ', size(own.dbSizeInUse || own.dbSize || 0), ', including users and password hashes. Restore it with ',
       h('code', null, 'balsautl snapshot restore'), ' or ', h('code', null, 'etcdutl'), '.'),
     progress,
   ], {
-    ok: 'Download', act: async () => {
+    ok: 'Download', act: async (_form, closed) => {
       progress.hidden = false;
       /** @type {Uint8Array[]} */
       const parts = [];
       let got = 0;
-      for await (const part of stream('/v3/maintenance/snapshot', {}, signal)) {
+      for await (const part of stream('/v3/maintenance/snapshot', {}, closed)) {
         const bytes = toArray(decode(part.blob));
         parts.push(bytes);
         got += bytes.length;

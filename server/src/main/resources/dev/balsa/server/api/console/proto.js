@@ -1,6 +1,6 @@
 // @ts-check
 /** Messages of protobuf without their schema. */
-import { parts, toText } from './bytes.js';
+import { beginning, parts, toText } from './bytes.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
 /** @typedef {{number: number, value: Bytes|bigint}} Field */
@@ -47,7 +47,7 @@ export function fields(bytes) {
 const isReadable = bytes => toText(bytes) !== null && parts(bytes).every(part => !part.odd || /^(\\x0[9ad])+$/.test(part.text));
 
 /** @param {Bytes} bytes */
-const scalar = bytes => (isReadable(bytes) ? JSON.stringify(toText(bytes)) : '<' + bytes.length + ' bytes> ' + parts(bytes.slice(0, 48)).map(part => part.text).join('') + (bytes.length > 48 ? '…' : ''));
+const scalar = bytes => (isReadable(bytes) ? JSON.stringify(toText(bytes)) : '<' + bytes.length + ' bytes> ' + parts(beginning(bytes, 48)).map(part => part.text).join('') + (bytes.length > 48 ? '…' : ''));
 
 /** @param {Field[]} message @param {string} indent @returns {string[]} */
 const lines = (message, indent) => message.flatMap(({ number, value }) => {

@@ -3,47 +3,55 @@
  * Works on all keys with a prefix: export, import, copy, restore, delete.
  *
  * A file has a line for each key, {"key":"/a","value":"b"}; bytes that are not UTF-8 are in base64 as
- * "key_base64" and "value_base64".
+ * "key_base64" and "value_base64". A key that expires also has its "lease", in hexadecimal.
  */
-import { call } from './api.js';
-import { decode, encode, fromField, fromText, prefixRange, toAddress, toField, toText } from './bytes.js';
+import { call, CallError } from './api.js';
+import { decode, encode, fromArray, fromField, fromText, prefixRange, toAddress, toField, toText } from './bytes.js';
 import { ask, complain, count, field, fill, h, icon, keyText, save, some, notify } from './dom.js';
+import { transferKeys } from './report.js';
 import { go } from './route.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
-/** @typedef {{key: Bytes, value: Bytes}} Pair */
+/** @typedef {import('./batches.js').Pair} Pair */
 
 /** Pages grow and shrink with the size of the values. */
 const MOST_KEYS = 1000;
 const PAGE_BYTES = 1000000;
 
-/** The default of --max-txn-ops. */
-const AT_ONCE = 128;
-
-/** Fits the default --max-request-bytes, with what JSON adds. */
-const BYTES_AT_ONCE = 400000;
+const RESOURCE_EXHAUSTED = 8;
 
 /**
- * All keys with a prefix, as of one revision.
+ * All keys with a prefix, as of one revision. They are read before any is written, so that a
+ * compaction cannot end a copy halfway.
  *
  * @param {Bytes} prefix
  * @param {string} [revision] the latest one if there is none
- * @returns {AsyncGenerator<Pair[]>}
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Pair[]>}
  */
-async function* all(prefix, revision) {
+async function readAll(prefix, revision, signal) {
   const range = prefixRange(prefix);
-  let key = range.key;
-  let limit = 20;
-  for (;;) {
+  /** @type {Pair[]} */
+  const pairs = [];
+  for (let key = range.key, limit = 20; ;) {
     /** @type {any} */
-    const answer = await call('/v3/kv/range', { ...range, key, revision, limit });
+    let answer;
+    try {
+      answer = await call('/v3/kv/range', { ...range, key, revision, limit }, { signal });
+    } catch (e) {
+      // After small values, a page of large ones may be too much for the server or the browser.
+      if (limit === 1 || signal?.aborted || (e instanceof CallError && e.code !== RESOURCE_EXHAUSTED)) throw e;
+      limit = Math.ceil(limit / 8);
+      continue;
+    }
     revision ??= answer.header.revision;
-    const kvs = (answer.kvs || []).map((/** @type {any} */ kv) => ({ key: decode(kv.key), value: decode(kv.value) }));
-    yield kvs;
-    if (!answer.more) return;
-    const bytes = kvs.reduce((/** @type {number} */ sum, /** @type {Pair} */ pair) => sum + pair.value.length, 0);
-    limit = Math.min(MOST_KEYS, Math.max(1, Math.floor(bytes > PAGE_BYTES ? limit / 2 : limit * 2)));
-    key = encode(kvs[kvs.length - 1].key + '\0');
+    /** @type {Pair[]} */
+    const page = (answer.kvs || []).map((/** @type {any} */ kv) => ({ key: decode(kv.key), value: decode(kv.value), lease: kv.lease }));
+    pairs.push(...page);
+    if (!answer.more) return pairs;
+    const bytes = page.reduce((sum, pair) => sum + pair.key.length + pair.value.length, 0);
+    limit = Math.min(MOST_KEYS, 2 * limit, Math.ceil(limit * PAGE_BYTES / bytes));
+    key = encode(page[page.length - 1].key + '\0');
   }
 }
 
@@ -53,92 +61,89 @@ const named = (bytes, name) => {
   return text === null ? { [name + '_base64']: encode(bytes) } : { [name]: text };
 };
 
-/** @param {string} line @param {number} number @returns {Pair} */
-export function readLine(line, number) {
+/** @param {Pair} pair */
+const toLine = ({ key, value, lease }) =>
+  JSON.stringify({ ...named(key, 'key'), ...named(value, 'value'), lease: lease && BigInt.asUintN(64, BigInt(lease)).toString(16) }) + '\n';
+
+/** @param {Bytes} line @param {number} number @returns {Pair} */
+function fromLine(line, number) {
+  const wrong = (what = 'is not {"key":"…","value":"…"}') => new Error(`Line ${number} ${what}. Nothing was imported.`);
+  const text = toText(line);
+  if (text === null) throw wrong('is not UTF-8; save the file in that encoding');
+  let fields, key, value;
   try {
-    const fields = JSON.parse(line);
-    const [key, value] = ['key', 'value'].map(name =>
-      (typeof fields[name + '_base64'] === 'string' ? atob(fields[name + '_base64']) : typeof fields[name] === 'string' ? fromText(fields[name]) : null));
-    if (key && value !== null) return { key, value };
+    const parsed = fields = JSON.parse(text.trim()); // also trims a byte order mark
+    [key, value] = ['key', 'value'].map(name =>
+      (typeof parsed[name + '_base64'] === 'string' ? atob(parsed[name + '_base64']) : typeof parsed[name] === 'string' ? fromText(parsed[name]) : null));
   } catch {
-    // The error below covers this, too.
+    throw wrong();
   }
-  throw new Error(`Line ${number} is not {"key":"…","value":"…"}. Nothing was imported.`);
+  if (!key || value === null) throw wrong();
+  if ([fields.key, fields.value].some(each => /\p{Cs}/u.test(each))) throw wrong('has half a surrogate pair, which UTF-8 cannot store');
+  const hex = fields.lease || '0';
+  if (typeof hex !== 'string' || !/^[0-9a-f]{1,16}$/i.test(hex)) throw wrong('has a lease that is not a hexadecimal ID in quotes');
+  const lease = BigInt.asIntN(64, BigInt('0x' + hex));
+  return { key, value, lease: lease ? String(lease) : undefined };
 }
 
 /**
- * Puts pairs in a few transactions.
+ * The keys of a file, which may be longer than a string can be. The last line for a key counts.
  *
- * @param {Pair[]} pairs @param {boolean} keep whether existing keys stay as they are
- * @returns {Promise<number>} how many were put
+ * @param {File} file
  */
-async function putAll(pairs, keep) {
-  let done = 0;
-  for (let at = 0; at < pairs.length;) {
-    const batch = [];
-    for (let bytes = 0; at < pairs.length && batch.length < AT_ONCE && (!batch.length || bytes + pairs[at].value.length < BYTES_AT_ONCE); at++) {
-      batch.push(pairs[at]);
-      bytes += pairs[at].value.length + pairs[at].key.length;
+async function readFile(file) {
+  /** @type {Map<Bytes, Pair>} */
+  const pairs = new Map();
+  let number = 0;
+  let rest = '';
+  for (let at = 0; at < file.size; at += PAGE_BYTES) {
+    const lines = fromArray(new Uint8Array(await file.slice(at, at + PAGE_BYTES).arrayBuffer())).split('\n');
+    lines[0] = rest + lines[0];
+    rest = at + PAGE_BYTES < file.size ? lines.pop() || '' : '';
+    for (const line of lines) {
+      number++;
+      if (/^(\xef\xbb\xbf)?[ \t\r]*$/.test(line)) continue;
+      const pair = fromLine(line, number);
+      pairs.set(pair.key, pair);
     }
-    const answer = await call('/v3/kv/txn', {
-      success: batch.map(({ key, value }) => {
-        const put = { request_put: { key: encode(key), value: encode(value) } };
-        return keep ? { request_txn: { compare: [{ key: encode(key), target: 'VERSION', result: 'EQUAL', version: '0' }], success: [put] } } : put;
-      }),
-    });
-    done += keep ? answer.responses.filter((/** @type {any} */ each) => each.response_txn?.succeeded).length : batch.length;
   }
-  return done;
+  return [...pairs.values()];
 }
 
 /** @param {Bytes} prefix @param {string} [revision] */
 async function exportAll(prefix, revision) {
-  const lines = [];
-  for await (const page of all(prefix, revision)) {
-    lines.push(...page.map(({ key, value }) => JSON.stringify({ ...named(key, 'key'), ...named(value, 'value') }) + '\n'));
-  }
+  const lines = (await readAll(prefix, revision)).map(toLine);
   save((toAddress(prefix).replace(/[^\w.-]+/g, '_').replace(/^_|_$/g, '') || 'keys') + '.jsonl', lines, 'application/jsonl');
   notify(some(lines.length, 'key') + ' exported');
 }
 
-const keepExisting = () => h('label', { class: 'check' }, h('input', { type: 'checkbox', name: 'keep', checked: true }), 'Keep the current value of keys that exist');
+/** @param {boolean} checked */
+const keepExisting = checked => h('label', { class: 'check' }, h('input', { type: 'checkbox', name: 'keep', checked }), 'Keep the current value of keys that exist');
 
 /** @param {() => void} changed */
 async function importAll(changed) {
   const file = h('input', { type: 'file', name: 'file', required: true, accept: '.jsonl,.ndjson,.json,.txt' });
-  const done = await ask('Import keys', [
-    h('p', null, 'A file in the format of the export: one ', h('code', null, '{"key":"…","value":"…"}'), ' per line.'), field('File', file), keepExisting(),
-  ], {
-    ok: 'Import', act: async form => {
-      const text = await /** @type {File} */ (form.get('file')).text();
-      const pairs = text.split('\n').map((line, i) => (line.trim() ? readLine(line, i + 1) : null)).filter(pair => pair !== null);
-      return [await putAll(/** @type {Pair[]} */ (pairs), !!form.get('keep')), pairs.length];
-    },
-  });
-  if (done) {
-    notify(count(done[0]) + ' of ' + some(done[1], 'key') + ' imported');
-    changed();
-  }
+  const done = await transferKeys('Import keys', [
+    h('p', null, 'A file in the format of the export: one ', h('code', null, '{"key":"…","value":"…"}'), ' per line. A new key expires only if its line has a ', h('code', null, '"lease"'), '.'),
+    field('File', file), keepExisting(true),
+  ], { ok: 'Import', done: 'imported' }, form => readFile(/** @type {File} */ (form.get('file'))));
+  if (done) changed();
 }
 
 /** @param {Bytes} prefix @param {() => void} changed */
 async function copyAll(prefix, changed) {
-  const done = await ask('Copy to another prefix', [
-    h('p', null, prefix ? ['Copies all keys that begin with ', keyText(prefix), '.'] : 'Copies all keys.', ' Leases are not copied.'),
-    field('New prefix', h('input', { name: 'to', required: true, value: toField(prefix), spellcheck: 'false', autocapitalize: 'off' })), keepExisting(),
-  ], {
-    ok: 'Copy', act: async form => {
-      const to = fromField(String(form.get('to')));
-      if (to === prefix) throw new Error('This is the current prefix. Enter another one.');
-      let copied = 0;
-      for await (const page of all(prefix)) copied += await putAll(page.map(({ key, value }) => ({ key: to + key.slice(prefix.length), value })), !!form.get('keep'));
-      return { to, copied };
-    },
+  let to = prefix;
+  const done = await transferKeys('Copy to another prefix', [
+    h('p', null, prefix ? ['Copies all keys that begin with ', keyText(prefix), '.'] : 'Copies all keys.', ' The copy of a key that expires gets the same lease.'),
+    field('New prefix', h('input', { name: 'to', required: true, value: toField(prefix), spellcheck: 'false', autocapitalize: 'off' })), keepExisting(true),
+  ], { ok: 'Copy', done: 'copied' }, async (form, closed) => {
+    to = fromField(String(form.get('to')));
+    if (to === prefix) throw new Error('This is the current prefix. Enter another one.');
+    return (await readAll(prefix, undefined, closed)).map(pair => ({ ...pair, key: to + pair.key.slice(prefix.length) }));
   });
   if (done) {
-    notify(some(done.copied, 'key') + ' copied');
     changed();
-    go('keys', { at: done.to });
+    go('keys', { at: to });
   }
 }
 
@@ -148,19 +153,17 @@ async function copyAll(prefix, changed) {
  * @param {Bytes} prefix @param {string} revision
  */
 export async function restoreAll(prefix, revision) {
-  const done = await ask('Restore keys?', [
-    h('p', null, prefix ? ['All keys that begin with ', keyText(prefix), ' get'] : 'All keys get', ' the values again that they had at revision ', count(revision), '. Leases are not restored, and keys created since then stay.'), keepExisting(),
-  ], {
-    ok: 'Restore', act: async form => {
-      let put = 0;
-      for await (const page of all(prefix, revision)) put += await putAll(page, !!form.get('keep'));
-      return { put };
-    },
+  const done = await transferKeys('Restore keys?', [
+    h('p', null, prefix ? ['All keys that begin with ', keyText(prefix), ' get'] : 'All keys get', ' the values and leases again that they had at revision ', count(revision),
+      '. Keys that expire now still expire, and keys created since then stay.'), keepExisting(false),
+  ], { ok: 'Restore', done: 'restored' }, async (_form, closed) => {
+    const past = await readAll(prefix, revision, closed);
+    const current = new Map((await readAll(prefix, undefined, closed)).map(pair => [pair.key, pair]));
+    const changed = past.filter(({ key, value, lease }) => current.get(key)?.value !== value || (lease && current.get(key)?.lease !== lease));
+    if (!changed.length) throw new Error('These keys already have the values of that revision.');
+    return changed;
   });
-  if (done) {
-    notify(some(done.put, 'key') + ' restored');
-    go('keys', { at: prefix });
-  }
+  if (done) go('keys', { at: prefix });
 }
 
 /** @param {Bytes} prefix @param {() => void} changed */

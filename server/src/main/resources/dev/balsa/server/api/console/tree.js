@@ -205,7 +205,9 @@ export function keyTree({ read, params, leaveUp }) {
   }
 
   const root = h('div', { class: 'level' });
-  const found = h('div', { class: 'found' });
+  const heading = h('p', { class: 'summary' });
+  const results = h('div', { class: 'level' });
+  const found = h('div', { class: 'found', hidden: true }, heading, results);
   return {
     element,
     /** Below the tree: what a search has found. */
@@ -221,7 +223,8 @@ export function keyTree({ read, params, leaveUp }) {
       const { key } = params();
       if (key !== undefined) open.add(key); // and so every level above it
       fill(root);
-      fill(found);
+      fill(results);
+      found.hidden = true;
       fill(element, root, found);
     },
     /** @param {any} level the first one @param {Bytes} prefix */
@@ -231,14 +234,14 @@ export function keyTree({ read, params, leaveUp }) {
       mark();
     },
     /**
-     * Rows for what a search has found.
+     * Shows what a search has found. Rows that it found before stay as they are.
      *
-     * @param {any[]} entries
+     * @param {import('./dom.js').Child} title nothing to hide the result @param {any[]} entries
      */
-    rows(entries) {
-      const group = h('div', { class: 'level' });
-      fit(group, { entries }, '', 1).then(mark).catch(complain);
-      return group;
+    showFound(title, entries) {
+      found.hidden = !title;
+      fill(heading, title);
+      fit(results, { entries }, '', 1).then(mark).catch(complain);
     },
   };
 }

@@ -1,6 +1,6 @@
 // @ts-check
 /** Shows a value as what it is. */
-import { parts, toText } from './bytes.js';
+import { beginning, parts, toText } from './bytes.js';
 import { showDiff } from './diff.js';
 import { h } from './dom.js';
 import { kubernetes } from './kubernetes.js';
@@ -92,7 +92,7 @@ export function looks(bytes) {
   const object = kubernetes(bytes);
   if (object) found.push({ name: 'Kubernetes ' + object.kind, text: object.text, paint: paintYaml });
   const text = toText(bytes);
-  const odd = text === null || parts(bytes.slice(0, 4096)).some(part => part.odd && !/^(\\x0[9ad])+$/.test(part.text));
+  const odd = text === null || parts(beginning(bytes, 4096)).some(part => part.odd && !/^(\\x0[9ad])+$/.test(part.text));
   if (text !== null && !object) {
     if (isJson(text)) found.push({ name: 'JSON', text: tidyJson(text), paint: paintJson });
     else if (!odd && isYaml(text)) found.push({ name: 'YAML', text, paint: paintYaml });

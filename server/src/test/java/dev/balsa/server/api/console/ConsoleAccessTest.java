@@ -79,6 +79,13 @@ class ConsoleAccessTest extends ConsoleFixture {
     browser.see(".change", "still");
     open("keys?key=private");
     browser.see("pre.value", "still");
+
+    String named = balsa.endpoints().get(0).replace("127.0.0.1", "db.example");
+    browser.open(named + "/console/#/keys?key=private");
+    browser.see("pre.value", "still");
+    browser.open(named + "/version"); // another site, for the member at its address
+    assertEquals("failed,opaque,opaque,closed", tryToWrite(balsa.endpoints().get(0)));
+    assertTrue(balsa.client().kv().get("a").await().isEmpty());
   }
 
   @Test

@@ -1,5 +1,9 @@
 package dev.balsa.server.api.console;
 
+import java.util.List;
+import java.time.Duration;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Auth;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
@@ -41,5 +45,32 @@ abstract class ConsoleFixture {
 
   final String value(String key) {
     return balsa.client().kv().get(key).await().orElseThrow().valueText();
+  }
+
+  final long lease(String key) {
+    return balsa.client().kv().get(key).await().orElseThrow().lease();
+  }
+
+  final long grant() {
+    return balsa.client().leases().grantUnattended(Duration.ofHours(1)).await();
+  }
+
+  /** Enables authentication with the users root and ann. The role ann must exist. */
+  final void enableUsers() {
+    Auth auth = balsa.client().auth();
+    for (String user : List.of("root", "ann")) {
+      auth.addUser(user, "pw").await();
+      auth.grantRole(user, user).await();
+    }
+    auth.enable().await();
+  }
+
+  final BalsaClient root() {
+    return balsa.clientBuilder().user("root", "pw").build();
+  }
+
+  final void logIn(String user) throws IOException {
+    browser.answer("Log in", "input[name=name]", user, "input[name=password]", "pw");
+    browser.see("#person", user);
   }
 }
