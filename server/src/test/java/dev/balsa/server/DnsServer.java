@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * A DNS server on loopback for SRV and PTR records, and for host names whose address can change.
  */
-final class DnsServer implements AutoCloseable {
+public final class DnsServer implements AutoCloseable {
 
   private static final int HEADER_BYTES = 12;
   private static final int SRV = 33;
@@ -30,7 +30,7 @@ final class DnsServer implements AutoCloseable {
   private static final int NO_SUCH_NAME = 3;
 
   /** Host and port of a service. */
-  record Place(String host, int port) {}
+  public record Place(String host, int port) {}
 
   private final DatagramSocket socket;
   private final Thread thread;
@@ -41,7 +41,9 @@ final class DnsServer implements AutoCloseable {
   /** By fully qualified name in lower case. */
   private final Map<String, InetAddress> hosts = new ConcurrentHashMap<>();
 
-  DnsServer(Map<String, List<Place>> records) throws IOException {
+  private final Map<String, Integer> failures = new ConcurrentHashMap<>();
+
+  public DnsServer(Map<String, List<Place>> records) throws IOException {
     this(records, 0);
   }
 
@@ -52,13 +54,18 @@ final class DnsServer implements AutoCloseable {
     thread.start();
   }
 
+  /** Answers queries for a name with this response code. */
+  public void fail(String name, int code) {
+    failures.put(name, code);
+  }
+
   /** Changes the address of a host. */
   void move(String host, InetAddress address) {
     hosts.put(host, address);
   }
 
   /** Returns host and port of this server. */
-  String address() {
+  public String address() {
     return "127.0.0.1:" + socket.getLocalPort();
   }
 
@@ -100,7 +107,7 @@ final class DnsServer implements AutoCloseable {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
     out.writeShort(id);
-    out.writeShort(found ? ANSWER : ANSWER | NO_SUCH_NAME);
+    out.writeShort(found ? ANSWER : ANSWER | failures.getOrDefault(name.toString(), NO_SUCH_NAME));
     out.writeShort(1);
     out.writeShort(found ? places.size() : 0);
     out.writeInt(0);

@@ -11,16 +11,22 @@ import javax.naming.NamingException;
 /** Queries DNS for SRV records. Blocks. */
 final class SrvLookup {
 
-  /** Fifteen seconds in total. */
+  /** Fifteen seconds for each name of the search list. */
   private static final int ATTEMPTS = 4;
 
   private final DnsRecords dns;
+  private final SearchList search;
 
   /**
    * @param server host and port of the name server; empty for the machine's own configuration
    */
   SrvLookup(String server) {
+    this(server, SearchList.systemDefault());
+  }
+
+  SrvLookup(String server, SearchList search) {
     this.dns = new DnsRecords(server, ATTEMPTS);
+    this.search = search;
   }
 
   /**
@@ -29,22 +35,19 @@ final class SrvLookup {
    * @throws DiscoveryException if there are none, or no name server answers
    */
   List<SrvRecord> find(String name) throws DiscoveryException {
-    for (String whole : SearchList.systemDefault().names(name)) {
-      List<SrvRecord> records = query(whole);
-      if (!records.isEmpty()) {
-        return records;
+    List<String> failures = new ArrayList<>();
+    for (String whole : search.names(name)) {
+      try {
+        List<String> records = dns.find(whole, "SRV");
+        if (!records.isEmpty()) {
+          return records.stream().map(SrvRecord::parse).sorted(SrvRecord.ORDER).toList();
+        }
+      } catch (NamingException | IllegalArgumentException e) { // as in etcd, the search goes on
+        failures.add("lookup " + whole + ": " + e.getMessage());
       }
     }
-    throw new DiscoveryException("lookup " + name + ": no such host");
-  }
-
-  /** Returns the records of a fully qualified name; empty if there are none. */
-  private List<SrvRecord> query(String name) throws DiscoveryException {
-    try {
-      return dns.find(name, "SRV").stream().map(SrvRecord::parse).sorted(SrvRecord.ORDER).toList();
-    } catch (NamingException | IllegalArgumentException e) {
-      throw new DiscoveryException("lookup " + name + ": " + e.getMessage(), e);
-    }
+    throw new DiscoveryException(
+        failures.isEmpty() ? "lookup " + name + ": no such host" : String.join(", ", failures));
   }
 
   /**
