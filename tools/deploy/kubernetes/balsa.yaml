@@ -86,7 +86,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "balsa"
     app.kubernetes.io/instance: "balsa"
-  annotations: {pod-checksum: "856b53bacda70b24a0bab3b79bb7d56210e7d5d55f4bfbcf32c72c760ae1dba3"}
+  annotations: {pod-checksum: "95f1f88fb60ab361e295999c4d21c5951d692c71a4a7ec523e7ad898b26f8831"}
 spec:
   serviceName: balsa-peers
   replicas: 3

@@ -154,7 +154,7 @@ podAnnotations: {}
 # On SIGTERM, a member hands over leadership and its vote, and completes pending requests.
 terminationGracePeriodSeconds: 30
 
-# These meet the "restricted" Pod Security Standard. On OpenShift, set the three IDs to null.
+# These meet the "restricted" Pod Security Standard. On OpenShift, set the three IDs to "", which leaves them out.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001

@@ -36,7 +36,10 @@
       priorityClassName: {{ . }}
       {{- end }}
       {{- if ne (toString .Values.podSecurityContext.enabled) "false" }}
-      securityContext: {{- omit .Values.podSecurityContext "enabled" | toYaml | nindent 8 }}
+      {{- /* An empty text stands for no value, because Helm does not pass on a parent chart's null. */}}
+      {{- $context := omit .Values.podSecurityContext "enabled" }}
+      {{- range $key, $value := $context }}{{ if eq (toString $value) "" }}{{ $_ := unset $context $key }}{{ end }}{{ end }}
+      securityContext: {{- toYaml $context | nindent 8 }}
       {{- end }}
       {{- if .Values.affinity }}
       affinity: {{- toYaml .Values.affinity | nindent 8 }}

@@ -74,6 +74,37 @@ class ChartTest {
         "run tools/deploy/kubernetes/generate");
   }
 
+  /** Helm does not pass on a null from the values of a parent chart. */
+  @Test
+  void aParentChartCanLeaveTheIdsToOpenShift() throws Exception {
+    Path parent = directory.resolve("app");
+    Path dependencies = Files.createDirectories(parent.resolve("charts"));
+    assertEquals(0, run("helm", "package", CHART, "--destination", dependencies.toString()).exit());
+    Files.writeString(
+        parent.resolve("Chart.yaml"),
+        "{apiVersion: v2, name: app, version: 1.0.0, dependencies: [{name: balsa, version: '*'}]}");
+    Files.writeString(
+        parent.resolve("values.yaml"),
+        "balsa: {podSecurityContext: {runAsUser: '', runAsGroup: '', fsGroup: ''}}");
+    Output output = run("helm", "template", "app", parent.toString());
+    assertEquals(0, output.exit(), output.err());
+    String context = "spec.template.spec.securityContext";
+    assertEquals(
+        Map.of(
+            "runAsNonRoot",
+            true,
+            "fsGroupChangePolicy",
+            "OnRootMismatch",
+            "seccompProfile",
+            Map.of("type", "RuntimeDefault")),
+        value(new Manifest(documentsIn(output.out())).ofKind("StatefulSet").get(0), context));
+    assertEquals(
+        0,
+        value(
+            render("podSecurityContext.fsGroup=0").ofKind("StatefulSet").get(0),
+            context + ".fsGroup"));
+  }
+
   @Test
   void scalingChangesNoPod() throws Exception {
     String template = "spec.template";
