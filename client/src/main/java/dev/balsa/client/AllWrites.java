@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,9 +11,11 @@ final class AllWrites {
   private AllWrites() {}
 
   /** The reply completes when all writes have ended, and cancelling it cancels them. */
-  static Reply<@Nullable Void> of(List<? extends QueuedWrite<?>> writes, ClientContext context) {
+  static Reply<@Nullable Void> of(List<? extends QueuedWrite<?>> writes, Calls calls) {
     Reply<Void> all = new Reply<>();
-    all.completesIn(context);
+    all.completesIn(calls.context());
+    all.logIfIgnored(calls.ignoredFailures(), writes.isEmpty() ? Bytes.EMPTY : writes.get(0).key);
+    writes.forEach(each -> each.reply.partOf(all));
     all.onCancel(() -> writes.forEach(each -> each.reply.cancel(true)));
     writes.forEach(each -> each.reply.markAwaited());
     Recovery.whenDone(

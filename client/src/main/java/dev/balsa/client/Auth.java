@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import static dev.balsa.api.WellFormedText.require;
+
 import dev.balsa.api.AuthDisableRequest;
 import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthGrpc;
@@ -82,7 +84,10 @@ public final class Auth {
   public Reply<@Nullable Void> addUser(String name, String password) {
     return change(
         AuthGrpc.getUserAddMethod(),
-        AuthUserAddRequest.newBuilder().setName(name).setPassword(password).build());
+        AuthUserAddRequest.newBuilder()
+            .setName(require(name))
+            .setPassword(require(password))
+            .build());
   }
 
   /** Adds a user that authenticates with a client certificate and has no password. */
@@ -90,7 +95,7 @@ public final class Auth {
     return change(
         AuthGrpc.getUserAddMethod(),
         AuthUserAddRequest.newBuilder()
-            .setName(name)
+            .setName(require(name))
             .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
             .build());
   }
@@ -98,14 +103,18 @@ public final class Auth {
   /** Removes a user. */
   public Reply<@Nullable Void> deleteUser(String name) {
     return change(
-        AuthGrpc.getUserDeleteMethod(), AuthUserDeleteRequest.newBuilder().setName(name).build());
+        AuthGrpc.getUserDeleteMethod(),
+        AuthUserDeleteRequest.newBuilder().setName(require(name)).build());
   }
 
   /** Changes the password of a user. */
   public Reply<@Nullable Void> changePassword(String name, String password) {
     return change(
         AuthGrpc.getUserChangePasswordMethod(),
-        AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(password).build());
+        AuthUserChangePasswordRequest.newBuilder()
+            .setName(require(name))
+            .setPassword(require(password))
+            .build());
   }
 
   /** Returns the names of all users. */
@@ -125,7 +134,7 @@ public final class Auth {
   public Reply<List<String>> rolesOf(String user) {
     return calls.unary(
         AuthGrpc.getUserGetMethod(),
-        AuthUserGetRequest.newBuilder().setName(user).build(),
+        AuthUserGetRequest.newBuilder().setName(require(user)).build(),
         RetrySafety.READ,
         response -> List.copyOf(response.getRolesList()));
   }
@@ -134,26 +143,34 @@ public final class Auth {
   public Reply<@Nullable Void> grantRole(String user, String role) {
     return change(
         AuthGrpc.getUserGrantRoleMethod(),
-        AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build());
+        AuthUserGrantRoleRequest.newBuilder()
+            .setUser(require(user))
+            .setRole(require(role))
+            .build());
   }
 
   /** Revokes a role from a user. */
   public Reply<@Nullable Void> revokeRole(String user, String role) {
     return change(
         AuthGrpc.getUserRevokeRoleMethod(),
-        AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build());
+        AuthUserRevokeRoleRequest.newBuilder()
+            .setName(require(user))
+            .setRole(require(role))
+            .build());
   }
 
   /** Adds a role. */
   public Reply<@Nullable Void> addRole(String name) {
     return change(
-        AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(name).build());
+        AuthGrpc.getRoleAddMethod(),
+        AuthRoleAddRequest.newBuilder().setName(require(name)).build());
   }
 
   /** Removes a role. */
   public Reply<@Nullable Void> deleteRole(String name) {
     return change(
-        AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteRequest.newBuilder().setRole(name).build());
+        AuthGrpc.getRoleDeleteMethod(),
+        AuthRoleDeleteRequest.newBuilder().setRole(require(name)).build());
   }
 
   /** Returns the names of all roles. */
@@ -173,7 +190,7 @@ public final class Auth {
   public Reply<List<Grant>> grantsOf(String role) {
     return calls.unary(
         AuthGrpc.getRoleGetMethod(),
-        AuthRoleGetRequest.newBuilder().setRole(role).build(),
+        AuthRoleGetRequest.newBuilder().setRole(require(role)).build(),
         RetrySafety.READ,
         response -> response.getPermList().stream().map(Auth::grant).toList());
   }
@@ -188,7 +205,10 @@ public final class Auth {
             .build();
     return change(
         AuthGrpc.getRoleGrantPermissionMethod(),
-        AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission).build());
+        AuthRoleGrantPermissionRequest.newBuilder()
+            .setName(require(role))
+            .setPerm(permission)
+            .build());
   }
 
   /** Revokes a role's permission for exactly this range of keys. */
@@ -196,7 +216,7 @@ public final class Auth {
     return change(
         AuthGrpc.getRoleRevokePermissionMethod(),
         AuthRoleRevokePermissionRequest.newBuilder()
-            .setRole(role)
+            .setRole(require(role))
             .setKey(range.wireKey())
             .setRangeEnd(range.wireEnd())
             .build());

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.WellFormedText;
 import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
@@ -275,8 +276,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * token expires.
      */
     public Builder user(String name, String secret) {
-      user = Optional.of(name);
-      password = secret;
+      user = Optional.of(WellFormedText.require(name));
+      password = WellFormedText.require(secret);
       return this;
     }
 

@@ -29,8 +29,18 @@ public abstract sealed class BalsaException extends RuntimeException
 
   private static final long serialVersionUID = 1L;
 
+  /** Whether {@link #toString} was called; see {@link ReplyUse#isWrapped}. */
+  transient volatile boolean described;
+
   BalsaException(String message, Throwable cause) {
     super(message, cause);
+  }
+
+  @Override
+  @SuppressWarnings("OverrideThrowableToString") // the text stays the same
+  public String toString() {
+    described = true;
+    return super.toString();
   }
 
   /** Returns a copy of this exception with the current thread's stack trace and the same cause. */

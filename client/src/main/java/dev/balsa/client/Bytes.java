@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.balsa.api.WellFormedText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +21,14 @@ public final class Bytes implements Comparable<Bytes> {
     this.bytes = bytes;
   }
 
-  /** Returns the UTF-8 bytes of a string. */
+  /**
+   * Returns the UTF-8 bytes of a string.
+   *
+   * @throws IllegalArgumentException if it has half of a surrogate pair, as does every method of
+   *     the client that takes a key, a name or a value as a string
+   */
   public static Bytes of(String text) {
-    return from(ByteString.copyFromUtf8(text));
+    return from(ByteString.copyFromUtf8(WellFormedText.require(text)));
   }
 
   /** Returns a copy of an array. */

@@ -19,11 +19,13 @@ final class Calls {
   private final Engine engine;
   private final ImmediateReplies immediateReplies;
   private final PendingWrites pendingWrites;
+  private final IgnoredFailures ignoredFailures;
 
   Calls(Engine engine) {
     this.engine = engine;
     immediateReplies = new ImmediateReplies(engine);
     pendingWrites = new PendingWrites(engine.environment());
+    ignoredFailures = new IgnoredFailures(engine, pendingWrites);
   }
 
   ClientContext context() {
@@ -36,6 +38,10 @@ final class Calls {
 
   PendingWrites pendingWrites() {
     return pendingWrites;
+  }
+
+  IgnoredFailures ignoredFailures() {
+    return ignoredFailures;
   }
 
   /** Sends a request to any server. */
@@ -141,6 +147,7 @@ final class Calls {
     if (request.safety() == RetrySafety.READ) {
       reply.readsOnly();
     } else if (!(request.message() instanceof LeaseGrantRequest)) { // of no use to a closed client
+      reply.logIfIgnored(ignoredFailures, request.message());
       pendingWrites.add(reply);
     }
     boolean accepted = false;

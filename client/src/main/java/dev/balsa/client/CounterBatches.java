@@ -76,6 +76,7 @@ final class CounterBatches {
     reply.onCancel(() -> {}); // so that it is cancelled, and not sent, if its caller stops waiting
     reply.completesIn(calls.context());
     reply.direct(calls.immediateReplies());
+    reply.logIfIgnored(calls.ignoredFailures(), prefix);
     Addition addition =
         new Addition(
             delta,
@@ -230,10 +231,7 @@ final class CounterBatches {
         && cells.get(0).createRevision() == revision) {
       Compare same = Compare.createRevision(KeyRange.key(cells.get(0).key())).equalTo(revision);
       Txn end = Txn.when(same).then(Delete.range(KeyRange.prefix(prefix))).idempotent();
-      Runnable send =
-          () -> {
-            var unused = kv.commitInline(end);
-          };
+      Runnable send = () -> kv.commitInline(end).seen();
       ClientTimer.Alarm ignored =
           calls.context().timer().after(TimeUnit.SECONDS.toNanos(ttlSeconds), send);
     }
@@ -335,6 +333,7 @@ final class CounterBatches {
 
   private void fail(List<Addition> batch, Throwable failure) {
     for (Addition each : batch) {
+      each.reply().failing(failure);
       calls
           .context()
           .execute(each.depth(), each.reply(), () -> each.reply().completeExceptionally(failure));
@@ -372,9 +371,9 @@ final class CounterBatches {
   private static long number(KeyValue cell) {
     try {
       return Long.parseLong(cell.valueText());
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException quotesTheValue) {
       throw new InvalidRequestException(
-          "the key " + cell.key() + " belongs to a counter, but its value is not a number", e);
+          "the key " + cell.key() + " belongs to a counter, but its value is not a number", null);
     }
   }
 }

@@ -71,6 +71,8 @@ final class ExpiringWrite<T> implements Reservation.Holder {
 
   Reply<T> begin() {
     chain.reply().completesIn(calls.context());
+    chain.reply().onEnd(() -> Recovery.guard(ExpiringWrite::leave, this, false, abort));
+    chain.reply().logIfIgnored(calls.ignoredFailures(), keys.get(0).key());
     calls.pendingWrites().add(chain.reply());
     calls.reserve(room);
     return chain.reply();
@@ -84,7 +86,9 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   @Override
   public void admitted(long sinceNanos) {
     inFlight.set(true);
-    Recovery.whenDone(chain.reply(), (result, failure) -> leave(false), abort);
+    if (chain.reply().isDone()) {
+      leave(false);
+    }
     guarded(() -> begin(sinceNanos));
   }
 

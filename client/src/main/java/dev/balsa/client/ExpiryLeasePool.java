@@ -261,7 +261,7 @@ final class ExpiryLeasePool {
       retire(lease);
     }
     // If this fails, the empty lease expires.
-    var unused = Leases.revoke(calls, lease.id());
+    Leases.revoke(calls, lease.id()).seen();
     return false;
   }
 }

@@ -50,7 +50,7 @@ final class KeyClaims {
       return claimShared(key, value, ttlSeconds);
     }
     // A repetition would need a new lease, and usually finds the key.
-    ReplyChain<Boolean> chain = newWrite();
+    ReplyChain<Boolean> chain = newWrite(key);
     ifAbsent(
         chain, key, () -> chain.step(() -> claimShared(key, value, ttlSeconds), chain::complete));
     return chain.reply();
@@ -65,7 +65,7 @@ final class KeyClaims {
 
   /** Creates a key that lasts. */
   Reply<Boolean> create(Bytes key, Bytes value) {
-    ReplyChain<Boolean> chain = newWrite();
+    ReplyChain<Boolean> chain = newWrite(key);
     chain.reply().direct(calls.immediateReplies());
     int place = Math.floorMod(key.hashCode(), recent.length);
     if (recent[place] == key.hashCode()) {
@@ -106,9 +106,10 @@ final class KeyClaims {
     return Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0)).then(put);
   }
 
-  private ReplyChain<Boolean> newWrite() {
+  private ReplyChain<Boolean> newWrite(Bytes key) {
     ReplyChain<Boolean> chain = new ReplyChain<>();
     chain.reply().completesIn(calls.context());
+    chain.reply().logIfIgnored(calls.ignoredFailures(), key);
     calls.pendingWrites().add(chain.reply());
     return chain;
   }

@@ -283,6 +283,11 @@ public final class Kv {
 
   void clientClosed() {
     mapWrites.clientClosed();
+    calls.ignoredFailures().clientClosed();
+  }
+
+  IgnoredFailures ignoredFailures() {
+    return calls.ignoredFailures();
   }
 
   PendingWrites pendingWrites() {

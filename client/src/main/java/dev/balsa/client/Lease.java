@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.engine.threads.ClientTimer;
@@ -239,8 +240,11 @@ public final class Lease implements AutoCloseable {
     detach();
     Reply<Void> revoked = new Reply<>();
     revoked.completesIn(renewer.engine);
+    revoked.logIfIgnored(kv.ignoredFailures(), LeaseRevokeRequest.newBuilder().setID(id).build());
+    Reply<Header> request = leases.revoke(id);
+    request.partOf(revoked);
     Recovery.whenDone(
-        leases.revoke(id),
+        request,
         (header, failure) -> {
           boolean gone =
               failure instanceof InvalidRequestException || ServerError.LEASE_NOT_FOUND.is(failure);

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.WellFormedText;
 import dev.balsa.client.QueuedWrite.Change;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -41,7 +42,7 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   /** No record has an ID that UTF-8 cannot hold. */
   private static boolean isId(String text) {
-    return Bytes.of(text).utf8().equals(text);
+    return WellFormedText.is(text);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.WellFormedText;
 import dev.balsa.client.engine.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public final class NamedLock {
     this.queues = queues;
     this.sessions = sessions;
     this.threads = threads;
-    this.name = name;
+    this.name = WellFormedText.require(name);
     this.policy = policy;
     this.value = value;
   }

@@ -65,6 +65,22 @@ final class PendingWrites {
     }
   }
 
+  boolean isEmpty() {
+    synchronized (head) {
+      return head.next == head;
+    }
+  }
+
+  List<Reply<?>> replies() {
+    List<Reply<?>> replies = new ArrayList<>();
+    synchronized (head) {
+      for (Link link = head.next; link != head; link = link.next) {
+        replies.add(link.reply);
+      }
+    }
+    return replies;
+  }
+
   /** Waits briefly for the writes so far. Later ones do not prolong that; an interrupt ends it. */
   void awaitBriefly() {
     environment.await(CompletableFuture.allOf(ends()), CLOSE_NANOS);

@@ -33,6 +33,7 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> {
     reply.onCancel(() -> {}); // so that it is cancelled, and not sent, if its caller stops waiting
     reply.completesIn(calls.context());
     reply.direct(calls.immediateReplies());
+    reply.logIfIgnored(calls.ignoredFailures(), key);
   }
 
   /** A write whose operation does not depend on the stored value. */
@@ -75,6 +76,9 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> {
   }
 
   final void fail(Throwable failure) {
+    if (completion == null) {
+      reply.failing(failure);
+    }
     end(() -> reply.completeExceptionally(failure));
   }
 

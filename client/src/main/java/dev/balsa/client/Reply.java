@@ -16,6 +16,7 @@ import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Callbacks run on the client's executor. With the default executor, they may block and wait for
  * other replies. {@link #cancel} cancels the request, but a write may still take effect.
+ *
+ * <p>If a write fails and the caller neither waits for its reply nor has a callback for the
+ * failure, this class's logger warns a few seconds later, or when the client is closed.
  *
  * <p>The worker of a fork-join pool runs no other task while it is in {@link #await()}, except for
  * the reply of {@link Locks#withLockAsync}, whose work may be such a task.
@@ -61,6 +65,15 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   /** Null unless this is the reply to a write that has not ended. */
   private volatile PendingWrites.Link pending;
 
+  /** Null unless this is the reply to a write, or is chained to one. */
+  private ReplyUse use;
+
+  /** The reply that the caller gets instead of this one; null if it gets this. */
+  private volatile Reply<?> whole;
+
+  /** Null for none. */
+  private Runnable onEnd;
+
   Reply() {}
 
   static <T> Reply<T> failed(Throwable failure) {
@@ -85,6 +98,59 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   /** Sets the action to run when the caller cancels; call it before the reply is handed out. */
   void onCancel(Runnable action) {
     onCancel = action;
+  }
+
+  /**
+   * Sets an action for every outcome; call it before the reply is handed out. A dependent would
+   * look like a callback of the caller.
+   */
+  void onEnd(Runnable action) {
+    onEnd = action;
+  }
+
+  /**
+   * Has a failure logged unless the caller gets it; call it before the reply is handed out.
+   *
+   * @param subject see {@link ReplyUse}
+   */
+  void logIfIgnored(IgnoredFailures log, Object subject) {
+    use = new ReplyUse(log, this, subject);
+  }
+
+  /** Declares that a failure is that of another reply, which is the one that the caller gets. */
+  void partOf(Reply<?> reply) {
+    whole = reply;
+  }
+
+  /** Declares that the client knows the outcome, or does not need it. */
+  void seen() {
+    ReplyUse current = use;
+    if (current != null) {
+      current.seen();
+    }
+  }
+
+  /** Announces a failure that may still wait for the executor when the client is closed. */
+  void failing(Throwable failure) {
+    ReplyUse current = use;
+    if (whole != null) {
+      whole.failing(failure);
+    } else if (current != null && !chained && !isDone()) {
+      current.failing(failure);
+    }
+  }
+
+  /** Unlike the public methods, this does not count as a look at the outcome. */
+  boolean hasFailedWith(Throwable failure) {
+    if (!chained) { // getNow would wrap the failure
+      return super.isCompletedExceptionally();
+    }
+    try {
+      T unused = super.getNow(null);
+      return false;
+    } catch (CompletionException | CancellationException e) {
+      return reason(e) == reason(failure);
+    }
   }
 
   /** Declares that a cancelled request has no effect, which is so for waiting for a lock. */
@@ -151,19 +217,68 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   @Override
   public boolean complete(T value) {
     leavePending();
-    return super.complete(value);
+    ReplyUse current = use;
+    if (current != null && !isDone()) {
+      current.succeeded();
+    }
+    return ended(super.complete(value));
   }
 
   @Override
   public boolean completeExceptionally(Throwable failure) {
+    try {
+      failing(failure);
+    } catch (OutOfMemoryError e) { // the caller needs the failure more than the log does
+      seen();
+    }
     leavePending();
-    return super.completeExceptionally(failure);
+    return ended(super.completeExceptionally(failure));
+  }
+
+  private boolean ended(boolean justNow) {
+    Runnable action = onEnd;
+    if (action != null) {
+      onEnd = null;
+      action.run();
+    }
+    return justNow;
   }
 
   @Override
   public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
-    var unused = whenComplete((result, failure) -> leavePending()); // it bypasses complete()
+    var unused = whenComplete(this::settle); // it bypasses complete()
     return super.completeAsync(supplier, executor);
+  }
+
+  @Override
+  public CompletableFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
+    seen();
+    return super.whenComplete(action);
+  }
+
+  @Override
+  public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action) {
+    seen();
+    return super.whenCompleteAsync(action);
+  }
+
+  @Override
+  public CompletableFuture<T> whenCompleteAsync(
+      BiConsumer<? super T, ? super Throwable> action, Executor executor) {
+    seen();
+    return super.whenCompleteAsync(action, executor);
+  }
+
+  @Override
+  public T getNow(T valueIfAbsent) {
+    seen();
+    return super.getNow(valueIfAbsent);
+  }
+
+  @Override
+  public boolean isCompletedExceptionally() {
+    seen();
+    return super.isCompletedExceptionally();
   }
 
   /** Lets a closing client go on, although this reply may still wait for the executor. */
@@ -182,6 +297,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
+    seen();
     try {
       if (waitsAsPlainFuture()) {
         awaited = true;
@@ -224,6 +340,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
+    seen();
     awaited = true;
     try {
       if (!waitsAsPlainFuture()) {
@@ -237,6 +354,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   @Override
   public T join() {
+    seen();
     awaited = true;
     try {
       if (!waitsAsPlainFuture()) {
@@ -274,6 +392,9 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     Reply<U> stage = new Reply<>();
     stage.chained = true;
     stage.mayNeedPool = mayNeedPool;
+    if (use != null && use.chained(this, stage)) {
+      stage.use = use;
+    }
     return stage;
   }
 
@@ -284,6 +405,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
    * @throws BalsaException if the request fails; its subclass tells the caller what to do next
    */
   public T await() {
+    seen();
     try {
       return followsWork ? get() : waitForResult();
     } catch (InterruptedException e) {
@@ -308,6 +430,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
    *     client has left its queue
    */
   public T await(Duration timeout) {
+    seen();
     try {
       long nanos = TimeUnit.NANOSECONDS.convert(timeout);
       if (followsWork) {

@@ -103,6 +103,7 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
   public void failed(RuntimeException failure, boolean mayHaveHadEffect) {
     RuntimeException last = Failures.toException(failure);
     RuntimeException reason = mayHaveHadEffect ? Failures.withoutFalsePromise(last) : last;
+    reply.failing(reason);
     context.execute(
         depth,
         reply,

@@ -232,7 +232,7 @@ public final class SharedMap<V> {
   public Reply<@Nullable Void> putAll(Map<String, ? extends V> records) {
     List<Plain<Long>> puts = new ArrayList<>(records.size());
     records.forEach((id, value) -> puts.add(put(key(id), value, 0)));
-    Reply<Void> all = AllWrites.of(puts, calls.context());
+    Reply<Void> all = AllWrites.of(puts, calls);
     for (int i = 0; i < puts.size(); i += PUTS_AT_ONCE) {
       writes.submit(puts.subList(i, Math.min(puts.size(), i + PUTS_AT_ONCE)));
     }
@@ -345,7 +345,7 @@ public final class SharedMap<V> {
    *     methods of this class
    */
   public Bytes key(String id) {
-    return prefix.plus(ValueCodec.utf8(Objects.requireNonNull(id, "id")));
+    return prefix.plus(Objects.requireNonNull(id, "id"));
   }
 
   /**

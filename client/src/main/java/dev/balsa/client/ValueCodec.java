@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import dev.balsa.api.RedactedException;
+import dev.balsa.api.WellFormedText;
 import java.util.Objects;
 
 /**
@@ -11,6 +13,9 @@ import java.util.Objects;
  *     ValueCodec.ofText(mapper::writeValueAsString, text -> mapper.readValue(text, Item.class));
  * ValueCodec<Order> proto = ValueCodec.ofBytes(Order::toByteArray, Order::parseFrom);
  * }</pre>
+ *
+ * <p>If a function throws, the client reports the key, and the exception's type, stack trace and
+ * position in the text. It leaves out the message, because parsers quote their input there.
  *
  * @param <V> the type of the values
  */
@@ -56,19 +61,17 @@ public final class ValueCodec<V> {
         value -> Bytes.of(format.convert(value)), bytes -> parse.convert(bytes.toByteArray()));
   }
 
-  /** Encoding would replace half of a surrogate pair by a question mark. */
-  static Bytes utf8(String text) {
-    Bytes bytes = Bytes.of(text);
-    if (!bytes.utf8().equals(text)) {
-      throw new IllegalArgumentException("the text has half of a surrogate pair");
+  private static Bytes utf8(String text) {
+    if (!WellFormedText.is(text)) {
+      throw new UnusableValueException("the text has half of a surrogate pair");
     }
-    return bytes;
+    return Bytes.of(text);
   }
 
   /** Decoding would replace other bytes, and the next update would store the damage. */
   private static String textOf(Bytes bytes) {
     if (!bytes.toByteString().isValidUtf8()) {
-      throw new IllegalArgumentException("it is not text in UTF-8");
+      throw new UnusableValueException("it is not text in UTF-8");
     }
     return bytes.utf8();
   }
@@ -78,16 +81,36 @@ public final class ValueCodec<V> {
     try {
       return encoder.convert(value);
     } catch (Exception e) {
+      Exception cause = withoutValue(e);
       throw new IllegalArgumentException(
-          "cannot encode the value for the key " + key + ": " + e, e);
+          "cannot encode the value for the key " + key + ": " + cause.getMessage(), cause);
     }
   }
 
   V decode(Bytes key, Bytes stored) {
     try {
-      return Objects.requireNonNull(decoder.convert(stored), "the codec returned null");
+      V value = decoder.convert(stored);
+      if (value == null) {
+        throw new UnusableValueException("the codec returned null");
+      }
+      return value;
     } catch (Exception e) {
-      throw new InvalidRequestException("cannot decode the value of the key " + key + ": " + e, e);
+      Exception cause = withoutValue(e);
+      throw new InvalidRequestException(
+          "cannot decode the value of the key " + key + ": " + cause.getMessage(), cause);
+    }
+  }
+
+  private static Exception withoutValue(Exception failure) {
+    return failure instanceof UnusableValueException ? failure : new RedactedException(failure);
+  }
+
+  /** A finding of this class, whose message quotes nothing. */
+  private static final class UnusableValueException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    UnusableValueException(String message) {
+      super(message);
     }
   }
 }

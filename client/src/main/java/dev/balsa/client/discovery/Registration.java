@@ -1,5 +1,6 @@
 package dev.balsa.client.discovery;
 
+import dev.balsa.api.WellFormedText;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.ClientClosedException;
@@ -25,6 +26,7 @@ public final class Registration implements AutoCloseable {
 
   private final BalsaClient client;
   private final String key;
+  private final String value;
   private final ServiceEndpoint endpoint;
   private final Duration ttl;
 
@@ -38,7 +40,8 @@ public final class Registration implements AutoCloseable {
 
   Registration(BalsaClient client, String key, ServiceEndpoint endpoint, Duration ttl) {
     this.client = client;
-    this.key = key;
+    this.key = WellFormedText.require(key);
+    value = WellFormedText.require(endpoint.toJson());
     this.endpoint = endpoint;
     this.ttl = ttl;
   }
@@ -116,9 +119,9 @@ public final class Registration implements AutoCloseable {
     private void put(Lease fresh) {
       granted = fresh;
       if (take(fresh)) {
-        then(fresh.put(key, endpoint.toJson()), stored -> follow(stored.revision()));
+        then(fresh.put(key, value), stored -> follow(stored.revision()));
       } else {
-        var unused = fresh.revoke();
+        var unused = fresh.revokeEventually();
       }
     }
 

@@ -105,7 +105,7 @@ record GroupKeys(String name, int partitions, String instanceName) {
   /** Throws if one of these keys keeps an instance from joining. */
   void checkAgreement(List<KeyValue> found) {
     for (KeyValue each : found) {
-      if (isStray(each)) {
+      if (isStray(each) || !each.valueText().matches("\\d{1,5}")) {
         throw strayKey(each.key());
       } else if (!each.valueText().equals(value())) {
         throw new IllegalStateException(

@@ -34,24 +34,23 @@ record JobRecord(Instant after, Instant due, int attempts) {
   static JobRecord parse(KeyValue stored) {
     Matcher fields = FORMAT.matcher(stored.valueText());
     if (!fields.matches()) {
-      throw unreadable(stored, null);
+      throw unreadable(stored);
     }
     try {
       return new JobRecord(
           Instant.parse(fields.group(1)),
           fields.group(2).equals(NEVER) ? null : Instant.parse(fields.group(2)),
           Integer.parseInt(fields.group(3)));
-    } catch (DateTimeParseException e) {
-      throw unreadable(stored, e);
+    } catch (DateTimeParseException quotesTheValue) {
+      throw unreadable(stored);
     }
   }
 
-  private static IllegalStateException unreadable(KeyValue stored, Throwable cause) {
+  private static IllegalStateException unreadable(KeyValue stored) {
     return new IllegalStateException(
         "the key "
             + stored.keyText()
-            + " is not the record of a job; delete it to start the schedule anew",
-        cause);
+            + " is not the record of a job; delete it to start the schedule anew");
   }
 
   /** A run that has begun is due even for an instance whose clock is behind. */

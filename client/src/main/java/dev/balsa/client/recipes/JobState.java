@@ -1,5 +1,7 @@
 package dev.balsa.client.recipes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -109,6 +111,7 @@ final class JobState {
   }
 
   String json() {
-    return fields.toString();
+    // The text of an error may have half of a surrogate pair, which a put would refuse.
+    return new String(fields.toString().getBytes(UTF_8), UTF_8);
   }
 }

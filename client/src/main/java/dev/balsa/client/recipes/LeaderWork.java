@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.api.WellFormedText;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.ClientClosedException;
 import dev.balsa.client.Leadership;
@@ -79,8 +80,8 @@ public final class LeaderWork implements AutoCloseable {
       BalsaClient client, String election, String proposal, Duration ttl, Work work) {
     this.ttl = ttl;
     this.client = client;
-    this.election = election;
-    this.proposal = proposal;
+    this.election = WellFormedText.require(election);
+    this.proposal = WellFormedText.require(proposal);
     this.work = work;
     thread = ClientEnvironment.of(client).newThread("balsa-leader-" + election, this::loop);
   }

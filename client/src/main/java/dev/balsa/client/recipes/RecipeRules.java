@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.api.WellFormedText;
 import java.time.Duration;
 
 /** The defaults and limits that jobs and partition groups share. */
@@ -15,7 +16,7 @@ final class RecipeRules {
     if (name.isBlank()) {
       throw new IllegalArgumentException("the name must not be empty");
     }
-    return name;
+    return WellFormedText.require(name);
   }
 
   static Duration checkTtl(Duration ttl) {

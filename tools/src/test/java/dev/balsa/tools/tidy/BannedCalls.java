@@ -66,8 +66,8 @@ final class BannedCalls implements Rule {
           Ban.of(
               "\\b(supplyAsync|runAsync)\\s*\\((?:[^(),]|\\([^()]*\\))*\\)",
               "environment.execute(task)"),
-          Ban.of(
-              "\\b(thenApplyAsync|thenAcceptAsync|thenRunAsync|thenComposeAsync|whenCompleteAsync|handleAsync)\\b",
+          Ban.of( // an override only passes on the application's call
+              "(?<!super\\.|public CompletableFuture<T> )\\b(thenApplyAsync|thenAcceptAsync|thenRunAsync|thenComposeAsync|whenCompleteAsync|handleAsync)\\b",
               "the form without Async"),
           Ban.of(
               "\\bForkJoinPool\\b|\\bparallelStream\\b",
