@@ -1,11 +1,14 @@
 package dev.balsa.spring;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Ports;
 import dev.balsa.spring.scheduling.BalsaScheduled;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -32,6 +35,8 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.messaging.MessagingException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Configurations whose start fails, for {@link StoredCauseTest}. */
 final class FailingBeans {
@@ -285,25 +290,17 @@ final class FailingBeans {
   static class OutageWithoutCause {
     @Bean
     String workers(Database database, @Value("${threads}") int threads) {
-      throw new LibraryException("Unable to determine Dialect without JDBC metadata");
+      throw new MessagingException("Unable to determine Dialect without JDBC metadata");
     }
   }
 
   @Profile("live")
   static class OutageInProfile extends OutageWithoutCause {}
 
-  static final class LibraryException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    LibraryException(String message) {
-      super(message);
-    }
-  }
-
   static class ServiceAnswersWithError {
     @Bean
     String workers(@Value("${size}") String url) {
-      throw new LibraryException("502 Bad Gateway on GET request for \"" + url + "\"");
+      throw new MessagingException("502 Bad Gateway on GET request for \"" + url + "\"");
     }
   }
 
@@ -334,6 +331,57 @@ final class FailingBeans {
     @Bean
     String workers(@Value("${size}") String size) {
       throw new IllegalStateException("the property size is too large");
+    }
+  }
+
+  static final class ShopException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    ShopException(String message) {
+      super(message);
+    }
+  }
+
+  static class OwnExceptionWithValue {
+    @Bean
+    String workers(@Value("${size}") String text) throws ShopException {
+      throw new ShopException("no pool is " + text);
+    }
+  }
+
+  static class OwnExceptionWithName {
+    @Bean
+    String workers(@Value("${threads}") int count) throws ShopException {
+      throw new ShopException("threads must be positive");
+    }
+  }
+
+  static class OwnExceptionForOutage {
+    @Bean
+    String workers(@Value("${size}") String text) throws ShopException {
+      throw new ShopException("the warehouse is closed");
+    }
+  }
+
+  static class ThroughJackson2 {
+    @Bean
+    String workers(@Value("${size}") String json) throws IOException {
+      return new ObjectMapper().readTree(json).toString();
+    }
+  }
+
+  /** This error quotes nothing. */
+  static class ThroughJackson3 {
+    @Bean
+    String workers(@Value("${threads}") String json) {
+      return new JsonMapper().readValue(json, Map.class).toString();
+    }
+  }
+
+  static class AsUri {
+    @Bean
+    String workers(@Value("${size}") String path) throws URISyntaxException {
+      return new URI(":" + path).toString();
     }
   }
 }

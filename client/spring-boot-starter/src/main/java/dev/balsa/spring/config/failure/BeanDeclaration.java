@@ -58,13 +58,9 @@ public record BeanDeclaration(Class<?> type, Method factoryMethod) {
     return classNames().anyMatch(trace::contains)
         || (trace.contains(ScheduledTaskRegistrar.class.getName())
             && isOfApplication(type.getName())
-            && schedulesTasks());
-  }
-
-  private boolean schedulesTasks() {
-    return SchedulingConfigurer.class.isAssignableFrom(type)
-        || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
-            .anyMatch(method -> MergedAnnotations.from(method).isPresent(Scheduled.class));
+            && (SchedulingConfigurer.class.isAssignableFrom(type)
+                || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+                    .anyMatch(each -> MergedAnnotations.from(each).isPresent(Scheduled.class))));
   }
 
   /** Returns the types of beans that it may look up, for which Spring records no dependency. */

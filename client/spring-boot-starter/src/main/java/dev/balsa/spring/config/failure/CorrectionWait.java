@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
  * Keeps an application's member running after a failed start that a stored value may have caused.
@@ -68,8 +67,6 @@ record CorrectionWait(MemberHolder member, StoredCause cause) {
         .formatted(
             reason,
             suspects.isEmpty() ? "" : " (see " + String.join(", ", suspects) + ")",
-            cause.sources().stream()
-                .map(StorePropertySource::prefix)
-                .collect(Collectors.joining(" or ")));
+            String.join(" or ", cause.sources().stream().map(each -> each.prefix()).toList()));
   }
 }

@@ -24,13 +24,11 @@ final class FailedStartListener implements ApplicationListener<SpringApplication
   @Override
   public void onApplicationEvent(SpringApplicationEvent event) {
     if (event instanceof ApplicationEnvironmentPreparedEvent begun) {
-      OpenSources.in(begun.getEnvironment())
-          .filter(open -> open.all().isEmpty()) // else this refreshes an application
-          .ifPresent(
-              open -> {
-                start = begun;
-                reads = new ReadRecorder(open);
-              });
+      OpenSources open = OpenSources.in(begun.getEnvironment()).orElse(null);
+      if (open != null && open.all().isEmpty()) { // else this refreshes an application
+        start = begun;
+        reads = new ReadRecorder(open);
+      }
     } else if (start != null && event.getSource().equals(start.getSource())) { // not a child
       follow(event, MemberHolder.ofImports(start.getEnvironment()));
     }
@@ -47,7 +45,7 @@ final class FailedStartListener implements ApplicationListener<SpringApplication
       start = null; // a runner that fails is the result of a batch job
     } else if (event instanceof ApplicationFailedEvent failed && member.isPresent()) {
       reads.stop();
-      StoredCause cause = new StoredCause(reads.open.all(), reads, failed.getException());
+      StoredCause cause = new StoredCause(reads.open.all(), reads, failed);
       member.get().beforeStop(new CorrectionWait(member.get(), cause)::await);
     }
   }

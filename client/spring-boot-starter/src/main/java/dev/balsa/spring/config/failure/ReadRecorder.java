@@ -155,9 +155,7 @@ final class ReadRecorder implements InstantiationAwareBeanPostProcessor {
     var annotation = Objects.requireNonNullElse(condition.getMetaSource(), condition);
     if (Stream.of(condition.getStringArray("value")).noneMatch(BeanDeclaration::isOfApplication)) {
       String text = letters(annotation.synthesize());
-      inputs
-          .keySet()
-          .removeIf(name -> !Stream.of(letters(name).split("\\.")).allMatch(text::contains));
+      inputs.keySet().removeIf(it -> !Stream.of(letters(it).split("\\.")).allMatch(text::contains));
     }
     return inputs;
   }

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.BeansException;
@@ -15,6 +16,7 @@ import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.UnsatisfiedDependencyException;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -25,14 +27,15 @@ import org.springframework.util.PlaceholderResolutionException;
  * Decides whether a stored value, or a missing one, may have caused a failed start.
  *
  * <p>A failure that begins in a driver or client is not blamed on a value. It counts as such if no
- * binding has failed, and its innermost exception is neither an {@link IllegalArgumentException},
- * nor from {@code java.lang} or {@code java.time}, nor from Spring's wiring or binding.
+ * binding has failed, and its innermost exception is not the application's own, a parser's, an
+ * {@link IllegalArgumentException}, or one of {@link #CHECKS}.
  *
  * <p>The failed code is the bean, its configuration class, the beans that it gets by injection or
  * from a provider, and the processors of bean definitions. If the bean has the application context,
  * all beans count.
  */
-record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwable failure) {
+record StoredCause(
+    List<StorePropertySource> sources, ReadRecorder reads, ApplicationFailedEvent start) {
 
   /** A chain of causes may be circular. */
   private static final int MAX_CAUSES = 50;
@@ -40,11 +43,10 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
   /** The exceptions of a check, unlike those of a driver or client whose service is down. */
   private static final String CHECKS = "(java.(lang|time)|org.springframework.(beans|boot|core)).*";
 
-  private static final String DEFINES_BEANS =
-      "org.springframework.context.support.PostProcessorRegistrationDelegate";
+  private static final String PARSERS = ".*(jackson|gson|yaml|text.Parse|URISyntax|MalformedURL).*";
 
   <T> Stream<T> causes(Class<T> type) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+    return Stream.iterate(start.getException(), Objects::nonNull, Throwable::getCause)
         .limit(MAX_CAUSES)
         .filter(type::isInstance)
         .map(type::cast);
@@ -54,11 +56,18 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
     // A store at revision 1 has never been written, as in a test, and has nothing to lose.
     boolean written = sources.stream().anyMatch(source -> source.seenRevision() != 1);
     boolean malformed = sources.stream().anyMatch(StorePropertySource::wasMalformed);
-    Throwable root = causes(Throwable.class).reduce(failure, (outer, inner) -> inner);
-    boolean checked = rejectsInput(root) || root.getClass().getName().matches(CHECKS);
-    return ((checked || causes(BindException.class).count() > 0) && !suspects().isEmpty())
+    Throwable root = causes(Throwable.class).reduce((outer, inner) -> inner).orElseThrow();
+    boolean check = rejectsInput(root) || isOwn(root) || root.getClass().getName().matches(CHECKS);
+    return ((check || causes(BindException.class).count() > 0) && !suspects().isEmpty())
         || (malformed && !reads.open.lackSettings())
         || (written && causes(Throwable.class).anyMatch(StoredCause::mayLackProperty));
+  }
+
+  /** Whether its package begins like that of the application, as in {@code com.example}. */
+  private boolean isOwn(Throwable cause) {
+    return start.getSpringApplication().getAllSources().stream()
+        .map(source -> source.toString().replaceFirst("(?:class )?((\\w+\\.){0,2}).*", "$1"))
+        .anyMatch(cause.getClass().getName()::startsWith);
   }
 
   private static boolean mayLackProperty(Throwable cause) {
@@ -88,8 +97,10 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
     return suspects;
   }
 
+  /** The application's own exception need not use quotation marks. */
   private boolean isQuoted(String value, String errors) {
-    return (!value.isEmpty() && errors.contains("'" + value + "'"))
+    String mark = causes(Throwable.class).anyMatch(this::isOwn) ? "\\W" : "'";
+    return (!value.isEmpty() && errors.split(mark + Pattern.quote(value) + mark, 2).length > 1)
         || causes(BindException.class)
             .map(BindException::getProperty)
             .anyMatch(bound -> bound != null && value.equals("" + bound.getValue()));
@@ -122,6 +133,7 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
 
   private static boolean rejectsInput(Throwable cause) {
     return cause instanceof IllegalArgumentException
+        || cause.getClass().getName().matches(PARSERS)
         || (cause instanceof BeansException && cause.getCause() == null);
   }
 
@@ -136,10 +148,10 @@ record StoredCause(List<StorePropertySource> sources, ReadRecorder reads, Throwa
 
   private Set<Object> failedReaders() {
     Set<Object> readers = new HashSet<>(Set.of(Phase.PREPARATION, Phase.DEFINITIONS));
-    Set<String> classes = new HashSet<>();
-    causes(Throwable.class).flatMap(ReadRecorder::classesIn).forEach(classes::add);
+    var classes = Set.copyOf(causes(Throwable.class).flatMap(ReadRecorder::classesIn).toList());
     boolean lacksBean = causes(NoSuchBeanDefinitionException.class).count() > 0;
-    if (lacksBean || !reads.open.isLoaded() || classes.contains(DEFINES_BEANS)) {
+    boolean defining = classes.toString().contains(".PostProcessorRegistrationDelegate");
+    if (lacksBean || !reads.open.isLoaded() || defining) {
       readers.addAll(Set.of(Phase.LOADING, Phase.CONDITIONS));
     }
     var innermost =
