@@ -35,6 +35,14 @@ class SpringBoot4Test extends SampleTest {
   class LateSettings extends LateSettingsTest {}
 
   @Nested
+  @Tag("extended")
+  class ImportedValues extends ImportedValuesTest {}
+
+  @Nested
+  @Tag("extended")
+  class OptionalStore extends OptionalStoreTest {}
+
+  @Nested
   class LiveConfiguration extends LiveConfigurationTest {}
 
   @Nested

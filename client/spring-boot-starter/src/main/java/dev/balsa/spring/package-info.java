@@ -7,7 +7,7 @@
  * balsa:
  *   endpoints: http://10.0.0.1:2379, http://10.0.0.2:2379
  *   leader.election: nightly-jobs
- * spring.config.import: "optional:balsa:config/app/"
+ * spring.config.import: "balsa:config/app/"
  * }</pre>
  *
  * <p>{@link dev.balsa.spring.config} is the configuration that follows the store, {@link

@@ -36,7 +36,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.messaging.MessagingException;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Configurations whose start fails, for {@link StoredCauseTest}. */
 final class FailingBeans {
@@ -374,7 +375,9 @@ final class FailingBeans {
   static class ThroughJackson3 {
     @Bean
     String workers(@Value("${threads}") String json) {
-      return new JsonMapper().readValue(json, Map.class).toString();
+      try (var parser = new JsonFactory().createParser(ObjectReadContext.empty(), "[" + json)) {
+        return parser.nextToken() + " " + parser.skipChildren();
+      }
     }
   }
 

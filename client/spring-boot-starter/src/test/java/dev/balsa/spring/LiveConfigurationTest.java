@@ -231,7 +231,7 @@ public class LiveConfigurationTest {
   void anUnconvertibleValueIsLoggedAndOtherValuesAreStillUpdated() throws Exception {
     Limits limits = run();
     put("limits/order-size", "eleven");
-    assertLogged("limits.order-size", "config/limits/order-size", "eleven");
+    assertLogged("limits.order-size", "config/limits/order-size", "NumberFormatException");
     assertEquals(10, limits.getOrderSize());
     put("limits/window/length", "5s");
     assertEquals(Duration.ofSeconds(5), limits.getWindow().getLength());

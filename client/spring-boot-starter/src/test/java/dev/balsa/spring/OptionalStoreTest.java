@@ -12,6 +12,7 @@ import dev.balsa.embedded.Faults;
 import dev.balsa.programs.Eventually;
 import dev.balsa.spring.config.ConfigurationChanged;
 import dev.balsa.spring.config.StoreConfigAutoConfiguration;
+import dev.balsa.spring.config.imports.StorePropertySource;
 import dev.balsa.testkit.BalsaTest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -22,6 +23,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -30,9 +32,18 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityState;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -40,25 +51,42 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** An application that starts while its cluster is away. */
 @BalsaTest
-class OptionalStoreTest {
+public class OptionalStoreTest {
+
+  private static final List<AvailabilityState> HEALTHY =
+      List.of(LivenessState.CORRECT, ReadinessState.ACCEPTING_TRAFFIC);
+  private static final List<AvailabilityState> BROKEN =
+      List.of(LivenessState.BROKEN, ReadinessState.REFUSING_TRAFFIC);
 
   @ConfigurationProperties("pool")
   record Pool(int size, int spare) {}
 
   @Configuration
   @EnableConfigurationProperties(Pool.class)
-  @ImportAutoConfiguration(StoreConfigAutoConfiguration.class)
+  @ImportAutoConfiguration({
+    StoreConfigAutoConfiguration.class,
+    ApplicationAvailabilityAutoConfiguration.class
+  })
   static class App {
     private final BlockingQueue<Set<String>> changes = new LinkedBlockingQueue<>();
+
+    @Autowired ConfigurableEnvironment environment;
 
     @Value("${retries:3}")
     int retries;
 
     @Value("${delay:1}")
     int delay;
+
+    @Value("#{${batch:1} * 2}")
+    int batch;
+
+    @Autowired
+    void setWorkers(@Value("${workers:1}") int workers) {}
 
     @EventListener
     void hear(ConfigurationChanged event) {
@@ -72,14 +100,15 @@ class OptionalStoreTest {
 
   private static ConfigurableApplicationContext run(
       BalsaConnectionDetails connection, String location) {
+    return application(connection).run("--spring.config.import=" + location);
+  }
+
+  private static SpringApplicationBuilder application(BalsaConnectionDetails connection) {
     return new SpringApplicationBuilder(App.class)
         .web(WebApplicationType.NONE)
         .properties(Map.of(BalsaConnectionDetails.EARLY_PROPERTY, connection))
-        .run(
-            "--spring.main.banner-mode=off",
-            "--logging.level.root=off",
-            "--balsa.request-timeout=200ms",
-            "--spring.config.import=" + location);
+        .properties(
+            "spring.main.banner-mode=off", "logging.level.root=off", "balsa.request-timeout=200ms");
   }
 
   @Test
@@ -111,6 +140,7 @@ class OptionalStoreTest {
       imports.read().get(60, TimeUnit.SECONDS);
       assertEquals(Set.of("limit"), app.getBean(App.class).changes.poll());
       assertNull(cluster.with(imports).failure());
+      assertEquals(HEALTHY, availability(app));
     }
   }
 
@@ -136,6 +166,64 @@ class OptionalStoreTest {
       balsa.client().kv().delete("config/retries").await();
       Eventually.passes(() -> assertNull(cluster.with(imports).failure()));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pool/size", "retries", "batch", "workers"})
+  void anInstanceThatCannotTakeAStoredValueAsksForARestart(String key, EmbeddedBalsa balsa) {
+    balsa.client().kv().put("config/" + key, "8").await();
+    Refusals refusals = new Refusals();
+    try (var app =
+        run(() -> balsa.clientBuilder().interceptors(refusals), "optional:balsa:config/")) {
+      assertEquals(HEALTHY, availability(app));
+      refusals.active = false;
+      Eventually.equal(BROKEN, () -> availability(app));
+    }
+  }
+
+  @Test
+  void anInstanceAsksForARestartOnlyWhenThatCanSucceed(EmbeddedBalsa balsa) throws Exception {
+    balsa.client().kv().put("config/pool/size", "many").await();
+    Refusals refusals = new Refusals();
+    try (var app =
+        run(() -> balsa.clientBuilder().interceptors(refusals), "optional:balsa:config/")) {
+      refusals.active = false;
+      app.getBean(ImportStatus.class).read().get(60, TimeUnit.SECONDS);
+      assertEquals(HEALTHY, availability(app));
+      balsa.client().kv().put("config/pool/size", "8").await();
+      Eventually.equal(BROKEN, () -> availability(app));
+    }
+  }
+
+  @Test
+  void anInstanceNoticesDefaultsThoughTheClusterAnswersDuringItsStart(EmbeddedBalsa balsa) {
+    balsa.client().kv().put("config/retries", "8").await();
+    Refusals refusals = new Refusals();
+    BalsaConnectionDetails connection = () -> balsa.clientBuilder().interceptors(refusals);
+    BeanPostProcessor endsTheOutage =
+        new BeanPostProcessor() {
+          @Override
+          public Object postProcessAfterInitialization(Object bean, String name) {
+            if (bean instanceof App app) {
+              refusals.active = false;
+              var source = app.environment.getPropertySources().get("balsa:config/").getSource();
+              ((StorePropertySource) source).read().join();
+            }
+            return bean;
+          }
+        };
+    try (var app =
+        application(connection)
+            .initializers(context -> context.getBeanFactory().addBeanPostProcessor(endsTheOutage))
+            .run("--spring.config.import=optional:balsa:config/")) {
+      assertEquals(3, app.getBean(App.class).retries);
+      assertEquals(BROKEN, availability(app));
+    }
+  }
+
+  private static List<AvailabilityState> availability(ConfigurableApplicationContext app) {
+    ApplicationAvailability states = app.getBean(ApplicationAvailability.class);
+    return List.of(states.getLivenessState(), states.getReadinessState());
   }
 
   /** A backoff that doubles from 100 ms would need 17 minutes for these attempts. */

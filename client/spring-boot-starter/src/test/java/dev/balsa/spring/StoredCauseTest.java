@@ -88,6 +88,8 @@ public class StoredCauseTest {
     return Stream.of(
         waits(FailingBeans.FieldOfConfiguration.class),
         waits(FailingBeans.UnquotedFromProvider.class),
+        waits(FailingBeans.OwnExceptionWithValue.class),
+        waits(FailingBeans.ThroughJackson2.class),
         exits(FailingBeans.DatabaseDown.class),
         exits(FailingBeans.OtherCondition.class, FailingBeans.Feature.class)
             .storing(PROFILE + "\nshop.gift-wrap=true"));
@@ -107,6 +109,9 @@ public class StoredCauseTest {
         waits(FailingBeans.KeyOfMap.class),
         waits(FailingBeans.OnlyQuoted.class),
         waits(FailingBeans.NamedByOwnError.class),
+        waits(FailingBeans.OwnExceptionWithName.class),
+        waits(FailingBeans.ThroughJackson3.class),
+        waits(FailingBeans.AsUri.class),
         waits(ScheduledBeans.AsRate.class),
         waits(ScheduledBeans.AsInheritedRate.class),
         waits(ScheduledBeans.AsOneOfTwoSchedules.class),
@@ -128,6 +133,7 @@ public class StoredCauseTest {
         exits(FailingBeans.ServiceAnswersWithError.class),
         exits(FailingBeans.OwnErrorForOutage.class),
         exits(FailingBeans.OutageAsIllegalArgument.class),
+        exits(FailingBeans.OwnExceptionForOutage.class),
         exits(FailingBeans.BrokerTimesOut.class),
         // No stored value has reached the failure.
         exits(FailingBeans.UnrelatedBean.class),
@@ -220,6 +226,15 @@ public class StoredCauseTest {
     var failing = application(FailingBeans.InListener.class).properties("logging.level.root=error");
     String log = LocalInstances.printedBy(() -> assertDoesNotThrow(() -> waitsOn("main", failing)));
     assertTrue(log.contains("(see threads)"), log);
+  }
+
+  @Test
+  void theAdviceToCorrectAValueDoesNotQuoteIt() {
+    store("quota.per.days=hunter2");
+    var failing = application(FailingBeans.KeyOfMap.class).properties("logging.level.root=error");
+    String log = LocalInstances.printedBy(() -> assertDoesNotThrow(() -> waitsOn("main", failing)));
+    assertTrue(log.contains("(see quota.per.days)"), log);
+    assertFalse(log.contains("hunter2"), log);
   }
 
   @Test

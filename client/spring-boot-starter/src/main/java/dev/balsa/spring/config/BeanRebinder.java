@@ -1,9 +1,10 @@
 package dev.balsa.spring.config;
 
-import org.springframework.boot.context.properties.bind.Binder;
-import dev.balsa.spring.embedded.UnknownProperties;
+import dev.balsa.api.RedactedException;
 import dev.balsa.spring.config.failure.BeanDeclaration;
 import dev.balsa.spring.config.imports.LateSettingsListener;
+import dev.balsa.spring.config.imports.Redaction;
+import dev.balsa.spring.embedded.UnknownProperties;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,10 +26,10 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindin
 import org.springframework.boot.context.properties.ConstructorBound;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -87,7 +88,10 @@ final class BeanRebinder {
       try {
         rebind(bean, names);
       } catch (RuntimeException | Error e) {
-        LOG.log(System.Logger.Level.ERROR, bean.getName() + " cannot be rebound to " + changed, e);
+        LOG.log(
+            System.Logger.Level.ERROR,
+            bean.getName() + " cannot be rebound to " + changed,
+            new RedactedException(e));
       }
     }
     checkValues();
@@ -101,7 +105,7 @@ final class BeanRebinder {
       LateSettingsListener.changedByStore(context.getEnvironment())
           .forEach(name -> now.put(name, "the member needs it before it can read the store"));
     } catch (BindException e) {
-      now.put(e.getName().toString(), NestedExceptionUtils.getMostSpecificCause(e).toString());
+      now.put(e.getName().toString(), Redaction.reason(e));
     }
     failingValues = now;
     failingValues.forEach(
@@ -160,7 +164,7 @@ final class BeanRebinder {
               rejected, () -> ConstructorBound.from(context.getBeanFactory(), name, type));
     } catch (ConfigurationPropertiesBindException e) { // the constructor rejects the defaults, too
       if (rejected.reasons().isEmpty()) {
-        rejected.add(change.root(), null, e.getMostSpecificCause());
+        rejected.add(change.root(), null, Redaction.reason(e));
       }
       return;
     }

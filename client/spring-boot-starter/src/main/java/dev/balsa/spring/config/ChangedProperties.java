@@ -1,5 +1,6 @@
 package dev.balsa.spring.config;
 
+import dev.balsa.spring.config.imports.Redaction;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ record ChangedProperties(
       try {
         copy(from, to, name, property);
       } catch (RuntimeException e) { // a setter that checks its argument
-        rejected.add(name, null, e);
+        rejected.add(name, null, Redaction.reason(e));
       }
     }
   }

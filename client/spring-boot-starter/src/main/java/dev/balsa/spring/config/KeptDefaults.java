@@ -5,15 +5,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * The defaults that beans keep although an optional import has been read after their creation.
  * Later changes never count, because they reach all instances together. Thread-safe.
+ *
+ * <p>Only a restart replaces them, so the instance fails its probes. It does not exit by itself,
+ * because it may have a voter, and nothing may be there to start it again.
  */
 final class KeptDefaults {
+
+  private static final System.Logger LOG = System.getLogger(KeptDefaults.class.getName());
 
   private final ConfigurableApplicationContext context;
   private final BeanRebinder beans;
@@ -22,6 +31,8 @@ final class KeptDefaults {
   private volatile Map<String, String> injected = Map.of();
 
   private final CompletableFuture<Set<String>> atFirstRead = new CompletableFuture<>();
+
+  private final AtomicBoolean acceptsTraffic = new AtomicBoolean();
 
   KeptDefaults(ConfigurableApplicationContext context, BeanRebinder beans) {
     this.context = context;
@@ -58,6 +69,27 @@ final class KeptDefaults {
     return kept.isEmpty()
         ? List.of()
         : outdated().filter(kept::contains).distinct().sorted().toList();
+  }
+
+  /**
+   * Call it when Spring Boot has reported the application ready, which overrides earlier states.
+   */
+  void acceptsTraffic() {
+    acceptsTraffic.set(true);
+  }
+
+  /** Fails the probes of a running application that keeps defaults. */
+  void requestRestartIfNeeded() {
+    List<String> kept = names();
+    if (!kept.isEmpty() && acceptsTraffic.getAndSet(false)) {
+      LOG.log(
+          System.Logger.Level.ERROR,
+          "the application needs a restart, and fails its probes: it started before its"
+              + " configuration could be read, and keeps the defaults of "
+              + kept);
+      AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+      AvailabilityChangeEvent.publish(context, LivenessState.BROKEN);
+    }
   }
 
   private Stream<String> outdated() {

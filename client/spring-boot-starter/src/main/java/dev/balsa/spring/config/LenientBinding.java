@@ -1,5 +1,6 @@
 package dev.balsa.spring.config;
 
+import dev.balsa.spring.config.imports.Redaction;
 import java.util.function.Supplier;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
@@ -10,7 +11,6 @@ import org.springframework.boot.context.properties.bind.UnboundConfigurationProp
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
 
@@ -64,7 +64,7 @@ final class LenientBinding implements ConfigurationPropertiesBindHandlerAdvisor 
         rejected.add(
             name,
             property == null ? null : property.getOrigin(),
-            NestedExceptionUtils.getMostSpecificCause(error));
+            "not a valid " + target.getType() + ": " + Redaction.reason(error));
       }
       return target.getValue() == null ? null : target.getValue().get();
     }
@@ -72,7 +72,7 @@ final class LenientBinding implements ConfigurationPropertiesBindHandlerAdvisor 
     private void add(
         ConfigurationPropertyName bean, ObjectError error, BindValidationException invalid) {
       if (!(error instanceof FieldError field)) { // concerns several, so reject all
-        rejected.add(bean, null, error.getDefaultMessage());
+        rejected.add(bean, null, Redaction.reason(error));
         return;
       }
       ConfigurationPropertyName name =
@@ -81,8 +81,8 @@ final class LenientBinding implements ConfigurationPropertiesBindHandlerAdvisor 
           .filter(each -> each.getName().equals(name)) // the name as written in the configuration
           .findFirst()
           .ifPresentOrElse(
-              each -> rejected.add(each.getName(), each.getOrigin(), field.getDefaultMessage()),
-              () -> rejected.add(name, null, field.getDefaultMessage()));
+              each -> rejected.add(each.getName(), each.getOrigin(), Redaction.reason(field)),
+              () -> rejected.add(name, null, Redaction.reason(field)));
     }
   }
 }

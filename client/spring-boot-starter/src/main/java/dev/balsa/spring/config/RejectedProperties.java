@@ -18,9 +18,9 @@ final class RejectedProperties {
    *
    * @param origin the origin of the value; null if unknown
    */
-  void add(ConfigurationPropertyName name, Origin origin, Object cause) {
+  void add(ConfigurationPropertyName name, Origin origin, String reason) {
     if (names.add(name)) {
-      reasons.add(name + (origin == null ? "" : " from " + origin) + ": " + cause);
+      reasons.add(name + (origin == null ? "" : " from " + origin) + ": " + reason);
     }
   }
 

@@ -16,10 +16,13 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
@@ -82,6 +85,22 @@ public class StoreConfigAutoConfiguration {
       attempt("failed to find the uses of @Value", () -> defaults.beforeFollowing(late));
       sources().forEach(store -> store.follow(this::changed));
       defaults.afterFollowing(late);
+      var unused = defaults.known().thenRun(this::checkDefaults);
+    }
+
+    @EventListener
+    void readinessChanged(AvailabilityChangeEvent<ReadinessState> event) {
+      if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+        defaults.acceptsTraffic();
+        checkDefaults();
+      }
+    }
+
+    /** A restart has to wait while a rejected value would fail it. */
+    private void checkDefaults() {
+      if (rejected().isEmpty()) {
+        attempt("failed to ask for a restart", defaults::requestRestartIfNeeded);
+      }
     }
 
     private Stream<StorePropertySource> sources() {
@@ -137,6 +156,7 @@ public class StoreConfigAutoConfiguration {
       ConfigurationChanged event = new ConfigurationChanged(names);
       attempt("failed to rebind beans after a change of " + event, () -> beans.rebind(names));
       attempt("configuration listener failed on " + event, () -> context.publishEvent(event));
+      checkDefaults();
     }
 
     /** Logs exceptions of the application, which must not end the updates. */

@@ -1,16 +1,18 @@
 package dev.balsa.spring.config;
 
 import dev.balsa.spring.config.failure.BeanDeclaration;
+import dev.balsa.spring.config.imports.Redaction;
+import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.support.CronExpression;
@@ -28,7 +30,9 @@ record ValueCheck(ConfigurableListableBeanFactory factory) {
   Map<String, String> failures() {
     Map<String, String> failures = new TreeMap<>();
     for (DependencyDescriptor point : injections().toList()) {
-      check(textOf(point), () -> factory.resolveDependency(point, null), failures);
+      if (!textOf(point).contains("#{")) { // expressions may have side effects
+        check(textOf(point), () -> factory.resolveDependency(point, null), failures);
+      }
     }
     if (!factory
         .getBeansOfType(ScheduledAnnotationBeanPostProcessor.class, false, false)
@@ -42,15 +46,19 @@ record ValueCheck(ConfigurableListableBeanFactory factory) {
     try {
       resolution.run();
     } catch (BeansException | IllegalArgumentException e) {
-      failures.put(text, NestedExceptionUtils.getMostSpecificCause(e).toString());
+      failures.put(text, Redaction.reason(e));
     }
   }
 
-  private Stream<String> cronPlaceholders() {
+  private Stream<Method> methods() {
     return singletons()
         .map(factory::getSingleton)
         .map(AopProxyUtils::ultimateTargetClass)
-        .flatMap(type -> Arrays.stream(ReflectionUtils.getAllDeclaredMethods(type)))
+        .flatMap(type -> Arrays.stream(ReflectionUtils.getAllDeclaredMethods(type)));
+  }
+
+  private Stream<String> cronPlaceholders() {
+    return methods()
         .flatMap(method -> Arrays.stream(method.getAnnotationsByType(Scheduled.class)))
         .map(Scheduled::cron)
         .filter(text -> text.contains("${") && !text.contains("#{"));
@@ -65,15 +73,25 @@ record ValueCheck(ConfigurableListableBeanFactory factory) {
 
   /** Returns the texts of the annotations. */
   Stream<String> texts() {
-    return injections().map(ValueCheck::textOf).distinct();
+    Stream<String> onSetters =
+        methods()
+            .filter(
+                method ->
+                    method.isAnnotationPresent(Autowired.class)
+                        || method.isAnnotationPresent(Value.class))
+            .flatMap(method -> Stream.concat(Stream.of(method), Stream.of(method.getParameters())))
+            .flatMap(element -> Stream.ofNullable(element.getAnnotation(Value.class)))
+            .map(Value::value);
+    return Stream.of(injections().map(ValueCheck::textOf), onSetters, cronPlaceholders())
+        .flatMap(texts -> texts)
+        .distinct();
   }
 
   private Stream<DependencyDescriptor> injections() {
     return singletons()
         .map(bean -> BeanDeclaration.of(factory, bean, factory.getSingleton(bean).getClass()))
         .flatMap(bean -> bean.inputs().stream())
-        .filter(point -> point.getAnnotation(Value.class) != null)
-        .filter(point -> !textOf(point).contains("#{")); // expressions may have side effects
+        .filter(point -> point.getAnnotation(Value.class) != null);
   }
 
   private static String textOf(DependencyDescriptor point) {

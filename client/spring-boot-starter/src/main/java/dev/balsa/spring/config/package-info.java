@@ -4,7 +4,7 @@
  * orders.limit}.
  *
  * <p>Each {@code /} in a key becomes a {@code .} in the property name. A key that ends with {@code
- * .yaml}, {@code .yml} or {@code .properties} contains many properties, and {@code
+ * .yaml}, {@code .yml} or {@code .properties} contains many properties in UTF-8, and {@code
  * spring.config.activate.on-profile} selects its documents. {@code optional:balsa:…} lets the
  * application start without them when the cluster does not answer, and get them later; with {@code
  * spring.config.on-not-found: ignore} instead, it gets them only after a restart.

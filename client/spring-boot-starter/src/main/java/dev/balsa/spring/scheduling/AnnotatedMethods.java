@@ -1,5 +1,6 @@
 package dev.balsa.spring.scheduling;
 
+import dev.balsa.spring.config.imports.Redaction;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /** Finds the methods with {@link BalsaScheduled} or {@link BalsaPartitioned}. */
@@ -36,15 +38,22 @@ record AnnotatedMethods(ConfigurableListableBeanFactory beans) {
       return values;
     }
 
-    /** Names the placeholders, whose values may be the cause. */
-    IllegalStateException invalid(RuntimeException cause, Environment environment) {
-      String placeholders = String.join(", ", placeholders(environment).keySet());
+    /** Names the placeholders, whose values may be the cause, and quotes no stored value. */
+    IllegalStateException invalid(RuntimeException failure, ConfigurableEnvironment environment) {
+      Map<String, String> values = placeholders(environment);
+      boolean quotesStore =
+          Redaction.stored(environment)
+              .map(stored -> stored.getValue().toString())
+              .filter(stored -> values.values().stream().anyMatch(it -> it.contains(stored)))
+              .anyMatch(stored -> Redaction.quotes(failure, stored));
+      RuntimeException cause =
+          quotesStore ? new IllegalArgumentException("a stored value is not valid") : failure;
       return new IllegalStateException(
           "invalid @%s on %s%s: %s"
               .formatted(
                   annotation.annotationType().getSimpleName(),
                   target.method(),
-                  placeholders.isEmpty() ? "" : " with " + placeholders,
+                  values.isEmpty() ? "" : " with " + String.join(", ", values.keySet()),
                   cause.getMessage()),
           cause);
     }

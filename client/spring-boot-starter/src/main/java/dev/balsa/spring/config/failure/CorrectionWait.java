@@ -5,11 +5,11 @@ import dev.balsa.client.Watch;
 import dev.balsa.client.WatchEvent;
 import dev.balsa.client.WatchListener;
 import dev.balsa.client.Watcher;
+import dev.balsa.spring.config.imports.Redaction;
 import dev.balsa.spring.config.imports.StorePropertySource;
 import dev.balsa.spring.embedded.MemberHolder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -58,14 +58,9 @@ record CorrectionWait(MemberHolder member, StoredCause cause) {
   }
 
   private String message(Set<String> suspects) {
-    String reason =
-        cause
-            .causes(Throwable.class)
-            .map(each -> Objects.requireNonNullElseGet(each.getMessage(), each::toString))
-            .reduce("", (outer, inner) -> outer.contains(inner) ? outer : outer + ": " + inner);
-    return "the application cannot start with its configuration%s%s. If a stored value is the cause, correct its key below %s with balsactl; this start then ends, and the next one reads the new value"
+    return "the application cannot start with its configuration: %s%s. If a stored value is the cause, correct its key below %s with balsactl; this start then ends, and the next one reads the new value"
         .formatted(
-            reason,
+            Redaction.reason(cause.start().getException()),
             suspects.isEmpty() ? "" : " (see " + String.join(", ", suspects) + ")",
             String.join(" or ", cause.sources().stream().map(each -> each.prefix()).toList()));
   }

@@ -1,11 +1,11 @@
 package dev.balsa.spring.config.failure;
 
 import dev.balsa.spring.config.failure.ReadRecorder.Phase;
+import dev.balsa.spring.config.imports.Redaction;
 import dev.balsa.spring.config.imports.StorePropertySource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -37,19 +37,13 @@ import org.springframework.util.PlaceholderResolutionException;
 record StoredCause(
     List<StorePropertySource> sources, ReadRecorder reads, ApplicationFailedEvent start) {
 
-  /** A chain of causes may be circular. */
-  private static final int MAX_CAUSES = 50;
-
   /** The exceptions of a check, unlike those of a driver or client whose service is down. */
   private static final String CHECKS = "(java.(lang|time)|org.springframework.(beans|boot|core)).*";
 
   private static final String PARSERS = ".*(jackson|gson|yaml|text.Parse|URISyntax|MalformedURL).*";
 
   <T> Stream<T> causes(Class<T> type) {
-    return Stream.iterate(start.getException(), Objects::nonNull, Throwable::getCause)
-        .limit(MAX_CAUSES)
-        .filter(type::isInstance)
-        .map(type::cast);
+    return Redaction.causes(start.getException()).filter(type::isInstance).map(type::cast);
   }
 
   boolean isPossible() {

@@ -1,10 +1,13 @@
 package dev.balsa.spring.config.imports;
 
+import dev.balsa.api.RedactedException;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.KeyValue;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -142,13 +145,14 @@ record Properties(
     try {
       return new StoredFile(kv, parse(loader, kv), false);
     } catch (IOException | RuntimeException e) {
+      RedactedException cause = new RedactedException(e);
       String reason =
           "cannot parse the value of key "
               + kv.keyText()
               + " as a configuration file: "
-              + e.getMessage();
+              + cause.getMessage();
       if (strict) {
-        throw new IllegalArgumentException(reason, e);
+        throw new IllegalArgumentException(reason, cause);
       }
       LOG.log(System.Logger.Level.ERROR, "keeping the previous properties: " + reason);
       return new StoredFile(kv, before == null ? List.of() : before.documents(), true);
@@ -157,8 +161,11 @@ record Properties(
 
   private static List<Document> parse(PropertySourceLoader loader, KeyValue kv) throws IOException {
     List<Document> documents = new ArrayList<>();
-    for (PropertySource<?> document :
-        loader.load(kv.keyText(), new ByteArrayResource(kv.value().toByteArray()))) {
+    byte[] file =
+        loader instanceof PropertiesPropertySourceLoader
+            ? asLatin1(kv.value())
+            : kv.value().toByteArray();
+    for (PropertySource<?> document : loader.load(kv.keyText(), new ByteArrayResource(file))) {
       Map<String, Object> content = new LinkedHashMap<>();
       for (String name : ((EnumerablePropertySource<?>) document).getPropertyNames()) {
         // Spring Boot would apply this condition to all properties under the prefix.
@@ -169,6 +176,27 @@ record Properties(
       documents.add(new Document(onProfile(document), content));
     }
     return documents;
+  }
+
+  /**
+   * Spring Boot reads a properties file as ISO 8859-1, so other characters need escapes. A file
+   * that is not UTF-8 stays as it is, as with a resource bundle.
+   */
+  private static byte[] asLatin1(Bytes file) {
+    if (!file.toByteString().isValidUtf8()) {
+      return file.toByteArray();
+    }
+    StringBuilder escaped = new StringBuilder();
+    boolean afterBackslash = false;
+    for (char each : file.utf8().replaceFirst("^\uFEFF", "").toCharArray()) {
+      if (each < 0x80) {
+        escaped.append(each);
+      } else {
+        escaped.append(afterBackslash ? "u" : "\\u").append(HexFormat.of().toHexDigits(each));
+      }
+      afterBackslash = each == '\\' && !afterBackslash;
+    }
+    return escaped.toString().getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** A malformed expression throws, which makes the file malformed. */

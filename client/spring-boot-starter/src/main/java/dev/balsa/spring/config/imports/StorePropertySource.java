@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -45,6 +47,14 @@ public final class StorePropertySource extends EnumerablePropertySource<BalsaCli
 
   private final CompletableFuture<Void> read = new CompletableFuture<>();
   private volatile Properties current;
+
+  /**
+   * The properties that the start asked for before the store could be read. They stay absent until
+   * the beans follow changes, or it would seem that the beans had got the stored values.
+   */
+  private final Set<ConfigurationPropertyName> missed = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean followed;
 
   /** Held while the listener is called, so that it receives changes in order. */
   private final Object notifyLock = new Object();
@@ -223,6 +233,8 @@ public final class StorePropertySource extends EnumerablePropertySource<BalsaCli
   public void follow(Consumer<Set<String>> changed) {
     synchronized (notifyLock) {
       listener = changed;
+      followed = true;
+      missed.clear();
       notifyListener();
     }
     synchronized (this) {
@@ -281,6 +293,15 @@ public final class StorePropertySource extends EnumerablePropertySource<BalsaCli
 
   @Override
   public Object getProperty(String name) {
+    if (isLate() && !followed) {
+      var canonical = ConfigurationPropertyName.adapt(name, '.');
+      if (!read.isDone()) {
+        missed.add(canonical);
+      }
+      if (missed.contains(canonical)) {
+        return null;
+      }
+    }
     return current.values().get(name);
   }
 

@@ -15,11 +15,7 @@ final class UnreadableStoreAnalyzer
   protected FailureAnalysis analyze(Throwable root, ConfigDataLocationNotFoundException cause) {
     return cause.getLocation().hasPrefix(StorePropertySource.SCHEME)
         ? new FailureAnalysis(
-            cause.getMessage(),
-            "Check balsa.endpoints and that the cluster is reachable, or import 'optional:"
-                + cause.getLocation()
-                + "' to start without this configuration",
-            cause)
+            cause.getMessage(), "Check balsa.endpoints and that the cluster is reachable", cause)
         : null;
   }
 }
