@@ -36,8 +36,6 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.messaging.MessagingException;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
 
 /** Configurations whose start fails, for {@link StoredCauseTest}. */
 final class FailingBeans {
@@ -371,13 +369,10 @@ final class FailingBeans {
     }
   }
 
-  /** This error quotes nothing. */
-  static class ThroughJackson3 {
+  static class UnquotedByJackson {
     @Bean
-    String workers(@Value("${threads}") String json) {
-      try (var parser = new JsonFactory().createParser(ObjectReadContext.empty(), "[" + json)) {
-        return parser.nextToken() + " " + parser.skipChildren();
-      }
+    String workers(@Value("${threads}") String json) throws IOException {
+      return new ObjectMapper().readValue(json, Map.class).toString();
     }
   }
 

@@ -110,7 +110,7 @@ public class StoredCauseTest {
         waits(FailingBeans.OnlyQuoted.class),
         waits(FailingBeans.NamedByOwnError.class),
         waits(FailingBeans.OwnExceptionWithName.class),
-        waits(FailingBeans.ThroughJackson3.class),
+        waits(FailingBeans.UnquotedByJackson.class),
         waits(FailingBeans.AsUri.class),
         waits(ScheduledBeans.AsRate.class),
         waits(ScheduledBeans.AsInheritedRate.class),
