@@ -3,7 +3,6 @@ package dev.balsa.embedded;
 import dev.balsa.embedded.EmbeddedPhase.Event;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.UnsafeSettings;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.errors.StartException;
@@ -274,11 +273,7 @@ final class EmbeddedLifecycle {
       endServer(BalsaServer::close);
       CompletableFuture<?> givenUp =
           CompletableFuture.anyOf(cancelled, lifecycleLock.startBegins());
-      // The application asked for a new cluster once, not for one after each failure.
-      launch(
-          currentConfig(givenUp).toBuilder().set(UnsafeSettings.FORCE_NEW_CLUSTER, false).build(),
-          givenUp,
-          Event.READY_AGAIN);
+      launch(currentConfig(givenUp), givenUp, Event.READY_AGAIN);
     } catch (IOException | RuntimeException | Error e) {
       boolean staysOut = phase == EmbeddedPhase.REJOINING && e instanceof MemberRemovedException;
       withdrawSupervisor();

@@ -65,6 +65,16 @@ class EncryptedBackupsTest {
   }
 
   @Test
+  void askingForTheRecipientNeedsNoQuorum() throws IOException {
+    try (EmbeddedBalsa balsa =
+        encrypted().members(2).flag("balsa-backup-recipient", PUBLIC_KEY).start()) {
+      balsa.member(1).stop();
+      new ClusterAdmin(balsa.client()).saveSnapshot(directory.resolve("monday.db"));
+    }
+    assertTrue(BackupFile.isSealed(directory.resolve("monday.db")));
+  }
+
+  @Test
   void aSnapshotIsEncryptedToTheRecipient() throws IOException {
     Path file = backUp(encrypted().flag("balsa-backup-recipient", PUBLIC_KEY));
     assertFalse(Files.readString(file, ISO_8859_1).contains("swordfish"));

@@ -17,7 +17,8 @@ public final class UnsafeSettings {
       Setting.off(
           "force-new-cluster",
           "UNSAFE: remove all other members and start a single-member cluster from this"
-              + " member's data. With --balsa-join it acts once, and not while a leader answers.");
+              + " member's data. It raises the revision, and acts once; with --balsa-join, not while"
+              + " a leader answers.");
 
   /**
    * The version that the API reports, {@code major.minor.patch}; clients adapt their behaviour to

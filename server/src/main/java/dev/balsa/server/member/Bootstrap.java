@@ -1,5 +1,7 @@
 package dev.balsa.server.member;
 
+import dev.balsa.wal.disk.MarkerFile;
+import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.mvcc.Store;
 import dev.balsa.raft.Entry;
@@ -61,6 +63,8 @@ record Bootstrap(
     MemberConfig.Membership membership,
     Clock clock) {
 
+  private static final Log LOG = Log.of(Bootstrap.class);
+
   /**
    * The state a member starts from.
    *
@@ -105,6 +109,26 @@ record Bootstrap(
    *     exists, and when the member joins a running cluster
    */
   Start open(StoreLocation location, long memberId, List<MemberInfo> firstMembers)
+      throws IOException {
+    if (!membership.forceNewCluster()) {
+      forceUsed().setNumber(0);
+    } else if (forceUsed().number() > 0) {
+      LOG.warn(
+          "ignoring --force-new-cluster, which is left from an earlier start: remove the flag; it"
+              + " acts again only after a start without it, or if you delete force-used-1 in "
+              + walDirectory);
+      return new Bootstrap(disk, walDirectory, walConfig, membership.withoutForce(), clock)
+          .openFiles(location, memberId, firstMembers);
+    }
+    return openFiles(location, memberId, firstMembers);
+  }
+
+  /** A forgotten flag must not remove the members that were added since. */
+  private MarkerFile forceUsed() {
+    return DirectoryEntry.FORCE_USED.marker(disk, walDirectory);
+  }
+
+  private Start openFiles(StoreLocation location, long memberId, List<MemberInfo> firstMembers)
       throws IOException {
     Store store = null;
     Recovered recovered;
@@ -225,6 +249,9 @@ record Bootstrap(
       state = alone.hardState();
       entries = alone.entries();
       repairs.add(alone.toString());
+    }
+    if (membership.forceNewCluster()) {
+      forceUsed().setNumber(1);
     }
     // The commit index in the log is a hint and may be old; entries that the store has applied
     // were committed.

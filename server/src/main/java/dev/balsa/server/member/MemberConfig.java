@@ -152,7 +152,7 @@ public record MemberConfig(
           foundingVoters);
     }
 
-    private Membership withoutForce() {
+    Membership withoutForce() {
       return new Membership(
           strict,
           maxLearners,

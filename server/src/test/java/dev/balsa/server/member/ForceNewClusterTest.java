@@ -1,5 +1,7 @@
 package dev.balsa.server.member;
 
+import org.junit.jupiter.api.Test;
+import java.util.Collections;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -70,6 +72,25 @@ class ForceNewClusterTest {
       cluster.turnUntil(() -> isDone(more), "it still serves");
       assertAlone(cluster, survivor);
     }
+  }
+
+  @Test
+  void aForgottenFlagActsOnlyOnceUntilAStartWithoutIt() throws Exception {
+    SimulatedCluster cluster = new SimulatedCluster(1, 1).start();
+    cluster.turnUntil(cluster::isUnited, "one leader");
+    SimulatedMember machine = cluster.machine(0);
+    List<Long> raises = new ArrayList<>();
+    for (boolean flag : List.of(true, true, true, false, true)) {
+      cluster.crash(0);
+      machine.membership =
+          new MemberConfig.Membership(true, 1, flag, List.of("http://localhost:2380"));
+      cluster.boot(0);
+      List<CommandOutcome> outcomes = put(cluster, 0, "key");
+      cluster.turnUntil(() -> isDone(outcomes), "it serves");
+      raises.add(machine.member.lastRaise().index());
+    }
+    assertEquals(Collections.nCopies(4, raises.get(0)), raises.subList(0, 4));
+    assertTrue(raises.get(0) > 0 && raises.get(4) > raises.get(0), raises::toString);
   }
 
   private static void assertAlone(SimulatedCluster cluster, int survivor) {

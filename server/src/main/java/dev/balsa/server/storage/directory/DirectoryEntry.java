@@ -67,6 +67,7 @@ public enum DirectoryEntry {
   HISTORY(Place.LOG, "history-ID", "[0-9a-f]{14}", "identifies this founding of the cluster"),
   HISTORY_COPY(Place.LOG, "copy-of-history-ID", "[0-9a-f]{14}", "the same"),
   DUPLICATE(Place.LOG, "duplicate-N", "1", "another process has had this member's ID"),
+  FORCE_USED(Place.LOG, "force-used-N", "1", "`--force-new-cluster` has acted, and is still set"),
   CLUSTER_FORMAT(
       Place.LOG, "cluster-format-N", "[1-9][0-9]{0,8}", "keeps out releases that are too old"),
   FOUNDING_FORMAT(
