@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +61,7 @@ public final class PemFile {
   }
 
   /** Reads all certificate revocation lists, which may also be in DER; there is at least one. */
-  public RevocationLists revocationLists() throws IOException {
+  public List<X509CRL> revocationLists() throws IOException {
     try {
       return RevocationLists.parse(bytes());
     } catch (GeneralSecurityException e) {

@@ -1,7 +1,5 @@
 package dev.balsa.client.pem;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.cert.CRLException;
@@ -13,89 +11,76 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The certificate revocation lists of a file.
- *
- * @param readable in the order of the file; never empty
- * @param complete false if anything but comments, certificates and keys was skipped
+ * Reads the certificate revocation lists of a file. It accounts for every byte, because the JDK
+ * stops without a word at one that it does not expect.
  */
-public record RevocationLists(List<X509CRL> readable, boolean complete) {
+final class RevocationLists {
 
-  /** Only the first list must be readable, because etcd and earlier releases read no other. */
-  static RevocationLists parse(byte[] content) throws GeneralSecurityException {
-    CertificateFactory factory = CertificateFactory.getInstance("X.509");
-    Parser parser = new Parser(factory);
-    parser.readDer(content, parser::readText);
-    List<X509CRL> found = new ArrayList<>(parser.found);
-    if (found.isEmpty() || parser.beginsDamaged) {
-      byte[] plain = TextFiles.decode(content).map(text -> text.getBytes(UTF_8)).orElse(content);
-      X509CRL first = (X509CRL) factory.generateCRL(new ByteArrayInputStream(plain));
-      found.remove(first);
-      found.add(0, first);
-    }
-    return new RevocationLists(List.copyOf(found), parser.complete);
+  private final CertificateFactory factory;
+  private final List<X509CRL> found = new ArrayList<>();
+  private boolean damaged;
+
+  private RevocationLists(CertificateFactory factory) {
+    this.factory = factory;
   }
 
-  /** Accounts for every byte: the JDK stops without a word at one that it does not expect. */
-  private static final class Parser {
-    private final CertificateFactory factory;
-    private final List<X509CRL> found = new ArrayList<>();
-    private boolean complete = true;
-    private boolean beginsDamaged;
-
-    Parser(CertificateFactory factory) {
-      this.factory = factory;
+  /**
+   * Returns the lists in the order of the file; there is at least one.
+   *
+   * @throws GeneralSecurityException if the file has anything else but comments, certificates and
+   *     keys: skipping a list would admit the certificates that it revokes
+   */
+  static List<X509CRL> parse(byte[] content) throws GeneralSecurityException {
+    RevocationLists lists = new RevocationLists(CertificateFactory.getInstance("X.509"));
+    lists.readDer(content, lists::readText);
+    if (lists.damaged) {
+      throw new CRLException("a list is damaged, cut off or commented out; replace or remove it");
+    } else if (lists.found.isEmpty()) {
+      throw new CRLException("the file has no list in PEM or DER");
     }
+    return List.copyOf(lists.found);
+  }
 
-    /** Reads the lists in DER, and passes on the bytes before, between and after them. */
-    void readDer(byte[] content, Consumer<byte[]> rest) {
-      int end = 0;
-      int at = 0;
-      while (at < content.length) {
-        int length = sequenceLength(content, at);
-        List<X509CRL> lists = length == 0 ? List.of() : listsIn(content, at, length);
-        if (lists.isEmpty()) {
-          at++;
-        } else {
-          rest.accept(Arrays.copyOfRange(content, end, at));
-          found.addAll(lists);
-          at += length;
-          end = at;
-        }
-      }
-      rest.accept(Arrays.copyOfRange(content, end, content.length));
-    }
-
-    void readText(byte[] content) {
-      PemText text = PemText.of(content);
-      for (int i = 0; i < text.gaps().size(); i++) {
-        skipIf(PemText.hasData(text.gaps().get(i)));
-        if (i < text.blocks().size()) {
-          readBlock(text.blocks().get(i));
-        }
+  /** Reads the lists in DER, and passes on the bytes before, between and after them. */
+  private void readDer(byte[] content, Consumer<byte[]> rest) {
+    int end = 0;
+    int at = 0;
+    while (at < content.length) {
+      int length = sequenceLength(content, at);
+      List<X509CRL> lists = length == 0 ? List.of() : listsIn(content, at, length);
+      if (lists.isEmpty()) {
+        at++;
+      } else {
+        rest.accept(Arrays.copyOfRange(content, end, at));
+        found.addAll(lists);
+        at += length;
+        end = at;
       }
     }
+    rest.accept(Arrays.copyOfRange(content, end, content.length));
+  }
 
-    private void readBlock(PemBlock block) {
-      boolean isList = !PemFile.isCertificateOrKey(block);
-      int before = found.size();
-      readDer(block.content(), rest -> skipIf(isList && PemText.of(rest).hasStrayData()));
-      skipIf(isList && found.size() == before);
-    }
+  private void readText(byte[] content) {
+    PemText text = PemText.of(content);
+    damaged |= text.gaps().stream().anyMatch(PemText::hasData);
+    text.blocks().forEach(this::readBlock);
+  }
 
-    private void skipIf(boolean damaged) {
-      complete &= !damaged;
-      beginsDamaged |= damaged && found.isEmpty();
-    }
+  private void readBlock(PemBlock block) {
+    boolean isList = !PemFile.isCertificateOrKey(block);
+    int before = found.size();
+    readDer(block.content(), rest -> damaged |= isList && PemText.of(rest).hasStrayData());
+    damaged |= isList && found.size() == before;
+  }
 
-    /** Empty if these bytes are damaged, or something else. */
-    private List<X509CRL> listsIn(byte[] content, int at, int length) {
-      try {
-        return factory.generateCRLs(new ByteArrayInputStream(content, at, length)).stream()
-            .map(X509CRL.class::cast)
-            .toList();
-      } catch (CRLException | IllegalArgumentException damaged) {
-        return List.of();
-      }
+  /** Empty if these bytes are damaged, or something else. */
+  private List<X509CRL> listsIn(byte[] content, int at, int length) {
+    try {
+      return factory.generateCRLs(new ByteArrayInputStream(content, at, length)).stream()
+          .map(X509CRL.class::cast)
+          .toList();
+    } catch (CRLException | IllegalArgumentException notAList) {
+      return List.of();
     }
   }
 

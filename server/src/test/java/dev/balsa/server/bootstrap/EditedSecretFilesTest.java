@@ -120,7 +120,7 @@ class EditedSecretFilesTest {
     Path member = authority.issue("member", TestAuthority.Wish.of("m", "m.test")).certificate();
     assertEquals(1, new PemFile(saved(Files.readString(member), encoding)).certificates().size());
     Path list = authority.revoke(authority.lastSerial());
-    var lists = new PemFile(saved(Files.readString(list), encoding)).revocationLists().readable();
+    var lists = new PemFile(saved(Files.readString(list), encoding)).revocationLists();
     assertEquals(1, lists.size());
     assertEquals(1, lists.get(0).getRevokedCertificates().size());
   }

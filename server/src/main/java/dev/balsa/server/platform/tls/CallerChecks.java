@@ -17,7 +17,6 @@ final class CallerChecks extends Distrust {
   private final AllowedCertificateNames names;
   private final ReloadingValue<X509ExtendedTrustManager> authorities;
   private final ReloadingValue<Revocations> revocations;
-  private volatile Revocations lastRead = Revocations.NONE;
 
   /**
    * Reads the files for the first time. If no client certificates are requested, it reads nothing,
@@ -39,7 +38,7 @@ final class CallerChecks extends Distrust {
         ReloadingValue.of(
             "the revocation lists of the " + port,
             Collections.singletonList(revoked),
-            () -> revoked == null ? Revocations.NONE : readRevocations(revoked));
+            () -> revoked == null ? Revocations.NONE : Revocations.read(revoked));
   }
 
   /**
@@ -52,12 +51,6 @@ final class CallerChecks extends Distrust {
     if (file != null) {
       new PemFile(file).warnOfSkippedParts();
     }
-    return read;
-  }
-
-  private Revocations readRevocations(Path file) throws IOException {
-    Revocations read = Revocations.read(file, lastRead);
-    lastRead = read;
     return read;
   }
 

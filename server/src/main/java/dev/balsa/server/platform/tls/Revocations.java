@@ -1,10 +1,8 @@
 package dev.balsa.server.platform.tls;
 
 import dev.balsa.client.pem.PemFile;
-import dev.balsa.client.pem.RevocationLists;
 import dev.balsa.client.tls.CertificateAlerts;
 import dev.balsa.client.x509.ParsedCertificate;
-import dev.balsa.server.platform.logging.Log;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -30,27 +28,16 @@ final class Revocations {
 
   static final Revocations NONE = new Revocations();
 
-  private static final Log LOG = Log.of(Revocations.class);
-
   private final Map<X500Principal, Set<BigInteger>> serialsByIssuer = new LinkedHashMap<>();
   private final Set<BigInteger> ofFirstList = new HashSet<>();
 
   private Revocations() {}
 
-  /** Reads a file. If a part of it is damaged, the previous revocations stay in force, too. */
-  static Revocations read(Path file, Revocations previous) throws IOException {
-    RevocationLists lists = new PemFile(file).revocationLists();
+  static Revocations read(Path file) throws IOException {
+    List<X509CRL> lists = new PemFile(file).revocationLists();
     Revocations read = new Revocations();
-    read.ofFirstList.addAll(serialsOf(lists.readable().get(0)));
-    lists.readable().forEach(list -> read.add(list.getIssuerX500Principal(), serialsOf(list)));
-    if (!lists.complete()) {
-      LOG.warn(
-          "skipped a damaged revocation list; its certificates may be admitted until you replace it",
-          "file",
-          file);
-      read.ofFirstList.addAll(previous.ofFirstList);
-      previous.serialsByIssuer.forEach(read::add);
-    }
+    read.ofFirstList.addAll(serialsOf(lists.get(0)));
+    lists.forEach(list -> read.add(list.getIssuerX500Principal(), serialsOf(list)));
     return read;
   }
 

@@ -302,19 +302,12 @@ class ChangingCertificatesTest {
         "-----BEGIN X509 CRL-----\nM\n-----END X509 CRL-----\n",
         "# -----BEGIN X509 CRL-----\n# MIIB\n# -----END X509 CRL-----\n"
       })
-  void aDamagedLaterListIsReportedAndTheOthersCount(String damaged) throws Exception {
-    SslContext ann = client(authority, "ann");
-    String first = Files.readString(authority.revoke(authority.lastSerial()));
-    SslContext bob = client(authority, "bob");
-    String last = Files.readString(authority.revoke(authority.lastSerial()));
-    Files.writeString(lists, first + damaged + last);
-    try (LogTap log = new LogTap(Revocations.class.getName());
-        TlsGreeter port = new TlsGreeter(open())) {
-      assertEquals(REJECTED, port.greets(ann));
-      assertEquals(REJECTED, port.greets(bob));
-      assertEquals("eve", port.greets(client(authority, "eve")));
-      assertEquals(1, log.lines.size(), log.lines::toString);
-    }
+  void aDamagedLaterListStopsTheStart(String damaged) throws Exception {
+    String list = Files.readString(lists);
+    Files.writeString(lists, list + damaged + list);
+    String message = assertThrows(IOException.class, this::open).getMessage();
+    assertTrue(
+        message.startsWith("cannot read the certificate revocation list in " + lists), message);
   }
 
   @Test
@@ -328,7 +321,7 @@ class ChangingCertificatesTest {
       all.write('\n');
     }
     Files.write(lists, all.toByteArray());
-    try (LogTap log = new LogTap(Revocations.class.getName());
+    try (LogTap log = new LogTap(ReloadingValue.class.getName());
         TlsGreeter port = new TlsGreeter(open())) {
       for (SslContext each : revoked) {
         assertEquals(REJECTED, port.greets(each));
@@ -338,14 +331,14 @@ class ChangingCertificatesTest {
   }
 
   @Test
-  void aPartlyDamagedFileAddsRevocationsAndLiftsNone() throws Exception {
+  void aRunningMemberReportsAPartlyDamagedFileAndLiftsNoRevocation() throws Exception {
     SslContext ann = client(authority, "ann");
     String ofAnn = Files.readString(authority.revoke(authority.lastSerial()));
-    try (TlsGreeter port = new TlsGreeter(open())) {
-      SslContext bob = client(authority, "bob");
-      Files.writeString(authority.revoke(authority.lastSerial()), ofAnn.substring(0, 100), APPEND);
-      assertEquals(REJECTED, port.greets(bob));
+    try (LogTap log = new LogTap(ReloadingValue.class.getName());
+        TlsGreeter port = new TlsGreeter(open())) {
+      Files.writeString(authority.revoke(), ofAnn.substring(0, 100), APPEND);
       assertEquals(REJECTED, port.greets(ann));
+      assertTrue(log.lines.toString().contains("failed to reload"), log.lines::toString);
       authority.revoke();
       assertEquals("ann", port.greets(ann));
     }

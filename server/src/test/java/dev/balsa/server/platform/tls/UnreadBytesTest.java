@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.pem.PemBlock;
 import dev.balsa.client.pem.PemFile;
-import dev.balsa.client.pem.RevocationLists;
+import java.security.cert.X509CRL;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
@@ -57,7 +57,7 @@ class UnreadBytesTest {
     return new String(text.getBytes(UTF_16), ISO_8859_1);
   }
 
-  private RevocationLists listsIn(String content) throws IOException {
+  private List<X509CRL> listsIn(String content) throws IOException {
     Path file = Files.writeString(directory.resolve("lists"), content, ISO_8859_1);
     return new PemFile(file).revocationLists();
   }
@@ -69,17 +69,15 @@ class UnreadBytesTest {
     String second = read(authority.revoke(2));
     for (String one : List.of(first, der(first))) {
       for (String other : List.of(second, der(second))) {
-        RevocationLists lists = listsIn(between + one + between + other + between);
-        assertEquals(2, lists.readable().size());
-        assertTrue(lists.complete());
+        assertEquals(2, listsIn(between + one + between + other + between).size());
       }
     }
     String both = pem("X509 CRL", der(first) + between + der(second));
-    assertEquals(2, listsIn(both).readable().size());
+    assertEquals(2, listsIn(both).size());
   }
 
   @Test
-  void aLaterListIsReadOrReportedWhereverItIsCut() throws IOException {
+  void aLaterListIsReadOrRefusedWhereverItIsCut() throws IOException {
     String first = read(authority.revoke(1));
     String second = read(authority.revoke(2));
     for (String one : List.of(first, der(first), wide(first))) {
@@ -87,10 +85,13 @@ class UnreadBytesTest {
         for (int cut = 0; cut < other.length() - 60; cut += 29) {
           for (String rest :
               List.of(other.substring(cut), other.substring(0, other.length() - cut))) {
-            RevocationLists lists = listsIn(one + rest);
-            assertTrue(
-                lists.readable().size() == 2 || !lists.complete(),
-                "after %d bytes, %d of %d".formatted(one.length(), rest.length(), other.length()));
+            String where =
+                "after %d bytes, %d of %d".formatted(one.length(), rest.length(), other.length());
+            try {
+              assertEquals(2, listsIn(one + rest).size(), where);
+            } catch (IOException refused) {
+              assertTrue(refused.getMessage().contains("damaged"), where + ": " + refused);
+            }
           }
         }
       }
