@@ -10,6 +10,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.AuthUserChangePasswordRequest;
+import dev.balsa.api.AuthDisableRequest;
+import dev.balsa.api.AuthUserListRequest;
+import dev.balsa.api.ClusterGrpc;
+import dev.balsa.api.CompactionRequest;
+import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.MemberRemoveRequest;
+import dev.balsa.api.SnapshotRequest;
+import dev.balsa.api.StatusRequest;
+import java.util.List;
+import org.junit.jupiter.api.function.Executable;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.Permission;
 import dev.balsa.api.PutRequest;
@@ -112,6 +122,47 @@ class JwtServerTest {
       ManagedChannel channel = channel(server);
       fails(EtcdError.AUTH_OLD_REVISION, () -> as(token, channel).put(put()));
       channel.shutdownNow();
+    }
+  }
+
+  @Test
+  void aRevokedTokenIsRefusedForAdministrationAndClientsLogInAgain() throws Exception {
+    try (BalsaServer server =
+            BalsaServer.start(config("jwt,sign-method=ES256,priv-key=" + keyFile()));
+        BalsaClient client =
+            BalsaClient.builder().endpoints(server.endpoint()).user("root", "root").build()) {
+      ManagedChannel channel = channel(server);
+      try {
+        TestUsers people = new TestUsers(channel);
+        people.enable();
+        var old = TestUsers.with("token", people.logIn("root"), channel);
+        TestUsers root = new TestUsers(old);
+        root.add("alice", Permission.Type.READ, "a", ByteString.EMPTY); // one token, many changes
+        client.auth().addRole("before").await();
+
+        var password =
+            AuthUserChangePasswordRequest.newBuilder().setName("root").setPassword("root").build();
+        assertTrue(root.admin().userChangePassword(password).hasHeader());
+
+        var maintenance = MaintenanceGrpc.newBlockingStub(old);
+        List<Executable> calls =
+            List.of(
+                () -> root.admin().userChangePassword(password),
+                () -> root.admin().authDisable(AuthDisableRequest.getDefaultInstance()),
+                () -> root.admin().userList(AuthUserListRequest.getDefaultInstance()),
+                () -> maintenance.snapshot(SnapshotRequest.getDefaultInstance()).next(),
+                () -> maintenance.status(StatusRequest.getDefaultInstance()),
+                () -> KVGrpc.newBlockingStub(old).compact(CompactionRequest.getDefaultInstance()),
+                () ->
+                    ClusterGrpc.newBlockingStub(old)
+                        .memberRemove(MemberRemoveRequest.newBuilder().setID(1).build()));
+        calls.forEach(call -> fails(EtcdError.AUTH_OLD_REVISION, call));
+
+        client.auth().addRole("after").await();
+        assertTrue(client.auth().roles().await().containsAll(List.of("before", "after")));
+      } finally {
+        channel.shutdownNow();
+      }
     }
   }
 

@@ -12,6 +12,7 @@ import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.LogTap;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,9 +138,33 @@ class RootPasswordTest {
   }
 
   @Test
-  void aClusterThatIsInUseDoesNotLockOutItsClients() throws Exception {
+  void anOpenClusterThatIsInUseRefusesThePasswordAndDoesNotLockOutItsClients() throws Exception {
     withoutPassword(client -> client.kv().put("greeting", "hello").await());
-    assertFalse(startsWithAuthentication());
+    String error = assertThrows(StartException.class, this::startsWithAuthentication).getMessage();
+    assertTrue(error.contains("auth enable") && error.contains("to keep it open"), error);
+
+    withoutPassword(
+        client -> {
+          client.auth().addUser("root", "own").await();
+          client.auth().grantRole("root", "root").await();
+        });
+    assertThrows(StartException.class, this::startsWithAuthentication);
+
+    withoutPassword(client -> client.auth().enable().await());
+    assertTrue(startsWithAuthentication());
+  }
+
+  @Test
+  void aClusterWhoseOperatorDisabledAuthenticationStartsEvenWithoutItsUserRoot() throws Exception {
+    try (BalsaServer server = BalsaServer.start(config("one", PASSWORD));
+        BalsaClient client = root(server, " s3 cret")) {
+      client.auth().disable().await();
+    }
+    withoutPassword(client -> client.auth().deleteUser("root").await());
+    try (LogTap log = new LogTap("dev.balsa.server.bootstrap.RootUserSetup")) {
+      assertFalse(startsWithAuthentication());
+      assertTrue(log.lines.toString().contains("authentication is off"), log.lines::toString);
+    }
   }
 
   @Test

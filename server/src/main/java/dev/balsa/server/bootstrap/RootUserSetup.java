@@ -12,6 +12,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
@@ -39,6 +40,12 @@ final class RootUserSetup {
 
   private static final String ROOT = "root";
   private static final long RETRY_MILLIS = 250;
+
+  private static final String NOT_NEW =
+      "the root password protects only a new cluster, and this one is in use without"
+          + " authentication. Remove root-password-file or ETCD_ROOT_PASSWORD to keep it open. To"
+          + " protect it, start without that setting, then run balsactl user add root and balsactl"
+          + " auth enable";
 
   /** Empty if none is configured. */
   private final String password;
@@ -91,7 +98,12 @@ final class RootUserSetup {
     }
   }
 
-  /** Returns when authentication is on, or if the cluster is not new. The member must be ready. */
+  /**
+   * Returns when authentication is on, or if an operator has disabled it. The member must be ready.
+   *
+   * @throws StartException if the cluster is in use and has always been open: serving would mislead
+   *     the operator, and enabling authentication would lock out the clients
+   */
   void run(Member member, CompletableFuture<?> cancelled) throws StartException {
     MemberApi api = member.api();
     if (password.isEmpty()) {
@@ -103,20 +115,26 @@ final class RootUserSetup {
       return;
     }
     CompletableFuture<?> ended = CompletableFuture.anyOf(member.failure(), cancelled);
+    boolean caughtUp = false;
     while (!ended.isDone()) {
       // Read first: other members open their ports, and so take writes, only after the last step.
       long revision = api.reads().view().revision();
       AuthSnapshot auth = api.authority().snapshot();
       if (auth.isEnabled()) {
-        LOG.info("created the user root and enabled authentication");
+        LOG.info("the cluster has the user root, and authentication is enabled");
         return;
-      } else if (revision > 1 || auth.revision() != 1 + stepsDone(auth)) {
+      } else if (revision <= 1 && auth.revision() == 1 + stepsDone(auth)) {
+        succeeds(nextStep(api, auth), ended);
+      } else if (!caughtUp) { // an operator may have enabled it while this member was away
+        caughtUp = succeeds(catchUp(api), ended);
+      } else if (api.authority().wasEverEnabled()) {
         LOG.warn(
-            "authentication is off: the root password is only used for a new cluster; run"
-                + " balsactl user add root, then balsactl auth enable");
+            "authentication is off despite the root password, because it was disabled; run"
+                + " balsactl auth enable, or remove the setting");
         return;
+      } else {
+        throw new StartException(NOT_NEW);
       }
-      await(nextStep(api, auth), ended);
     }
     throw new StartException("stopped before authentication was enabled");
   }
@@ -131,7 +149,7 @@ final class RootUserSetup {
     return auth.user(ROOT).getRolesList().contains(ROOT) ? 3 : 2;
   }
 
-  private CompletableFuture<CommandOutcome> nextStep(MemberApi api, AuthSnapshot auth) {
+  private CompletableFuture<Boolean> nextStep(MemberApi api, AuthSnapshot auth) {
     return switch (stepsDone(auth)) {
       case 0 ->
           propose(
@@ -157,20 +175,34 @@ final class RootUserSetup {
     };
   }
 
-  private static CompletableFuture<CommandOutcome> propose(
+  private static CompletableFuture<Boolean> propose(
       MemberApi api, CommandKind kind, MessageLite request) {
-    CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
-    api.writes().propose(kind, request.toByteArray(), outcome::complete);
-    return outcome;
+    CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
+    api.writes()
+        .propose(
+            kind,
+            request.toByteArray(),
+            outcome -> succeeded.complete(!(outcome instanceof CommandOutcome.Failed)));
+    return succeeded;
+  }
+
+  private static CompletableFuture<Boolean> catchUp(MemberApi api) {
+    CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
+    api.reads()
+        .linearize(
+            ReadReply.of(view -> succeeded.complete(true), error -> succeeded.complete(false)));
+    return succeeded;
   }
 
   /** A step fails if another member was faster or the leader has changed; then this pauses. */
-  private static void await(CompletableFuture<CommandOutcome> step, CompletableFuture<?> ended)
+  private static boolean succeeds(CompletableFuture<Boolean> step, CompletableFuture<?> ended)
       throws StartException {
     try {
-      if (CompletableFuture.anyOf(step, ended).get() instanceof CommandOutcome.Failed) {
-        ended.get(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+      CompletableFuture.anyOf(step, ended).get();
+      if (step.getNow(false)) {
+        return true;
       }
+      ended.get(RETRY_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException paused) {
       LOG.debug("repeating a step to enable authentication");
     } catch (InterruptedException e) {
@@ -179,5 +211,6 @@ final class RootUserSetup {
     } catch (ExecutionException e) {
       throw new StartException("stopped before authentication was enabled", e);
     }
+    return false;
   }
 }

@@ -128,8 +128,19 @@ final class AuthService {
             });
   }
 
-  /** Proposes a change; the response to every change is just a header. */
+  /** Catches up first, because applying the change does not check whether a token is revoked. */
   private void propose(CommandKind kind, byte[] body, UnaryCall call) {
+    CallAuthorizer authorizer = context.authorizer();
+    if (authorizer.isAuthDisabled()) {
+      proposeNow(kind, body, call);
+    } else {
+      authorizer.authorizeAfterCatchUp(
+          call, CallAuthorizer.ROOT, () -> proposeNow(kind, body, call));
+    }
+  }
+
+  /** The response to every change is just a header. */
+  private void proposeNow(CommandKind kind, byte[] body, UnaryCall call) {
     String warning = kind == CommandKind.AUTH_ENABLE ? context.settings().authWarning() : "";
     WriteCall.propose(
         context,

@@ -125,7 +125,7 @@ public final class AuthSnapshot {
       return null;
     } else if (caller.revision() == 0) {
       return EtcdError.USER_EMPTY;
-    } else if (Long.compareUnsigned(caller.revision(), revision) < 0) {
+    } else if (isOutdated(caller)) {
       return EtcdError.AUTH_OLD_REVISION;
     }
     UserPermissions theirs = permissions.of(caller.user());
@@ -134,6 +134,11 @@ public final class AuthSnapshot {
     }
     KeyUnion keys = write ? theirs.writable() : theirs.readable();
     return theirs.root() || covered.test(keys) ? null : EtcdError.PERMISSION_DENIED;
+  }
+
+  /** Whether users or roles have changed since the caller was authenticated. */
+  boolean isOutdated(Caller caller) {
+    return Long.compareUnsigned(caller.revision(), revision) < 0;
   }
 
   /** Checks whether the caller has the role root. */

@@ -71,6 +71,11 @@ public final class AuthState {
     return snapshot;
   }
 
+  /** Whether authentication is enabled, or has been disabled. Any thread. */
+  boolean wasEverEnabled() {
+    return tables.wasEverEnabled();
+  }
+
   private void publish() {
     snapshot = tables.snapshot();
   }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *
  * <pre>
  *   space       key               value
- *   AUTH        "authEnabled"     1 byte, 0 or 1
+ *   AUTH        "authEnabled"     1 byte, 0 or 1; absent until authentication is first enabled
  *   AUTH        "authRevision"    8 bytes, big endian
  *   AUTH_USERS  the user's name   authpb.User
  *   AUTH_ROLES  the role's name   authpb.Role
@@ -35,6 +35,7 @@ final class AuthTables {
   private final TreeMap<String, Role> roles = new TreeMap<>();
   private boolean enabled;
   private long revision;
+  private volatile boolean everEnabled;
 
   AuthTables(Store store) {
     this.store = store;
@@ -63,6 +64,7 @@ final class AuthTables {
     byte[] on = store.getAux(Space.AUTH, ENABLED);
     byte[] stored = store.getAux(Space.AUTH, REVISION);
     enabled = on != null && on.length == 1 && on[0] == 1;
+    everEnabled = on != null;
     revision = stored == null ? FIRST_REVISION : ByteBuffer.wrap(stored).getLong();
   }
 
@@ -86,6 +88,11 @@ final class AuthTables {
     return enabled;
   }
 
+  /** Any thread. */
+  boolean wasEverEnabled() {
+    return everEnabled;
+  }
+
   SortedMap<String, User> users() {
     return users;
   }
@@ -100,6 +107,7 @@ final class AuthTables {
 
   void setEnabled(boolean on) {
     enabled = on;
+    everEnabled = true;
     store.putAux(Space.AUTH, ENABLED, new byte[] {(byte) (on ? 1 : 0)});
   }
 

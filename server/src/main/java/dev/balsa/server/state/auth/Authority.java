@@ -88,6 +88,11 @@ public final class Authority {
     return state.snapshot().isEnabled();
   }
 
+  /** Whether authentication is enabled, or has been disabled. */
+  public boolean wasEverEnabled() {
+    return state.wasEverEnabled();
+  }
+
   /** The provider of tokens. */
   public TokenProvider tokens() {
     return tokens;
@@ -166,7 +171,21 @@ public final class Authority {
    * disabled.
    */
   public EtcdError check(Credentials credentials, AuthSnapshot now, AccessRule rule) {
-    Caller caller = identify(credentials, now);
-    return caller == null ? EtcdError.INVALID_AUTH_TOKEN : rule.refusal(now, caller);
+    return refusal(now, identify(credentials, now), rule);
+  }
+
+  /**
+   * Refuses a token that is invalid or may have been revoked, whatever the rule. Applying an entry
+   * does that only for keys, as in etcd, so administration depends on this check.
+   *
+   * @param caller null if the token is invalid
+   */
+  static EtcdError refusal(AuthSnapshot now, Caller caller, AccessRule rule) {
+    if (caller == null) {
+      return EtcdError.INVALID_AUTH_TOKEN;
+    }
+    return caller.isKnown() && now.isOutdated(caller)
+        ? EtcdError.AUTH_OLD_REVISION
+        : rule.refusal(now, caller);
   }
 }

@@ -60,7 +60,7 @@ public final class CallIdentity {
       return null;
     }
     Caller caller = callerAt(now);
-    EtcdError error = caller == null ? EtcdError.INVALID_AUTH_TOKEN : rule.refusal(now, caller);
+    EtcdError error = Authority.refusal(now, caller, rule);
     if (error == null) {
       admitted = caller;
     }
