@@ -32,6 +32,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
@@ -154,6 +156,23 @@ public class MemberStartTest {
   }
 
   @Test
+  void anApplicationIsNotReadyUntilItsMemberHasJoined() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 2)) {
+      var app = instances.run(ASYNC);
+      var availability = app.getBean(ApplicationAvailability.class);
+      assertEquals(ReadinessState.REFUSING_TRAFFIC, availability.getReadinessState());
+      assertEquals("CORRECT", availability.getLivenessState().name());
+
+      instances.startPeer(1);
+      app.getBean(EmbeddedBalsa.class).ready().get(1, TimeUnit.MINUTES);
+      assertEquals(ReadinessState.ACCEPTING_TRAFFIC, availability.getReadinessState());
+
+      AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
+      assertEquals(ReadinessState.REFUSING_TRAFFIC, availability.getReadinessState());
+    }
+  }
+
+  @Test
   @Tag("extended")
   void aListenerThatFailsAfterTheStartFailsTheLivenessProbe() throws Exception {
     try (LocalInstances instances = new LocalInstances(directory, 2)) {
@@ -226,6 +245,7 @@ public class MemberStartTest {
               .run(ASYNC, "--balsa.embedded.start-timeout=1ms")
               .getBean(ApplicationAvailability.class);
       Eventually.contains("BROKEN", () -> availability.getLivenessState().name());
+      assertEquals(ReadinessState.REFUSING_TRAFFIC, availability.getReadinessState());
     }
   }
 

@@ -14,11 +14,14 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
@@ -34,7 +37,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * Auto-configuration of the application's own member, with its health and metrics. The server of
  * {@code @WithBalsa}, or any other bean of type {@link EmbeddedBalsa}, takes its place.
  */
-@AutoConfiguration(before = BalsaAutoConfiguration.class)
+@AutoConfiguration(
+    before = {BalsaAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class})
 @Conditional(EmbeddedAutoConfiguration.Enabled.class)
 public class EmbeddedAutoConfiguration {
 
@@ -69,6 +73,12 @@ public class EmbeddedAutoConfiguration {
   @ConditionalOnMissingBean
   BalsaConnectionDetails balsaEmbeddedConnectionDetails(EmbeddedBalsa balsa) {
     return balsa::clientBuilder;
+  }
+
+  @Bean
+  @ConditionalOnMissingBean(ApplicationAvailability.class)
+  ApplicationAvailabilityBean balsaAvailability(EmbeddedBalsa balsa) {
+    return new MemberAvailability(balsa);
   }
 
   @Configuration(proxyBeanMethods = false)
