@@ -378,11 +378,9 @@ final class JobRunner {
     boolean lost = initial == null;
     JobRecord first = lost ? job.times().following(host.now()) : initial;
     JobState state =
-        JobState.EMPTY
-            .with(Field.CLUSTER, Long.toHexString(term.view.header().clusterId()))
-            .with(Field.SCHEDULE, job.times().hash(first.after()));
+        JobState.EMPTY.with(Field.CLUSTER, Long.toHexString(term.view.header().clusterId()));
     write(
-        keys.register(first, state),
+        keys.register(first, job.times().noted(state, first.after())),
         () -> {
           if (lost) {
             reporter.log(Level.WARNING, "has lost its record, and omits all times up to now", null);

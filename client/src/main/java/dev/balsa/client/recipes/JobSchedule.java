@@ -2,6 +2,8 @@ package dev.balsa.client.recipes;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The times at which a {@link ScheduledJob} is due. */
@@ -13,6 +15,16 @@ public interface JobSchedule {
    * must depend only on the argument, which is often in the past, and not on the clock.
    */
   @Nullable Instant next(Instant after);
+
+  /**
+   * Returns a schedule of local times, such as 3:00 each day. If the job's previous leader had
+   * another zone, the job goes on with the next local time, and so neither repeats nor omits a day.
+   *
+   * @param timesIn returns the due times in any zone that it is given
+   */
+  static JobSchedule inZone(ZoneId zone, Function<ZoneId, JobSchedule> timesIn) {
+    return new ZonedSchedule(zone, timesIn.apply(zone), timesIn);
+  }
 
   /**
    * Returns a schedule with a fixed period, counted from midnight UTC of 1 January 1970. So a

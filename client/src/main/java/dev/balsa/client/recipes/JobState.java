@@ -26,6 +26,11 @@ final class JobState {
     RESTORED_AT("restoredAt"),
     /** A hash of the due times that follow the record's {@code after}. */
     SCHEDULE("schedule"),
+    /**
+     * That hash, a space, and the time zone of the schedule. Release 0.1.0 changes the hash and
+     * keeps this field, which then does not count.
+     */
+    ZONE("zone"),
     /** The leader's key during the last attempt. */
     CANDIDATE("candidate"),
     /** The instance of the last attempt. */

@@ -62,6 +62,9 @@ final class JobTurn {
   private final JobState state;
   private final boolean foreign;
 
+  /** The record's due time in this instance's zone; null unless the record is of another zone. */
+  private final Instant dueHere;
+
   JobTurn(JobSettings job, JobSnapshot snapshot, Knowledge known) {
     this.job = job;
     this.snapshot = snapshot;
@@ -77,6 +80,7 @@ final class JobTurn {
             ? stored.with(Field.RESTORED_AT, known.restoredAt())
             : stored;
     foreign = times.isForeign(record, state);
+    dueHere = foreign ? times.dueInOwnZone(record, state).orElse(null) : null;
   }
 
   /** Whether the record's attempt may repeat work that was done before. */
@@ -87,7 +91,14 @@ final class JobTurn {
 
   /** The record for when the current due time is done. */
   JobRecord next() {
-    return times.next(record, foreign);
+    return next(record, foreign);
+  }
+
+  private JobRecord next(JobRecord done, boolean ofOtherSchedule) {
+    if (!ofOtherSchedule || dueHere == null) {
+      return times.next(done, ofOtherSchedule);
+    }
+    return new JobRecord(done.due(), times.following(JobTimes.later(done.due(), dueHere)).due(), 0);
   }
 
   /** The action of a leader that has no run. */
@@ -237,21 +248,31 @@ final class JobTurn {
   }
 
   private Write begin(JobRecord chosen, boolean ofOtherSchedule, String message) {
+    // The stored hash stays if it tells the zone, which the next due time depends on.
+    JobState other = dueHere == null ? state.with(Field.SCHEDULE, "other") : state;
     JobState running =
-        state
+        (ofOtherSchedule ? other : times.noted(state, chosen.after()))
             .withoutAttempt()
-            .with(Field.SCHEDULE, ofOtherSchedule ? "other" : times.hash(chosen.after()))
             .with(Field.CANDIDATE, own.keyText())
             .with(Field.INSTANCE, job.instance())
-            .with(Field.THEN, times.next(chosen, ofOtherSchedule).dueText());
+            .with(Field.THEN, next(chosen, ofOtherSchedule).dueText());
     Txn begin = store(chosen.begun(), running).and(unchanged(keys.paused())).then(rewriteKey());
     return new Write(
         isRequested() ? consume(begin, keys.runRequest()) : begin, Level.INFO, message);
   }
 
-  /** A changed schedule applies from now on: its earlier times were never due. */
+  /**
+   * A changed schedule applies from now on: its earlier times were never due. In another zone, the
+   * same local time stays due, even if it has passed here.
+   */
   private Write reschedule() {
-    JobRecord changed = times.following(JobTimes.later(now, record.after()));
+    JobRecord changed =
+        dueHere == null
+            ? times.following(JobTimes.later(now, record.after()))
+            : new JobRecord(
+                record.after(),
+                times.following(JobTimes.later(dueHere.minusNanos(1), record.after())).due(),
+                0);
     return new Write(
         advance(changed, state),
         Level.WARNING,
@@ -316,7 +337,7 @@ final class JobTurn {
   }
 
   private Txn advance(JobRecord next, JobState noted) {
-    return store(next, noted.withoutAttempt().with(Field.SCHEDULE, times.hash(next.after())));
+    return store(next, times.noted(noted.withoutAttempt(), next.after()));
   }
 
   /** Gives the leader's key the revision of the record; see {@link ActiveRun#held}. */

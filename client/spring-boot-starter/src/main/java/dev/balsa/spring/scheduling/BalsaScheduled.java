@@ -42,7 +42,8 @@ public @interface BalsaScheduled {
   String cron();
 
   /**
-   * The time zone of the expression; by default the JVM's. It must be the same on all instances.
+   * The time zone of the expression; by default the JVM's. If it changes, or differs between
+   * instances, each local time still runs once, in the zone of the instance that leads the job.
    */
   String zone() default "";
 

@@ -37,6 +37,18 @@ final class CronSchedule implements JobSchedule {
             .allMatch(time -> time.equals(expression.next(time.minusSeconds(1))));
   }
 
+  private CronSchedule(CronSchedule parsed, ZoneId zone) {
+    this.zone = zone;
+    expression = parsed.expression;
+    everyHour = parsed.everyHour;
+  }
+
+  /** A job that runs in every hour keeps its intervals when the zone changes. */
+  static JobSchedule of(String cron, ZoneId zone) {
+    CronSchedule times = new CronSchedule(cron, zone);
+    return times.everyHour ? times : JobSchedule.inZone(zone, any -> new CronSchedule(times, any));
+  }
+
   @Override
   public Instant next(Instant after) {
     return everyHour ? nextShown(after) : nextTimeOfDay(after);

@@ -82,7 +82,7 @@ sealed interface Declaration {
     public Supplier<RunningRecipe> prepare(BalsaClient client) {
       BeanMethod.Invoker invoker = target.invoker(JobRun.class);
       ScheduledJob.Builder job =
-          ScheduledJob.builder(client, name, new CronSchedule(cron, zoneId()))
+          ScheduledJob.builder(client, name, CronSchedule.of(cron, zoneId()))
               .missed(missed)
               .ttl(duration(ttl));
       return () ->
