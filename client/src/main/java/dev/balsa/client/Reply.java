@@ -136,7 +136,11 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     if (whole != null) {
       whole.failing(failure);
     } else if (current != null && !chained && !isDone()) {
-      current.failing(failure);
+      try {
+        current.failing(failure);
+      } catch (OutOfMemoryError e) { // the caller needs the failure more than the log does
+        current.seen();
+      }
     }
   }
 
@@ -226,11 +230,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   @Override
   public boolean completeExceptionally(Throwable failure) {
-    try {
-      failing(failure);
-    } catch (OutOfMemoryError e) { // the caller needs the failure more than the log does
-      seen();
-    }
+    failing(failure);
     leavePending();
     return ended(super.completeExceptionally(failure));
   }

@@ -49,6 +49,8 @@ final class ModuleArrows implements Rule {
                   "dev.balsa.api.CallerContext",
                   // For the health check, to which a refusal is an answer.
                   "dev.balsa.api.ServerError",
+                  // For errors that may quote a stored value.
+                  "dev.balsa.api.RedactedException",
                   "io.grpc.",
                   "org.springframework.",
                   "io.prometheus.metrics.model.",
