@@ -50,7 +50,8 @@ public final class ClusterAdmin {
    */
   public ClusterReport setVoters(int count) {
     SetVotersRequest request = SetVotersRequest.newBuilder().setVoters(count).build();
-    return ClusterReport.of(client.raw().write(AutopilotMethods.SET_VOTERS, request).await());
+    return ClusterReport.of(
+        client.raw().write(AutopilotMethods.SET_VOTERS, request).await(), SettingNames.BUILDER);
   }
 
   /**

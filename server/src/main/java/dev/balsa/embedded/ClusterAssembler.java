@@ -32,7 +32,7 @@ final class ClusterAssembler {
             ? null
             : new LocalNetwork(settings.size(), isNewCluster(settings, configs));
     ShiftedClock clock = new ShiftedClock();
-    EmbeddedThreads threads = new EmbeddedThreads(settings.log());
+    EmbeddedThreads threads = new EmbeddedThreads(settings.log(), settings.names());
     ParallelStart starter = new ParallelStart(threads, settings.startTimeout());
     MemberStates states = new MemberStates(settings, threads);
     List<EmbeddedMember> members = new ArrayList<>();

@@ -48,21 +48,24 @@ public record ClusterReport(
     members = List.copyOf(members);
   }
 
-  static ClusterReport of(ClusterStatus status) {
+  static ClusterReport of(ClusterStatus status, SettingNames names) {
     return new ClusterReport(
         status.getFailuresTolerated(),
         status.getConfiguredVoters(),
         status.getPaused(),
-        status.getWaitingFor(),
-        notices(status, true),
-        notices(status, false),
-        status.getMembersList().stream().map(each -> member(each, status.getLeader())).toList());
+        names.in(status.getWaitingFor()),
+        notices(status, true, names),
+        notices(status, false, names),
+        status.getMembersList().stream()
+            .map(each -> member(each, status.getLeader(), names))
+            .toList());
   }
 
-  private static List<String> notices(ClusterStatus status, boolean alarms) {
+  private static List<String> notices(ClusterStatus status, boolean alarms, SettingNames names) {
     return status.getNoticesList().stream()
         .filter(notice -> notice.getAlarm() == alarms)
         .map(ClusterReport::withKind)
+        .map(names::in)
         .toList();
   }
 
@@ -72,14 +75,14 @@ public record ClusterReport(
     return notice.getText().startsWith(kind) ? notice.getText() : kind + notice.getText();
   }
 
-  private static MemberReport member(ClusterStatus.Member member, long leader) {
+  private static MemberReport member(ClusterStatus.Member member, long leader, SettingNames names) {
     return new MemberReport(
         Long.toHexString(member.getId()),
         member.getName(),
         member.getId() == leader ? "leader" : member.getRole(),
         member.getZone(),
         member.getHealth(),
-        member.getHealthDetail(),
+        names.in(member.getHealthDetail()),
         member.getAppliedIndex());
   }
 }

@@ -48,7 +48,8 @@ public final class EmbeddedMember {
     this.config = config;
     this.storage = storage;
     this.starts = starts;
-    MemberLauncher launcher = new MemberLauncher(storage, inProcessAddress, settings.listens());
+    MemberLauncher launcher =
+        new MemberLauncher(storage, inProcessAddress, settings.listens(), settings.names());
     lifecycle = new EmbeddedLifecycle(this, settings, threads, launcher, states);
   }
 
@@ -102,7 +103,7 @@ public final class EmbeddedMember {
 
   /** Returns the cluster's status and all metrics, for the application's own monitoring. */
   public MemberMonitor monitor() {
-    return new MemberMonitor(lifecycle::serving);
+    return new MemberMonitor(lifecycle::serving, settings.names());
   }
 
   Optional<BalsaServer> serving() {

@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
  * @param breakable whether faults can be injected
  * @param startTimeout how long a start may wait for other members; empty for no limit
  * @param login adds the application's user to a client
+ * @param names how messages name settings
  */
 record EmbeddedSettings(
     int size,
@@ -45,7 +46,8 @@ record EmbeddedSettings(
     System.Logger log,
     boolean breakable,
     Optional<Duration> startTimeout,
-    UnaryOperator<BalsaClient.Builder> login) {
+    UnaryOperator<BalsaClient.Builder> login,
+    SettingNames names) {
 
   static final String LISTEN_CLIENT_URLS = "listen-client-urls";
   static final String ADVERTISE_CLIENT_URLS = "advertise-client-urls";
@@ -215,7 +217,8 @@ record EmbeddedSettings(
       long share = JvmHeap.maxBytes() / HEAP_PER_STORED_BYTE / size;
       asked.put(QUOTA, String.valueOf(Math.min(share, BalsaConfig.defaults().quotaBytes())));
     }
-    if (joins() || log instanceof FilteredLog) {
+    if (joins()
+        || (log instanceof RewordingLog reworded && reworded.target() instanceof FilteredLog)) {
       // After each pause of the host, every request in progress would be reported.
       asked.put("warning-unary-request-duration", joins() ? "2s" : "1h");
       asked.put("warning-apply-duration", "2s");

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletionException;
  * thread, because a thread determines which log its lines go to.
  *
  * @param log receives what these threads log
+ * @param names how their failures name settings
  */
-record EmbeddedThreads(System.Logger log) {
+record EmbeddedThreads(System.Logger log, SettingNames names) {
 
   /** Work to do on a thread of its own. */
   @FunctionalInterface
@@ -67,7 +68,7 @@ record EmbeddedThreads(System.Logger log) {
     try {
       failure.join();
     } catch (CompletionException e) {
-      throw BackgroundStep.rethrown(e.getCause());
+      throw names.in(BackgroundStep.rethrown(e.getCause()));
     }
   }
 

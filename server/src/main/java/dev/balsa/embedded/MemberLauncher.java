@@ -15,8 +15,10 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param inProcessAddress null where clients in this JVM have to use the port
  * @param listens whether client ports are opened
+ * @param names how failures name settings
  */
-record MemberLauncher(MemberStorage storage, SocketAddress inProcessAddress, boolean listens) {
+record MemberLauncher(
+    MemberStorage storage, SocketAddress inProcessAddress, boolean listens, SettingNames names) {
 
   static final String CANCELLED = "the start was cancelled";
 
@@ -25,6 +27,17 @@ record MemberLauncher(MemberStorage storage, SocketAddress inProcessAddress, boo
    * outdated data aside.
    */
   BalsaServer launch(BalsaConfig config, CompletableFuture<?> cancelled) throws IOException {
+    try {
+      return launchUntilStarted(config, cancelled);
+    } catch (IOException e) {
+      throw (IOException) names.inChain(e);
+    } catch (RuntimeException e) {
+      throw names.in(e);
+    }
+  }
+
+  private BalsaServer launchUntilStarted(BalsaConfig config, CompletableFuture<?> cancelled)
+      throws IOException {
     return Lifecycle.start(
         () -> {
           try {

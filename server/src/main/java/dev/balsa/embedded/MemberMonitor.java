@@ -36,14 +36,20 @@ public final class MemberMonitor {
   private static final long QUERY_TIMEOUT_SECONDS = 10;
 
   private final Supplier<Optional<BalsaServer>> serving;
+  private final SettingNames names;
 
   MemberMonitor(Supplier<Optional<BalsaServer>> serving) {
+    this(serving, SettingNames.BUILDER);
+  }
+
+  MemberMonitor(Supplier<Optional<BalsaServer>> serving, SettingNames names) {
     this.serving = serving;
+    this.names = names;
   }
 
   /** Returns what the member knows of its cluster, at once; empty unless it is running. */
   public Optional<ClusterReport> status() {
-    return localStatus().map(ClusterReport::of);
+    return localStatus().map(status -> ClusterReport.of(status, names));
   }
 
   Optional<ClusterStatus> localStatus() {
@@ -64,7 +70,7 @@ public final class MemberMonitor {
         .get()
         .memberApi()
         .membership()
-        .queryClusterStatus(status -> report.complete(ClusterReport.of(status)));
+        .queryClusterStatus(status -> report.complete(ClusterReport.of(status, names)));
     try {
       return Optional.of(report.get(QUERY_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     } catch (TimeoutException | ExecutionException unanswered) {

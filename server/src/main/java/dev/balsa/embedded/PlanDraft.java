@@ -31,6 +31,7 @@ final class PlanDraft {
   UnaryOperator<BalsaClient.Builder> login = UnaryOperator.identity();
   boolean breakable;
   boolean tls;
+  SettingNames names = SettingNames.BUILDER;
 
   /** Whether {@link #assemble} may choose free ports, which another process may take first. */
   boolean choosesPorts() {
@@ -47,6 +48,14 @@ final class PlanDraft {
    * @throws IllegalArgumentException if the values contradict each other
    */
   MemberGroup assemble() {
+    try {
+      return checkAndAssemble();
+    } catch (RuntimeException e) {
+      throw names.in(e);
+    }
+  }
+
+  private MemberGroup checkAndAssemble() {
     FlagCheck.ports(anyLoopbackPorts ? List.of() : loopbackPorts, flags);
     if (tls) {
       FlagCheck.secureUrls(flags);
@@ -66,7 +75,7 @@ final class PlanDraft {
     checkJoin(joins);
     if (joins && home.isEmpty()) {
       throw new IllegalArgumentException(
-          "join() needs a place for the data: call directory(path) for lasting storage, which"
+          "join() needs a place for the data: set directory(path) for lasting storage, which"
               + " outlasts the instance, or temporaryDirectory(path) for temporary storage, with"
               + " which all data are lost once all instances have stopped");
     }
@@ -78,7 +87,7 @@ final class PlanDraft {
         remote || home.isPresent(),
         home.orElse(Path.of("")));
     boolean temporary = temporaryDirectory.isPresent();
-    System.Logger target = log.orElseGet(() -> defaultLog(joins));
+    System.Logger target = new RewordingLog(log.orElseGet(() -> defaultLog(joins)), names);
     System.Logger logger =
         joins ? new HostLog(target, SystemEnvironment.SYSTEM_CLOCK::nanoTime) : target;
     if (joins && !temporary && !flags.containsKey(JoinSettings.EPHEMERAL.name())) {
@@ -99,7 +108,8 @@ final class PlanDraft {
               logger,
               breakable,
               startTimeout,
-              login));
+              login,
+              names));
     } catch (RuntimeException | Error e) {
       files.delete();
       throw e;

@@ -42,7 +42,8 @@ class EmbeddedDefaultsPageTest {
             System.getLogger("test"),
             false,
             Optional.empty(),
-            UnaryOperator.identity());
+            UnaryOperator.identity(),
+            SettingNames.BUILDER);
     Addresses self = settings.addresses(0);
     return settings.config(self, List.of(self));
   }

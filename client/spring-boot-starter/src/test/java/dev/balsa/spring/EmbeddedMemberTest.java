@@ -105,7 +105,7 @@ public class EmbeddedMemberTest {
             RuntimeException.class, () -> run(data(), "--balsa.embedded.leader-priority=high"));
     StringWriter trace = new StringWriter();
     refusal.printStackTrace(new PrintWriter(trace));
-    assertTrue(trace.toString().contains("--balsa-leader-priority"), trace::toString);
+    assertTrue(trace.toString().contains("leaderPriority()"), trace::toString);
     assertTrue(trace.toString().contains("a number from 0 to 1000"), trace::toString);
   }
 

@@ -35,6 +35,10 @@ public final class StartException extends IOException {
     this.kind = kind;
   }
 
+  public Kind kind() {
+    return kind;
+  }
+
   /** Whether a failure, or one of its causes, is of this kind. */
   public static boolean isIn(Throwable failure, Kind kind) {
     for (Throwable each = failure; each != null; each = each.getCause()) {

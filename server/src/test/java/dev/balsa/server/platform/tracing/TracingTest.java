@@ -169,7 +169,7 @@ class TracingTest {
         assertThrows(RuntimeException.class, () -> traced("[::1]:1", "1000001"));
     assertTrue(told(rate).contains("tracing sampling rate must be less than 1000000"), told(rate));
     RuntimeException address = assertThrows(RuntimeException.class, () -> traced("a b", "1"));
-    assertTrue(told(address).contains("--distributed-tracing-address"), told(address));
+    assertTrue(told(address).contains("flag(\"distributed-tracing-address\""), told(address));
   }
 
   private static String told(Throwable e) {
