@@ -157,7 +157,7 @@ public class SettingsPrecedenceTest {
         balsa.embedded:
           directory: ${here}/volume
           name: prod-${random.uuid}
-          flags: {balsa-console: on, max-txn-ops: 200}
+          flags: {balsa-console: on, listen-client-urls: 'http://127.0.0.1:0', max-txn-ops: 200}
         """);
     try (var app = run(PROD)) {
       assertTrue(app.getBean(EmbeddedBalsa.class).member(0).name().startsWith("prod-"));
