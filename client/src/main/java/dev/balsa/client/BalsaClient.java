@@ -1,13 +1,13 @@
 package dev.balsa.client;
 
 import dev.balsa.api.WellFormedText;
+import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.EnvironmentHolder;
-import dev.balsa.client.env.ReadFailures;
 import io.grpc.ClientInterceptor;
 import java.time.Duration;
 import java.util.Arrays;
@@ -56,8 +56,6 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     engine = new Engine(settings, Reply::isAwaited);
     Calls calls = new Calls(engine);
     pendingWrites = calls.pendingWrites();
-    ReadFailures failures = failure -> Failures.isTemporary(failure, engine);
-    failures.applyTo(this);
     KeyPrefix keys = new KeyPrefix(Bytes.from(settings.namespace()));
     watchStreams = new WatchStreamPool(engine);
     leaseRenewer = new LeaseRenewer(engine);
@@ -69,6 +67,9 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     engine.endpoints().supervise(leaseRenewer);
     watches = new Watches(watchStreams, keys);
     kv = new Kv(calls, keys, watches);
+    var form = new FollowerCore.Form<KeyValue>(stored -> stored, KeyValue::equals, true);
+    RangeCopy.Factory copies = range -> kv.follower((KeyRange) range, form).start();
+    var unused = ClientEnvironment.shared(this, RangeCopy.Factory.class, () -> copies);
     leases = new Leases(calls, keys, kv, leaseRenewer);
     sessions = new SessionPool(engine, leases);
     queues = new QueueWatches(engine, kv, watches);

@@ -97,6 +97,13 @@ final class Calls {
     return send(request(method, message, RetrySafety.ONCE).onlyWithId(), delivery(result).inline());
   }
 
+  /** Sends a read that fails if its response is larger than this; 0 for no limit. */
+  <Q, A, R> Reply<R> readUpTo(
+      int maxBytes, MethodDescriptor<Q, A> method, Q message, Function<A, R> result) {
+    return send(
+        request(method, message, RetrySafety.READ).withMaxResponse(maxBytes), delivery(result));
+  }
+
   /** Whether the client has an embedded member, or only one endpoint. */
   boolean usesOneMember() {
     return engine.settings().channels().isPresent() || engine.endpoints().size() == 1;

@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import com.google.protobuf.UnknownFieldSet;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeRequest.SortOrder;
 import dev.balsa.api.RangeRequest.SortTarget;
@@ -134,20 +133,6 @@ public final class Get implements Op {
   /** Returns only keys that were created within these revisions, both inclusive; 0 for no bound. */
   public Get createdWithin(long from, long to) {
     return new Get(request.toBuilder().setMinCreateRevision(from).setMaxCreateRevision(to).build());
-  }
-
-  /**
-   * Reads the rest of the range after a key. The read is linearizable, because it may go to another
-   * member, which may not have the revision yet.
-   */
-  Get after(Bytes key, long revision) {
-    return new Get(
-        request.toBuilder()
-            .setKey(key.plus("\0").toByteString())
-            .setRevision(revision)
-            .setSerializable(false)
-            .setUnknownFields(UnknownFieldSet.getDefaultInstance())
-            .build());
   }
 
   RangeRequest request() {

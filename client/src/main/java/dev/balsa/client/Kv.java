@@ -1,5 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.GrpcError;
+import io.grpc.Status;
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.TxnRequest;
@@ -33,7 +36,8 @@ import java.util.function.Function;
  */
 public final class Kv {
 
-  private static final int PAGE_SIZE = 500;
+  /** No limit of bytes applies to the response of an embedded member. */
+  private static final int MAX_EMBEDDED_PAGE_KEYS = 500;
 
   private final Calls calls;
   private final KeyPrefix keys;
@@ -96,25 +100,57 @@ public final class Kv {
         timeout);
   }
 
+  /** Reads a page for a {@link Pager}, with fewer keys if they turn out far too large. */
+  <R> Reply<R> readPage(RangeRequest get, Function<GetResult, R> result) {
+    ReplyChain<R> chain = new ReplyChain<>();
+    chain.reply().readsOnly();
+    chain.reply().completesIn(calls.context());
+    readPage(get, get.getLimit(), result, chain);
+    return chain.reply();
+  }
+
+  private <R> void readPage(
+      RangeRequest get, long limit, Function<GetResult, R> result, ReplyChain<R> chain) {
+    boolean embedded = calls.context().settings().channels().isPresent();
+    long count = embedded ? Math.min(limit, MAX_EMBEDDED_PAGE_KEYS) : limit;
+    RangeRequest page = keys.stored(get.toBuilder().setLimit(count).build());
+    int maxBytes = embedded || limit == 1 ? 0 : 3 * Pager.PAGE_BYTES;
+    chain.step(
+        () -> calls.readUpTo(maxBytes, KVGrpc.getRangeMethod(), page, wire::result),
+        read -> chain.complete(result.apply(read)),
+        failure -> {
+          if (limit > 1 && GrpcError.RESPONSE_TOO_LARGE.is(Status.fromThrowable(failure))) {
+            readPage(get, Math.max(1, limit / 8), result, chain);
+          } else {
+            chain.fail(failure);
+          }
+        });
+  }
+
+  /** Returns a follower that has not started. */
+  <V> RangeFollower<V> follower(KeyRange range, FollowerCore.Form<V> form) {
+    return new RangeFollower<>(calls.context(), this, watches, range, form);
+  }
+
   /** Whether reads usually go to the member that has answered the client's writes. */
   boolean usesOneMember() {
     return calls.usesOneMember();
   }
 
   /**
-   * Reads a range of any size at one revision, in pages of 500 keys. The reply completes with the
-   * first page. A {@link Get#limit} applies to all pages together.
+   * Reads a range of any size at one revision, in pages of a few megabytes. The reply completes
+   * with the first page. A {@link Get#limit} applies to all pages together.
    *
    * @throws IllegalArgumentException if the read only counts, or is not in ascending key order
    */
   public Reply<RangeScan> scan(Get get) {
-    return scan(get, PAGE_SIZE);
+    return scan(get, Integer.MAX_VALUE);
   }
 
-  /** Like {@link #scan(Get)}, with this many keys in a page. */
+  /** Like {@link #scan(Get)}, with at most this many keys in a page. */
   public Reply<RangeScan> scan(Get get, int pageSize) {
-    return read(
-        RangeScan.firstPage(get, pageSize), first -> new RangeScan(this, get, pageSize, first));
+    Pager start = RangeScan.pager(get, pageSize);
+    return readPage(start.request(), first -> new RangeScan(this, start, first));
   }
 
   /** Stores a value under a key. */

@@ -1,5 +1,9 @@
 package dev.balsa.client;
 
+import java.time.Duration;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import dev.balsa.client.env.Recovery;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.engine.threads.CallbackExecutor;
@@ -8,10 +12,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It shows the map as of one revision, usually a few milliseconds ago. While no server can be
  * reached, it keeps its content. It catches up afterwards, and loads the map again if the history
- * was compacted or the cluster restored. If it can never be updated again, as when it or the client
- * is closed or the user may no longer read the map, its methods throw the reason.
+ * was compacted or the cluster restored. If that finds several megabytes of changes, reads wait for
+ * it, and throw after the client's request timeout. If it can never be updated again, as when it or
+ * the client is closed or the user may no longer read the map, its methods throw the reason.
  *
  * @param <V> the type of the values
  */
@@ -39,48 +41,31 @@ public final class MapCache<V> implements AutoCloseable {
    * A value, or the stored record if the codec has failed. Each reader then tries again, because
    * the cause may have been a full heap.
    */
-  private record Cached<V>(String id, V value, KeyValue undecoded) {}
-
-  /** Waits for a revision of the history that the client knew after so many restores. */
-  private record Waiter(long epoch, long revision, Reply<@Nullable Void> reply) {}
+  private record Cached<V>(String id, V value, KeyValue undecoded, long stamp) {}
 
   private final SharedMap<V> map;
-  private final KeyRange range;
   private final ClientContext context;
-  private final MapWrites writes;
-  private final RangeFollower follower;
-  private final Reply<MapCache<V>> loaded = new Reply<>();
-  private final ObjLongConsumer<Bytes> observer = this::written;
+  private final OwnWrites ownWrites;
+  private final RangeFollower<Cached<V>> follower;
 
-  // Guarded by this.
-  private NavigableMap<Bytes, Cached<V>> content = new TreeMap<>();
-  private final List<Waiter> waiters = new ArrayList<>();
-  private long revision;
-
-  /** How many restores the client had noticed when it loaded the content. */
-  private long epoch;
-
-  /** The client's last write of a record, and how many restores it had noticed by then. */
-  private long ownRevision;
-
-  private long ownEpoch;
-
-  /** Null while the cache is updated. */
-  private RuntimeException endReason;
-
-  MapCache(SharedMap<V> map, ClientContext context, Kv kv, Watches watches, MapWrites writes) {
+  MapCache(SharedMap<V> map, ClientContext context, Kv kv, OwnWrites ownWrites) {
     this.map = map;
     this.context = context;
-    this.writes = writes;
-    range = map.range();
-    follower = new RangeFollower(context, kv, watches, range, new Updates());
+    this.ownWrites = ownWrites;
+    BiPredicate<Cached<V>, KeyValue> isSame =
+        (kept, now) -> kept.stamp() == RangeFollower.stamp(now);
+    follower = kv.follower(map.range(), new FollowerCore.Form<>(this::decoded, isSame, true));
   }
 
   Reply<MapCache<V>> start() {
-    loaded.readsOnly();
-    loaded.completesIn(context);
+    Reply<MapCache<V>> loaded = follower.ready(this);
     loaded.onCancel(this::close);
-    writes.addObserver(observer);
+    Consumer<Throwable> giveUp = thrown -> close();
+    // The load may fail, or the caller may give up, as with orTimeout.
+    Recovery.whenDone(
+        loaded, (self, failure) -> Optional.ofNullable(failure).ifPresent(giveUp), giveUp);
+    ownWrites.add(map.prefix());
+    var unused = follower.ended().whenComplete((none, reason) -> ownWrites.remove(map.prefix()));
     follower.start();
     return loaded;
   }
@@ -92,11 +77,7 @@ public final class MapCache<V> implements AutoCloseable {
    */
   public Optional<V> get(String id) {
     Bytes key = map.key(id);
-    Cached<V> cached;
-    synchronized (this) {
-      requireLive();
-      cached = content.get(key);
-    }
+    Cached<V> cached = follower.read(records -> records.get(key));
     if (cached != null && cached.undecoded() != null) {
       return Optional.of(map.entry(cached.undecoded()).value());
     }
@@ -109,11 +90,7 @@ public final class MapCache<V> implements AutoCloseable {
    * reaches the caller, here and in {@link #get}, because that record may be valid.
    */
   public Map<String, V> snapshot() {
-    List<Cached<V>> all;
-    synchronized (this) {
-      requireLive();
-      all = new ArrayList<>(content.values());
-    }
+    List<Cached<V>> all = follower.read(records -> new ArrayList<>(records.values()));
     Map<String, V> copy = new LinkedHashMap<>();
     for (Cached<V> each : all) {
       if (each.undecoded() == null) {
@@ -133,12 +110,6 @@ public final class MapCache<V> implements AutoCloseable {
     }
   }
 
-  private void requireLive() {
-    if (endReason != null) {
-      throw endReason instanceof BalsaException known ? known.copy() : endReason;
-    }
-  }
-
   /**
    * Completes when the cache shows the changes that any map of this client has made so far. A call
    * that found nothing to change may not count. It sends no request. After a {@link Txn} or {@code
@@ -146,11 +117,7 @@ public final class MapCache<V> implements AutoCloseable {
    */
   public Reply<@Nullable Void> awaitOwnWrites() {
     long restores = context.epoch();
-    long wanted;
-    synchronized (this) {
-      wanted = ownEpoch == restores ? ownRevision : 0;
-    }
-    return await(new Waiter(restores, wanted, new Reply<>()));
+    return await(restores, ownWrites.revision(map.prefix(), restores));
   }
 
   /**
@@ -159,146 +126,45 @@ public final class MapCache<V> implements AutoCloseable {
    * client's request timeout.
    */
   public Reply<@Nullable Void> awaitRevision(long wanted) {
-    return await(new Waiter(context.epoch(), wanted, new Reply<>()));
+    return await(context.epoch(), wanted);
   }
 
-  private boolean hasReached(Waiter waiter) {
-    return epoch == waiter.epoch() ? revision >= waiter.revision() : epoch > waiter.epoch();
-  }
-
-  private Reply<@Nullable Void> await(Waiter waiter) {
-    waiter.reply().readsOnly();
-    waiter.reply().completesIn(context);
-    RuntimeException failure;
-    boolean waits;
-    synchronized (this) {
-      failure = endReason;
-      waits = failure == null && !hasReached(waiter) && waiters.add(waiter);
+  private Reply<@Nullable Void> await(long epoch, long revision) {
+    Reply<Void> reply = follower.awaitRevision(epoch, revision);
+    if (!reply.isDone()) {
+      Duration timeout = context.settings().requestTimeout();
+      Runnable giveUp =
+          () -> {
+            String text = "the cache of %s has not reached revision %d within %s";
+            text = text.formatted(map.prefix(), revision, DurationText.of(timeout));
+            reply.completeExceptionally(new UnavailableException(text, null));
+          };
+      // On the executor, because the caller's callbacks must not hold up the timer.
+      var alarm =
+          context
+              .timer()
+              .after(
+                  timeout.toNanos(), () -> context.execute(CallbackExecutor.URGENT, reply, giveUp));
+      var unused = reply.whenComplete((result, thrown) -> alarm.cancel());
     }
-    if (!waits) {
-      waiter.reply().settle(null, failure);
-      return waiter.reply();
-    }
-    long timeoutNanos = context.settings().requestTimeout().toNanos();
-    var alarm = context.timer().after(timeoutNanos, () -> giveUp(waiter));
-    var unused = waiter.reply().whenComplete((result, thrown) -> alarm.cancel());
-    return waiter.reply();
-  }
-
-  private void giveUp(Waiter waiter) {
-    String text =
-        "the cache of %s has not reached revision %d within %s"
-            .formatted(
-                range.key(),
-                waiter.revision(),
-                DurationText.of(context.settings().requestTimeout()));
-    settle(waiter, new UnavailableException(text, null));
-  }
-
-  /** On the executor, because the caller's callbacks must not hold up the watch or the timer. */
-  private void settle(Waiter waiter, RuntimeException failure) {
-    context.execute(
-        CallbackExecutor.URGENT, waiter.reply(), () -> waiter.reply().settle(null, failure));
-    synchronized (this) { // only now, so that the waiter is not lost if that has thrown
-      waiters.remove(waiter);
-    }
-  }
-
-  private void written(Bytes key, long at) {
-    if (range.contains(key)) {
-      long restores = context.epoch();
-      synchronized (this) {
-        ownRevision = ownEpoch == restores ? Math.max(ownRevision, at) : at;
-        ownEpoch = restores;
-      }
-    }
+    return reply;
   }
 
   private Cached<V> decoded(KeyValue stored) {
     try {
       SharedMap.Entry<V> entry = map.entry(stored);
-      return new Cached<>(entry.id(), entry.value(), null);
+      return new Cached<>(entry.id(), entry.value(), null, RangeFollower.stamp(stored));
     } catch (InvalidRequestException unreadable) {
       SharedMap.warn("a cache leaves out a record: " + unreadable.getMessage());
     } catch (OutOfMemoryError full) { // loading again would never end if the record is the cause
       SharedMap.warn("a cache cannot decode the value of the key " + stored.key() + ": " + full);
     }
-    return new Cached<>(null, null, stored);
-  }
-
-  private void releaseWaiters() {
-    List<Waiter> due;
-    RuntimeException failure;
-    synchronized (this) {
-      failure = endReason;
-      due = waiters.stream().filter(it -> failure != null || hasReached(it)).toList();
-    }
-    for (Waiter each : due) {
-      settle(each, failure);
-    }
-  }
-
-  private void end(RuntimeException reason) {
-    synchronized (this) {
-      endReason = endReason == null ? reason : endReason;
-      content = new TreeMap<>();
-    }
-    follower.close();
-    writes.removeObserver(observer);
-    releaseWaiters();
-    loaded.completeExceptionally(reason);
+    return new Cached<>(null, null, stored, RangeFollower.stamp(stored));
   }
 
   /** Ends the watch and frees the memory. */
   @Override
   public void close() {
-    end(new IllegalStateException("the cache of " + range.key() + " is closed"));
-  }
-
-  /** Decodes outside the monitor, because the codec is the application's code. */
-  private final class Updates implements RangeFollower.Target {
-    @Override
-    public void loaded(List<KeyValue> all, long at, long restores) {
-      NavigableMap<Bytes, Cached<V>> next = new TreeMap<>();
-      all.forEach(each -> next.put(each.key(), decoded(each)));
-      synchronized (MapCache.this) {
-        content = next;
-        revision = at; // lower than before after a restore
-        epoch = restores;
-      }
-      releaseWaiters();
-      context.execute(CallbackExecutor.URGENT, loaded, this::handOut);
-    }
-
-    private void handOut() {
-      if (!loaded.complete(MapCache.this) && loaded.isCompletedExceptionally()) {
-        close(); // the caller has given up, as with orTimeout
-      }
-    }
-
-    @Override
-    public void changed(List<WatchEvent> events, long at) {
-      List<Cached<V>> values = new ArrayList<>(events.size());
-      events.forEach(each -> values.add(each.isPut() ? decoded(each.kv()) : null));
-      synchronized (MapCache.this) {
-        for (int i = 0; i < events.size(); i++) {
-          Cached<V> value = values.get(i);
-          content.compute(events.get(i).kv().key(), (key, old) -> value);
-        }
-        revision = Math.max(revision, at);
-      }
-      releaseWaiters();
-    }
-
-    @Override
-    public void ended(RuntimeException reason) {
-      try {
-        if (loaded.isDone() && !(reason instanceof ClientClosedException)) {
-          SharedMap.warn("the cache of " + range.key() + " has ended: " + reason);
-        }
-      } finally {
-        end(reason);
-      }
-    }
+    follower.close();
   }
 }

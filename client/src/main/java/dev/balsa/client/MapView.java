@@ -10,7 +10,6 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -25,19 +24,15 @@ import org.jspecify.annotations.Nullable;
 /** The blocking view that {@link SharedMap#asMap} describes. */
 final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<String, V> {
 
-  private static final int PAGE_SIZE = 500;
-
   /** Without a size, because a stream fails if the size changes while it runs. */
   private static final int STREAMED = Spliterator.CONCURRENT | Spliterator.NONNULL;
 
   private final SharedMap<V> map;
   private final Kv kv;
-  private final MapWrites writes;
 
-  MapView(SharedMap<V> map, Kv kv, MapWrites writes) {
+  MapView(SharedMap<V> map, Kv kv) {
     this.map = map;
     this.kv = kv;
-    this.writes = writes;
   }
 
   /** No record has an ID that UTF-8 cannot hold. */
@@ -99,10 +94,7 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   @Override
   public void clear() {
-    DeleteResult result = kv.delete(Delete.range(map.range())).await();
-    if (result.deleted() > 0) {
-      writes.changed(map.range().key(), result.revision());
-    }
+    map.clear();
   }
 
   @Override
@@ -289,51 +281,39 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   /** Reads each page at the current revision, so that no compaction can end a slow iteration. */
   private final class Pages<T> implements Iterator<T> {
-    private final boolean keysOnly;
+    private final Iterator<KeyValue> keys;
     private final Function<KeyValue, T> element;
-    private Iterator<KeyValue> page = List.<KeyValue>of().iterator();
-    private boolean more = true;
 
-    /** The key that was returned last; null at the start. */
+    /** The key that was returned last; null if there is none to remove. */
     private Bytes last;
 
-    private boolean removable;
-
     Pages(boolean keysOnly, Function<KeyValue, T> element) {
-      this.keysOnly = keysOnly;
+      Get all = Get.range(map.range());
+      keys =
+          new RangeScan.Pages(
+              kv, Pager.of((keysOnly ? all.keysOnly() : all).request(), false), List.of());
       this.element = element;
     }
 
     @Override
     public boolean hasNext() {
-      if (!page.hasNext() && more) {
-        Get all = Get.range(map.range()).limit(PAGE_SIZE);
-        Get rest = last == null ? all : all.after(last, 0);
-        GetResult read = kv.get(keysOnly ? rest.keysOnly() : rest).await();
-        page = read.kvs().iterator();
-        more = read.more();
-      }
-      return page.hasNext();
+      return keys.hasNext();
     }
 
     @Override
     public T next() {
-      if (!hasNext()) {
-        throw new NoSuchElementException();
-      }
-      KeyValue stored = page.next();
+      KeyValue stored = keys.next();
       last = stored.key();
-      removable = true;
       return element.apply(stored);
     }
 
     @Override
     public void remove() {
-      if (!removable) {
+      if (last == null) {
         throw new IllegalStateException("there is no element to remove");
       }
       map.write(last, 0, Delete.key(last), result -> result).await();
-      removable = false;
+      last = null;
     }
   }
 }

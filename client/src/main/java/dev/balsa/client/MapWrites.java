@@ -13,10 +13,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +34,7 @@ final class MapWrites {
   private final WriteTimeouts timeouts;
   private final SharedTransactions transactions;
   private final UpdateRound.Services services;
-  private final List<ObjLongConsumer<Bytes>> observers = new CopyOnWriteArrayList<>();
+  private final OwnWrites ownWrites = new OwnWrites();
 
   /** The threads that run functions of updates. */
   private final Set<Thread> computing;
@@ -62,19 +60,9 @@ final class MapWrites {
             calls.context(), kv, transactions, timeouts, new WinStreaks(), computing);
   }
 
-  /** Tells an observer the key and revision of each change, before the change's caller knows. */
-  void addObserver(ObjLongConsumer<Bytes> observer) {
-    observers.add(observer);
-  }
-
-  void removeObserver(ObjLongConsumer<Bytes> observer) {
-    observers.remove(observer);
-  }
-
-  void changed(Bytes key, long revision) {
-    for (ObjLongConsumer<Bytes> each : observers) {
-      each.accept(key, revision);
-    }
+  /** It learns of each change before the change's caller does. */
+  OwnWrites ownWrites() {
+    return ownWrites;
   }
 
   <T extends @Nullable Object> Reply<T> submit(QueuedWrite<T> write) {
@@ -264,7 +252,7 @@ final class MapWrites {
 
     @Override
     public void changed(long revision) {
-      MapWrites.this.changed(key, revision);
+      ownWrites.changed(key, calls.context().epoch(), revision);
     }
 
     @Override

@@ -1,192 +1,346 @@
 package dev.balsa.client;
 
-import dev.balsa.api.ServerError;
+import dev.balsa.client.FollowerCore.Change;
+import dev.balsa.client.FollowerCore.Commit;
+import dev.balsa.client.FollowerCore.Form;
+import dev.balsa.client.FollowerCore.Step;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.threads.CallbackExecutor;
+import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.Recovery;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.NavigableMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a range of keys and then watches it, and starts over whenever a change may be missing. It
- * gives up if the first read fails, because a caller waits for that. Thread-safe.
+ * A copy of a range, which is loaded, then watched, and loaded again whenever a change may be
+ * missing. It hands each event to the {@link FollowerCore} and calls the listeners under one lock,
+ * and then carries out the effect without it. Readers do not take that lock. Thread-safe.
+ *
+ * @param <V> what it keeps of a key
  */
-final class RangeFollower implements AutoCloseable {
+final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
-  private static final int PAGE_KEYS = 1_000;
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-  // Constants, because the first use of a lambda needs memory.
-  private static final BiConsumer<Pass, WatchBatch> REPORT = Pass::reportBatch;
-  private static final BiConsumer<Pass, RuntimeException> ENDED = Pass::ended;
-  private static final Consumer<Pass> READ_FIRST = Pass::readFirst;
-
-  /** Receives the keys and their changes in order, on the client's executor. */
-  interface Target {
-    /**
-     * Replaces all that was reported before.
-     *
-     * @param epoch the client's before the read
-     */
-    void loaded(List<KeyValue> all, long revision, long epoch);
-
-    void changed(List<WatchEvent> events, long revision);
-
-    void ended(RuntimeException reason);
-  }
+  private static final System.Logger LOG = System.getLogger(RangeFollower.class.getName());
 
   private final ClientContext context;
   private final Kv kv;
   private final Watches watches;
   private final KeyRange range;
-  private final Target target;
+  private final String name;
+  private final boolean readable;
+  private final RangeContent<V> content;
+  private final CompletableFuture<Long> firstRevision = new CompletableFuture<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  private volatile Watcher watcher;
-  private volatile boolean loadedOnce;
-  private volatile boolean closed;
+  // Created early, because the first use of a lambda needs memory.
+  private final Consumer<Pass> begin = Pass::begin;
+  private final BiConsumer<Pass, WatchBatch> report = Pass::report;
+  private final BiConsumer<Pass, RuntimeException> fail = Pass::fail;
+  private final BiConsumer<Consumer<Change<V>>, Change<V>> tell = Consumer::accept;
+  private final BiConsumer<Change<V>, Throwable> listenerFailed = this::listenerFailed;
 
-  RangeFollower(ClientContext context, Kv kv, Watches watches, KeyRange range, Target target) {
+  /** Replaced after each attempt at the first load that fails. */
+  private volatile CompletableFuture<Void> ready = new CompletableFuture<>();
+
+  private final Object order = new Object();
+
+  // Guarded by order.
+  private final FollowerCore<V> core;
+  private final List<Consumer<Change<V>>> listeners = new ArrayList<>();
+
+  /** The listeners that wait for the content to be whole. */
+  private final List<Consumer<Change<V>>> joining = new ArrayList<>();
+
+  /** A commit that a full heap has interrupted; null for none. */
+  private Commit<V> unfinished;
+
+  private volatile Pass current;
+
+  RangeFollower(ClientContext context, Kv kv, Watches watches, KeyRange range, Form<V> form) {
     this.context = context;
     this.kv = kv;
     this.watches = watches;
     this.range = range;
-    this.target = target;
+    readable = form.readable();
+    name = (readable ? "the cache of " : "the listener of ") + range.key();
+    core = new FollowerCore<>(Pager.of(Get.range(range).request(), true), form);
+    content = new RangeContent<>(context, name);
+    current = new Pass();
   }
 
-  void start() {
-    start(new Pass());
+  /** Tells the versions of a key apart. After a restore, a revision may hold another value. */
+  static long stamp(KeyValue stored) {
+    CRC32C sum = new CRC32C();
+    sum.update(stored.value().toByteString().asReadOnlyByteBuffer());
+    return (stored.modRevision() << Integer.SIZE) | sum.getValue();
   }
 
-  private void start(Pass pass) {
-    if (!closed) {
-      Recovery.guard(READ_FIRST, pass, pass);
+  RangeFollower<V> start() {
+    Recovery.guard(begin, current, current);
+    return this;
+  }
+
+  @Override
+  public <T> T read(Function<NavigableMap<Bytes, V>, T> reader) {
+    return content.read(reader);
+  }
+
+  @Override
+  public long revision() {
+    return content.revision();
+  }
+
+  @Override
+  public Reply<@Nullable Void> awaitRevision(long revision) {
+    return awaitRevision(context.epoch(), revision);
+  }
+
+  Reply<@Nullable Void> awaitRevision(long epoch, long revision) {
+    return content.await(epoch, revision, Thread.holdsLock(order));
+  }
+
+  @Override
+  public <T> Reply<T> ready(T result) {
+    Reply<T> reply = new Reply<>();
+    reply.readsOnly();
+    reply.completesIn(context);
+    var unused = ready.whenComplete((none, failure) -> reply.settle(result, failure));
+    return reply;
+  }
+
+  /** Completes with the revision of the first load, however many attempts that takes. */
+  CompletableFuture<Long> firstRevision() {
+    return firstRevision;
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> ended() {
+    return ended;
+  }
+
+  @Override
+  public <T> T betweenRevisions(Supplier<T> read) {
+    synchronized (order) {
+      return read.get();
+    }
+  }
+
+  @Override
+  public void listen(Listener<Bytes, V> listener) {
+    onChange(change -> listener.changed(change.key(), change.before(), change.after()));
+  }
+
+  /** Adds a listener. If the copy has readers, it first gets the existing keys. */
+  void onChange(Consumer<Change<V>> listener) {
+    synchronized (order) {
+      joining.add(listener);
+      if (content.isWhole()) {
+        admitListeners();
+      }
+    }
+  }
+
+  private void admitListeners() {
+    while (!joining.isEmpty()) {
+      Consumer<Change<V>> listener = joining.remove(0);
+      listeners.add(listener);
+      if (readable) {
+        content.keys().forEach((key, kept) -> tell(listener, new Change<>(key, null, kept, null)));
+      }
+    }
+  }
+
+  private void show(Commit<V> commit) {
+    unfinished = commit;
+    content.apply(commit);
+    int earlier = listeners.size(); // one that a listener adds has got these keys as existing ones
+    for (Change<V> change : commit.changes()) {
+      for (int i = 0; i < earlier; i++) {
+        tell(listeners.get(i), change);
+      }
+    }
+    unfinished = null;
+    if (commit.whole()) {
+      admitListeners();
+      content.release();
+    }
+  }
+
+  private void tell(Consumer<Change<V>> listener, Change<V> change) {
+    if (!content.hasEnded()) {
+      Recovery.guardWith(tell, listener, change, listenerFailed);
+    }
+  }
+
+  private void listenerFailed(Change<V> change, Throwable thrown) {
+    if (!content.hasEnded()) { // else it has probably read the copy just after its end
+      String text = "a listener failed on the key " + change.key() + "; it gets further changes";
+      Recovery.log(RangeFollower.class, text, thrown);
     }
   }
 
   @Override
   public void close() {
-    closed = true;
-    Watcher current = watcher;
-    if (current != null) {
-      current.close();
-    }
+    end(new IllegalStateException(name + " is closed"), true);
   }
 
-  /** One read of the range with the watch after it, and the handler for what ends them. */
+  private void end(RuntimeException reason, boolean byUser) {
+    boolean first = content.end(reason);
+    current.stop();
+    content.release();
+    if (first && readable && !byUser && !(reason instanceof ClientClosedException)) {
+      LOG.log(System.Logger.Level.ERROR, name + " has ended: " + reason);
+    }
+    boolean unused = byUser ? ended.complete(null) : ended.completeExceptionally(reason);
+    ready.completeExceptionally(reason);
+  }
+
+  /** One load with the watch after it, and the one handler for a step of theirs that throws. */
   private final class Pass implements WatchListener, Consumer<Throwable> {
     private final long epoch = context.epoch();
-    private final AtomicBoolean followed = new AtomicBoolean();
     private volatile boolean over;
-    private volatile Watcher watched;
-    private List<KeyValue> keys = new ArrayList<>();
+    private volatile Watcher watcher;
 
-    private void readFirst() {
-      read(Get.range(range).limit(PAGE_KEYS));
+    private void begin() {
+      handle(() -> core.began(epoch));
     }
 
-    private void read(Get get) {
-      Reply<GetResult> reply = kv.get(get);
-      reply.markAwaited();
-      Recovery.whenDone(
-          reply,
-          (page, failure) -> {
-            if (failure != null) {
-              onEnd(Failures.toException(failure));
-            } else if (!closed) {
-              received(page, get);
-            }
-          },
-          this);
-    }
-
-    private void received(GetResult page, Get get) {
-      long requested = get.request().getRevision();
-      long revision = requested > 0 ? requested : page.revision();
-      keys.addAll(page.kvs());
-      if (page.more()) {
-        read(get.after(keys.get(keys.size() - 1).key(), revision));
-        return;
-      }
-      target.loaded(keys, revision, epoch);
-      keys = null;
-      loadedOnce = true;
-      Watch changes = Watch.range(range).fromRevision(revision + 1).withProgress();
-      Watcher prepared = watches.prepare(changes, this, Long.MAX_VALUE);
-      watched = prepared;
-      watcher = prepared;
-      watches.start(prepared);
-      if (closed) {
-        prepared.close();
-      } else if (context.epoch() != epoch) { // a new watch cannot notice a restore before it
-        startOver(0);
+    private void pageRead(GetResult page, Throwable failure) {
+      if (failure == null) {
+        handle(() -> core.pageRead(page, content.keys(), context.epoch(), !listeners.isEmpty()));
+      } else {
+        onEnd(Failures.toException(failure));
       }
     }
 
     @Override
     public void onBatch(WatchBatch batch) {
-      Recovery.guard(REPORT, this, batch, this);
+      Recovery.guard(report, this, batch, this);
     }
 
     @Override
     public void onProgress(long revision) {
-      Recovery.guard(at -> report(List.of(), at), revision, this);
+      onBatch(new WatchBatch(revision, List.of()));
     }
 
-    private void reportBatch(WatchBatch batch) {
-      report(batch.events(), batch.revision());
+    private void report(WatchBatch batch) {
+      handle(() -> core.changed(batch.events(), batch.revision(), content.keys()));
     }
 
-    private void report(List<WatchEvent> events, long revision) {
-      if (!over) {
-        target.changed(events, revision);
+    private void handle(Supplier<Step<V>> event) {
+      Step<V> step;
+      synchronized (order) {
+        if (over || content.hasEnded()) {
+          return;
+        } else if (unfinished != null) {
+          show(unfinished);
+        }
+        step = event.get();
+        if (step.commit() != null) {
+          show(step.commit());
+        }
       }
+      perform(step.effect());
+    }
+
+    @Override
+    public void accept(Throwable thrown) {
+      fail(
+          thrown instanceof BalsaException known
+              ? known
+              : new UnavailableException("the client failed: " + thrown, thrown));
     }
 
     @Override
     public void onEnd(RuntimeException reason) {
-      Recovery.run(ENDED, this, reason); // a watch reports its end only once
+      Recovery.run(fail, this, reason); // a watch reports its end only once
     }
 
-    private void ended(RuntimeException reason) {
-      if (reason instanceof CompactedException || ServerError.FUTURE_REV.is(reason)) {
-        startOver(0);
-      } else if (loadedOnce && Failures.isTemporary(reason, context)) {
-        startOver(RETRY_NANOS);
-      } else if (!closed) {
-        target.ended(reason);
+    /** May be repeated. */
+    private void fail(RuntimeException reason) {
+      boolean hopeless = context.isClosed() || context.permanentOutage() != null;
+      Step<V> step;
+      synchronized (order) {
+        if (current != this) {
+          return;
+        } else if (listeners.isEmpty() && content.dropUnlessWhole()) {
+          unfinished = null;
+        }
+        over = true;
+        step = core.failed(reason, hopeless);
+      }
+      perform(step.effect());
+    }
+
+    private void perform(FollowerCore.Effect effect) {
+      if (effect instanceof FollowerCore.Read read) {
+        Recovery.whenDone(kv.readPage(read.request(), page -> page), this::pageRead, this);
+      } else if (effect instanceof FollowerCore.Follow follow) {
+        watchAfter(follow.revision());
+      } else if (effect instanceof FollowerCore.Retry retry) {
+        retry(retry.delayNanos(), retry.failure());
+      } else if (effect instanceof FollowerCore.End end) {
+        end(end.reason(), false);
       }
     }
 
-    /** Handles a step that has thrown, most likely for lack of memory. */
-    @Override
-    public void accept(Throwable thrown) {
-      if (loadedOnce && !context.isClosed()) {
-        Recovery.log(RangeFollower.class, "the cache of " + range.key() + " loads again", thrown);
-        startOver(RETRY_NANOS);
-      } else {
-        target.ended(Failures.toException(thrown));
+    private void watchAfter(long revision) {
+      Watch changes = Watch.range(range).fromRevision(revision + 1).withProgress();
+      watcher = watches.prepare(changes, this, Long.MAX_VALUE);
+      watches.start(watcher);
+      if (content.hasEnded()) {
+        stop();
+      } else if (context.epoch() != epoch) { // a new watch cannot notice a restore before it
+        retry(0, null);
       }
+      firstRevision.complete(revision);
+      ready.complete(null);
     }
 
-    private void startOver(long delayNanos) {
+    private void stop() {
       over = true;
-      Watcher own = watched;
+      Watcher own = watcher;
       if (own != null) {
         own.close();
+      }
+    }
+
+    private void retry(long delayNanos, RuntimeException failure) {
+      stop();
+      if (failure != null) {
+        boolean news = content.failed(failure);
+        CompletableFuture<Void> attempt = ready;
+        if (!attempt.isDone()) {
+          ready = new CompletableFuture<>();
+          attempt.completeExceptionally(failure);
+        }
+        if (content.hasEnded()) { // perhaps just now, so that its end has missed the new future
+          ready.completeExceptionally(failure);
+        } else if (news) {
+          LOG.log(System.Logger.Level.WARNING, name + " cannot load; it keeps trying: " + failure);
+        }
       }
       context.pause(delayNanos, () -> context.execute(CallbackExecutor.URGENT, null, this::next));
     }
 
     /** A handler may run twice, but only one pass may follow. */
     private void next() {
-      Pass next = new Pass(); // first, so that this is repeated if there is no memory for it
-      if (!followed.getAndSet(true)) {
-        start(next);
+      Pass next = new Pass();
+      synchronized (order) {
+        if (current != this) {
+          return;
+        }
+        current = next;
       }
+      Recovery.guard(begin, next, next);
     }
   }
 }

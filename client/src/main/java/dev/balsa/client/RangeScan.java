@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import java.util.List;
 import dev.balsa.api.RangeRequest;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -26,22 +27,16 @@ import java.util.stream.StreamSupport;
 public final class RangeScan implements Iterable<KeyValue> {
 
   private final Kv kv;
-  private final Get get;
-  private final int pageSize;
+  private final Pager start;
   private final GetResult first;
-  private final long revision;
 
-  RangeScan(Kv kv, Get get, int pageSize, GetResult first) {
+  RangeScan(Kv kv, Pager start, GetResult first) {
     this.kv = kv;
-    this.get = get;
-    this.pageSize = pageSize;
+    this.start = start;
     this.first = first;
-    long requested = get.request().getRevision();
-    revision = requested > 0 ? requested : first.header().revision();
   }
 
-  /** Returns the read of the first page. */
-  static Get firstPage(Get get, int pageSize) {
+  static Pager pager(Get get, int pageSize) {
     RangeRequest request = get.request();
     if (pageSize < 1) {
       throw new IllegalArgumentException("the page size must be at least 1: " + pageSize);
@@ -51,22 +46,18 @@ public final class RangeScan implements Iterable<KeyValue> {
       throw new IllegalArgumentException(
           "a scan returns keys in ascending key order; use get() to sort or count them");
     }
-    return get.limit(Math.min(pageSize, maxKeys(get)));
-  }
-
-  private static long maxKeys(Get get) {
-    return get.request().getLimit() > 0 ? get.request().getLimit() : Long.MAX_VALUE;
+    return Pager.of(request, true, pageSize);
   }
 
   /** Returns the revision at which all pages are read. */
   public long revision() {
-    return revision;
+    return start.revisionOf(first);
   }
 
   /** Returns a new iterator, which starts with the first key. */
   @Override
   public Iterator<KeyValue> iterator() {
-    return new Pages();
+    return new Pages(kv, start.after(first), first.kvs());
   }
 
   @Override
@@ -80,19 +71,26 @@ public final class RangeScan implements Iterable<KeyValue> {
     return StreamSupport.stream(spliterator(), false);
   }
 
-  private final class Pages implements Iterator<KeyValue> {
-    private GetResult page = first;
-    private int position;
-    private long left = maxKeys(get);
+  /** The keys of a page, and then those from a position on, which is null for none. */
+  static final class Pages implements Iterator<KeyValue> {
+    private final Kv kv;
+    private Pager rest;
+    private Iterator<KeyValue> page;
+
+    Pages(Kv kv, Pager rest, List<KeyValue> page) {
+      this.kv = kv;
+      this.rest = rest;
+      this.page = page.iterator();
+    }
 
     @Override
     public boolean hasNext() {
-      if (position == page.kvs().size() && page.more() && left > 0) {
-        Bytes last = page.kvs().get(position - 1).key();
-        page = kv.get(get.after(last, revision).limit(Math.min(pageSize, left))).await();
-        position = 0;
+      if (!page.hasNext() && rest != null) {
+        GetResult read = kv.readPage(rest.request(), result -> result).await();
+        rest = rest.after(read);
+        page = read.kvs().iterator();
       }
-      return position < page.kvs().size();
+      return page.hasNext();
     }
 
     @Override
@@ -100,8 +98,7 @@ public final class RangeScan implements Iterable<KeyValue> {
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      left--;
-      return page.kvs().get(position++);
+      return page.next();
     }
   }
 }

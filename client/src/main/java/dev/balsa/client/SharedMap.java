@@ -1,9 +1,10 @@
 package dev.balsa.client;
 
+import dev.balsa.api.ServerError;
+import java.util.function.BiPredicate;
 import dev.balsa.client.QueuedWrite.Change;
 import dev.balsa.client.QueuedWrite.Plain;
 import dev.balsa.client.QueuedWrite.Update;
-import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -13,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +82,8 @@ public final class SharedMap<V> {
 
   /** A large {@link #putAll} waits for room after this many records. */
   private static final int PUTS_AT_ONCE = 1_000;
+
+  private static final int DELETES_AT_ONCE = 5_000;
 
   private final Calls calls;
   private final Kv kv;
@@ -155,30 +157,27 @@ public final class SharedMap<V> {
   /**
    * Calls a listener for every change until the watcher is closed. Await {@link Watcher#started}
    * before a write that it has to see.
+   *
+   * <p>If the changes that it needs next are compacted, or the cluster is restored, the listener
+   * gets one call for each record that differs by then. For that, the client reads the whole map
+   * first, and keeps each ID in memory.
    */
   public Watcher listen(Listener<V> listener) {
-    Consumer<Throwable> log =
-        Recovery.logging(SharedMap.class, "a listener of " + prefix + " failed; it continues");
-    return watches.listen(
-        Watch.range(range()),
-        new WatchListener() {
-          @Override
-          public void onBatch(WatchBatch batch) {
-            batch.events().forEach(each -> Recovery.guard(it -> report(listener, it), each, log));
-          }
-
-          @Override
-          public void onEnd(RuntimeException reason) {
-            listener.onEnd(reason);
-          }
-        });
+    BiPredicate<Long, KeyValue> isSame = (stamp, now) -> stamp == RangeFollower.stamp(now);
+    var follower =
+        kv.follower(range(), new FollowerCore.Form<>(RangeFollower::stamp, isSame, false));
+    follower.onChange(change -> report(listener, change));
+    Watcher handle = watches.prepare(Watch.range(range()), batch -> {}, 0);
+    handle.standFor(follower, follower.firstRevision(), listener::onEnd);
+    follower.start();
+    return handle;
   }
 
-  private void report(Listener<V> listener, WatchEvent event) {
-    String id = event.kv().key().from(prefix.size()).utf8();
+  private void report(Listener<V> listener, FollowerCore.Change<Long> change) {
+    String id = change.key().from(prefix.size()).utf8();
     Optional<V> value;
     try {
-      value = event.isPut() ? Optional.of(entry(event.kv()).value()) : Optional.empty();
+      value = Optional.ofNullable(change.after()).map(exists -> entry(change.stored()).value());
     } catch (InvalidRequestException unreadable) {
       listener.onUnreadable(id, unreadable);
       return;
@@ -188,7 +187,7 @@ public final class SharedMap<V> {
 
   /** Loads all records into a cache that stays up to date until it is closed. */
   public Reply<MapCache<V>> cache() {
-    return new MapCache<>(this, calls.context(), kv, watches, writes).start();
+    return new MapCache<>(this, calls.context(), kv, writes.ownWrites()).start();
   }
 
   /**
@@ -199,11 +198,11 @@ public final class SharedMap<V> {
    * consistent. The functions of {@code compute}, {@code computeIfPresent} and {@code merge} run as
    * those of {@link #compute}. Like {@code replace}, these methods keep a time to live, while
    * {@code put} removes it. If the codec cannot read the value that {@code put} or {@code remove}
-   * has replaced, they log that and return null. {@code clear} is a plain delete of the prefix,
-   * which does not wait for earlier writes.
+   * has replaced, they log that and return null. {@code clear} does not wait for earlier writes. It
+   * is one delete of the prefix, or several if that is too large for a member's heap.
    */
   public ConcurrentMap<String, V> asMap() {
-    return new MapView<>(this, kv, writes);
+    return new MapView<>(this, kv);
   }
 
   // --- Writing. ---
@@ -292,6 +291,33 @@ public final class SharedMap<V> {
         });
   }
 
+  /** Blocks until all records are deleted. */
+  void clear() {
+    try {
+      delete(range());
+    } catch (InvalidRequestException refused) {
+      if (!ServerError.DELETION_TOO_LARGE.is(refused)) {
+        throw refused;
+      }
+      Pager rest = Pager.of(Get.range(range()).keysOnly().request(), false, DELETES_AT_ONCE);
+      while (rest != null) {
+        GetResult page = kv.readPage(rest.request(), read -> read).await();
+        if (!page.kvs().isEmpty()) {
+          Bytes last = page.kvs().get(page.kvs().size() - 1).key();
+          delete(KeyRange.between(page.kvs().get(0).key(), last.plus("\0")));
+        }
+        rest = rest.after(page);
+      }
+    }
+  }
+
+  private void delete(KeyRange records) {
+    DeleteResult result = kv.delete(Delete.range(records)).await();
+    if (result.deleted() > 0) {
+      writes.ownWrites().cleared(prefix, calls.context().epoch(), result.revision());
+    }
+  }
+
   <T> Reply<T> write(Bytes key, int valueBytes, Op op, Function<OpResult, T> result) {
     return writes.submit(
         new Plain<>(calls, key, valueBytes, op, (outcome, revision) -> result.apply(outcome)));
@@ -364,6 +390,10 @@ public final class SharedMap<V> {
    */
   public V decode(String id, Bytes stored) {
     return codec.decode(key(id), stored);
+  }
+
+  Bytes prefix() {
+    return prefix;
   }
 
   KeyRange range() {

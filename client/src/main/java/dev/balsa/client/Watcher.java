@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RangeCopy;
+import java.util.concurrent.CompletionStage;
 import dev.balsa.api.DirectMemory;
 import dev.balsa.api.Event;
 import dev.balsa.api.WatchCreateRequest;
@@ -56,6 +58,9 @@ public final class Watcher implements AutoCloseable {
   private final Reply<Void> ended = new Reply<>();
   private final Runnable deliverAll = this::deliverAll;
   private final Consumer<Throwable> dispatchAgain = this::dispatchAgain;
+
+  /** Null unless this is only a handle; see {@link #standFor}. */
+  private volatile RangeCopy<?, ?> followed;
 
   // Guarded by the monitor of streams.
   private SharedWatchStream stream;
@@ -126,6 +131,11 @@ public final class Watcher implements AutoCloseable {
    * has not started yet.
    */
   public long nextRevision() {
+    RangeCopy<?, ?> follower = followed;
+    if (follower != null) {
+      long shown = follower.revision();
+      return shown == 0 ? 0 : shown + 1;
+    }
     synchronized (streams) {
       return nextRevision;
     }
@@ -134,6 +144,10 @@ public final class Watcher implements AutoCloseable {
   /** Ends the watch. A call of the listener that is in progress may still finish. */
   @Override
   public void close() {
+    RangeCopy<?, ?> follower = followed;
+    if (follower != null) {
+      follower.close();
+    }
     synchronized (streams) {
       if (terminated) {
         return;
@@ -149,6 +163,23 @@ public final class Watcher implements AutoCloseable {
     started.completeExceptionally(new ClientClosedException("the watch was closed", null));
     ended.complete(null);
     streams.runDeferred();
+  }
+
+  /** Makes this the handle of a follower, which has watches of its own. It is never started. */
+  void standFor(
+      RangeCopy<?, ?> follower, CompletionStage<Long> firstLoad, Consumer<RuntimeException> onEnd) {
+    followed = follower;
+    var unused = firstLoad.thenAccept(loaded -> started.complete(loaded + 1));
+    Consumer<RuntimeException> end =
+        reason -> {
+          started.completeExceptionally(reason);
+          ended.completeExceptionally(reason);
+          onEnd.accept(reason);
+        };
+    Recovery.whenDone(
+        follower.ended(),
+        (closed, reason) -> Optional.ofNullable((RuntimeException) reason).ifPresent(end),
+        LISTENER_FAILED);
   }
 
   /** Allows more batches to be delivered. */

@@ -71,9 +71,9 @@
  *       listeners and the completion of replies to the executor. Only the timer replaces
  *       connections.
  *   <li>A callback runs under no monitor of the client, even with a direct executor, so it may take
- *       any lock and call the client. There are two exceptions: a cache keeps its listeners in
- *       order with a lock, and gRPC interceptors run wherever a call is made, so they must not
- *       block.
+ *       any lock and call the client. There are two exceptions: a cache or a map's listener keeps
+ *       its changes in order with a lock, and gRPC interceptors run wherever a call is made, so
+ *       they must not block.
  *   <li>Monitors are taken from the outside in: a cache's lock for listeners; recipes and sessions;
  *       the streams; the endpoints; the requests. Under any other monitor, no further one is taken.
  * </ol>

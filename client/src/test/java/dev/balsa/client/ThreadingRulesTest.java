@@ -25,14 +25,8 @@ class ThreadingRulesTest {
   /** From the outside in. All other monitors come last. */
   private static final List<Set<String>> ORDER =
       List.of(
-          Set.of("KeyRangeCache.notifyLock"),
-          Set.of(
-              "KeyRangeCache",
-              "LeaderWork",
-              "Observation",
-              "QueueEntry",
-              "SessionPool",
-              "SessionUse"),
+          Set.of("RangeFollower.order"),
+          Set.of("LeaderWork", "Observation", "QueueEntry", "SessionPool", "SessionUse"),
           Set.of("StreamOpener"),
           Set.of("LocalFailover"),
           Set.of("EndpointPool"),

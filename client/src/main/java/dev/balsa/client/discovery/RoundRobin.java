@@ -1,5 +1,6 @@
 package dev.balsa.client.discovery;
 
+import dev.balsa.client.Bytes;
 import dev.balsa.client.recipes.KeyRangeCache;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ public final class RoundRobin implements AutoCloseable {
   private final KeyRangeCache cache;
   private final EndpointTable endpoints;
   private final AtomicInteger nextIndex = new AtomicInteger();
+  private volatile boolean loaded;
 
   RoundRobin(KeyRangeCache cache, String prefix) {
     this.cache = cache;
@@ -32,16 +34,21 @@ public final class RoundRobin implements AutoCloseable {
     return cache.ready().thenApply(loaded -> this);
   }
 
-  /** Returns the next endpoint; empty while none is registered. */
+  /** Returns the next of {@link #all}; empty while none is registered. */
   public Optional<ServiceEndpoint> next() {
-    List<ServiceEndpoint> now = endpoints.all();
+    List<ServiceEndpoint> now = all();
     return now.isEmpty()
         ? Optional.empty()
         : Optional.of(now.get((nextIndex.getAndIncrement() & Integer.MAX_VALUE) % now.size()));
   }
 
-  /** Returns all registered endpoints. */
+  /** Returns all registered endpoints. It waits and throws like {@link KeyRangeCache#get}. */
   public List<ServiceEndpoint> all() {
+    var unused = cache.get(Bytes.EMPTY);
+    if (!loaded) { // the table, which is a listener, may still be catching up
+      cache.awaitRevision(cache.revision()).toCompletableFuture().join();
+      loaded = true;
+    }
     return endpoints.all();
   }
 

@@ -39,7 +39,7 @@ final class Attempt implements Stm.Tx {
   private Bytes readLossily;
 
   /** The pending value of a key; empty for a deletion. */
-  private record Write(Optional<Bytes> value, long lease, Op op) {}
+  private record Write(Optional<Bytes> value, long lease, boolean keepsLease, Op op) {}
 
   /** Keys as a failed commit has read them, at one revision. */
   record Snapshot(Map<Bytes, Optional<KeyValue>> keys, long revision) {
@@ -119,7 +119,14 @@ final class Attempt implements Stm.Tx {
 
   @Override
   public void putBytes(Bytes key, Bytes value, long lease) {
-    writes.put(key, new Write(Optional.of(value), lease, Put.of(key, value).withLease(lease)));
+    Put put = Put.of(key, value);
+    // A put that names a lease needs the permission for all of that lease's keys.
+    long stored = reads.getOrDefault(key, Optional.empty()).map(KeyValue::lease).orElse(0L);
+    boolean keeps = lease != 0 && lease == stored;
+    writes.put(
+        key,
+        new Write(
+            Optional.of(value), lease, keeps, keeps ? put.keepingLease() : put.withLease(lease)));
   }
 
   @Override
@@ -129,7 +136,7 @@ final class Attempt implements Stm.Tx {
 
   @Override
   public void deleteBytes(Bytes key) {
-    writes.put(key, new Write(Optional.empty(), 0, Delete.key(key)));
+    writes.put(key, new Write(Optional.empty(), 0, false, Delete.key(key)));
   }
 
   @Override
@@ -147,6 +154,14 @@ final class Attempt implements Stm.Tx {
       for (Map.Entry<Bytes, Optional<KeyValue>> read : reads.entrySet()) {
         long revision = read.getValue().map(KeyValue::modRevision).orElse(0L);
         commit = commit.and(Compare.modRevision(KeyRange.key(read.getKey())).equalTo(revision));
+      }
+    } else {
+      for (Map.Entry<Bytes, Write> write : writes.entrySet()) {
+        if (write.getValue().keepsLease()) { // which fails if the key is gone
+          commit =
+              commit.and(
+                  Compare.lease(KeyRange.key(write.getKey())).equalTo(write.getValue().lease()));
+        }
       }
     }
     if (isolation == Isolation.SERIALIZABLE_SNAPSHOT && snapshot > 0) {

@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.client.BalsaException;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
@@ -143,9 +144,13 @@ final class GroupSession {
 
   /** For any thread; empty unless this instance is in touch with the group. */
   Optional<GroupStatus> status() {
-    return loaded && !left && !isOver()
-        ? GroupStatus.of(keys.name(), cache.snapshot().values())
-        : Optional.empty();
+    try {
+      return loaded && !left && !isOver()
+          ? GroupStatus.of(keys.name(), cache.snapshot().values())
+          : Optional.empty();
+    } catch (IllegalStateException | BalsaException cacheHasJustEnded) {
+      return Optional.empty();
+    }
   }
 
   /** For any thread. */

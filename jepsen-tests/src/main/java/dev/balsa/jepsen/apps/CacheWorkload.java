@@ -84,6 +84,9 @@ final class CacheWorkload implements Workload {
 
   private static Optional<String> difference(Follower follower, Map<String, String> stored) {
     String name = follower.application().name;
+    if (follower.cache().revision() == 0) { // a read would wait, which this thread must not
+      return Optional.of("the cache of " + name + " has not loaded");
+    }
     Map<String, String> cached = new TreeMap<>();
     try {
       follower.cache().snapshot().forEach((key, kv) -> cached.put(key.utf8(), kv.valueText()));

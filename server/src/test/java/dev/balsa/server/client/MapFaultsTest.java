@@ -18,6 +18,9 @@ import dev.balsa.client.ValueCodec;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.programs.Eventually;
+import dev.balsa.client.Put;
+import dev.balsa.client.KeyValue;
+import dev.balsa.client.recipes.Stm;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,11 +135,7 @@ class MapFaultsTest {
   void aForbiddenWriteFailsAloneAndAReaderStillLearnsThatAKeyExists() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().flag("bcrypt-cost", "4").start()) {
       BalsaClient open = balsa.client();
-      for (String name : List.of("root", "ada")) {
-        open.auth().addUser(name, "secret").await();
-        open.auth().addRole(name).await();
-        open.auth().grantRole(name, name).await();
-      }
+      addRootAndAda(open);
       open.auth().allow("ada", new Auth.Grant(Auth.Access.READ, KeyRange.prefix("m/"))).await();
       open.auth().allow("ada", new Auth.Grant(Auth.Access.WRITE, KeyRange.prefix("m/1"))).await();
       open.kv().put("m/taken", "").await();
@@ -157,6 +156,44 @@ class MapFaultsTest {
         assertTrue(ada.kv().putIfAbsent("m/1", "").await());
         assertEquals(1, ada.kv().get("m/1").await().orElseThrow().version());
       }
+    }
+  }
+
+  @Test
+  void anStmKeepsATimeToLiveThatIsSharedWithKeysOfOtherUsers() {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().flag("bcrypt-cost", "4").start()) {
+      BalsaClient open = balsa.client();
+      addRootAndAda(open);
+      open.auth()
+          .allow("ada", new Auth.Grant(Auth.Access.READ_WRITE, KeyRange.prefix("m/")))
+          .await();
+      long lease = open.leases().grant(Duration.ofDays(1)).await().id();
+      open.kv().put(Put.of("secret", "").withLease(lease)).await();
+      open.kv().put(Put.of("m/a", "").withLease(lease)).await();
+      open.auth().enable().await();
+      try (BalsaClient ada = balsa.clientBuilder().user("ada", "secret").build()) {
+        SharedMap<String> map = ada.kv().map("m/", ValueCodec.text());
+        for (Stm.Isolation each : Stm.Isolation.values()) {
+          Stm.with(ada)
+              .isolation(each)
+              .run(
+                  tx -> {
+                    tx.put(map, "a", "first");
+                    tx.put(map, "a", each.name());
+                    return null;
+                  });
+          KeyValue stored = ada.kv().get("m/a").await().orElseThrow();
+          assertEquals(each + " " + lease, stored.valueText() + " " + stored.lease());
+        }
+      }
+    }
+  }
+
+  private static void addRootAndAda(BalsaClient open) {
+    for (String name : List.of("root", "ada")) {
+      open.auth().addUser(name, "secret").await();
+      open.auth().addRole(name).await();
+      open.auth().grantRole(name, name).await();
     }
   }
 

@@ -239,7 +239,7 @@ class SharedMapTest extends OnEachServer {
     RequestTap tap = new RequestTap();
     try (BalsaClient tapped = another().interceptors(tap).build()) {
       assertEquals(10_000, Stock.of(tapped).asMap().values().stream().toList().size());
-      assertEquals(20, tap.drain().size());
+      assertEquals(4, tap.drain().size());
     }
   }
 

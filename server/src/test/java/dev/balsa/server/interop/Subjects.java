@@ -24,7 +24,7 @@ public final class Subjects {
   }
 
   /** The same with a limit to the size of its store, against which every write counts at once. */
-  static Subject etcdWithQuota(long bytes) {
+  public static Subject etcdWithQuota(long bytes) {
     return EtcdProcess.start(
         "--heartbeat-interval=" + HEARTBEAT.toMillis(),
         "--election-timeout=" + ELECTION_TIMEOUT.toMillis(),

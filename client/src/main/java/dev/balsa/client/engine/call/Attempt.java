@@ -126,6 +126,8 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> implements Consumer<Thr
   private CallOptions options() {
     CallOptions options = connection.requestOptions();
     options = writeId == null ? options : options.withOption(WriteIdInterceptor.ID, writeId);
+    int maxBytes = call.request.maxResponseBytes();
+    options = maxBytes == 0 ? options : options.withMaxInboundMessageSize(maxBytes);
     return call.request.isRead() ? options : options.withStreamTracerFactory(new Tracer());
   }
 

@@ -1,0 +1,49 @@
+package dev.balsa.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A cache learns of the client's writes under its prefix, and of no others. */
+class OwnWritesTest {
+
+  private static final List<String> PREFIXES = List.of("", "a", "a/", "a/b/", "a/c/", "ab", "b/");
+
+  private final OwnWrites writes = new OwnWrites();
+
+  OwnWritesTest() {
+    PREFIXES.forEach(each -> writes.add(Bytes.of(each)));
+  }
+
+  private List<String> prefixesAt(long revision) {
+    return PREFIXES.stream().filter(it -> writes.revision(Bytes.of(it), 0) == revision).toList();
+  }
+
+  @Test
+  void aWriteReachesEveryPrefixOfItsKey() {
+    long revision = 0;
+    for (String key : List.of("a", "a/", "a/b/1", "a/bb", "a/d", "aa", "abc", "b", "c", "0")) {
+      writes.changed(Bytes.of(key), 0, ++revision);
+      assertEquals(PREFIXES.stream().filter(key::startsWith).toList(), prefixesAt(revision));
+    }
+  }
+
+  @Test
+  void clearingAlsoReachesThePrefixesInside() {
+    writes.cleared(Bytes.of("a/"), 0, 7);
+    assertEquals(List.of("", "a", "a/", "a/b/", "a/c/"), prefixesAt(7));
+  }
+
+  @Test
+  void aPrefixStaysUntilItsLastCacheEndsAndForgetsWritesBeforeARestore() {
+    Bytes prefix = Bytes.of("b/");
+    writes.add(prefix);
+    writes.remove(prefix);
+    writes.changed(prefix, 0, 7);
+    assertEquals(7, writes.revision(prefix, 0));
+    assertEquals(0, writes.revision(prefix, 1));
+    writes.remove(prefix);
+    assertEquals(0, writes.revision(prefix, 0));
+  }
+}
