@@ -37,7 +37,7 @@ public final class HeldLock implements AutoCloseable {
 
   /**
    * Returns the fencing token: a number that is greater for every later owner of the lock, unless
-   * the cluster loses its data or is restored from a backup without {@code --bump-revision}.
+   * the cluster loses its data or is restored from a backup with {@code --bump-revision 0}.
    */
   public long fence() {
     return ticket.createRevision();

@@ -10,7 +10,7 @@ import java.time.Instant;
  */
 final class RestoreEvidence {
 
-  /** What the manual's restores add to the revision; they may keep the cluster's ID. */
+  /** The usual minimum that a restore adds to the revision; it may keep the cluster's ID. */
   private static final long REVISION_BUMP = 1_000_000_000;
 
   private final BalsaClient client;
