@@ -102,9 +102,19 @@ class RestoreAtFoundingTest extends ServerCluster {
     putAndArchive("a", "archived");
     long lostCluster = cluster("a").clusterId();
     lose("a", "b", "c");
-    try (LogTap log = new LogTap("dev.balsa.server.bootstrap.FoundingBackups")) {
+    try (LogTap log = new LogTap("dev.balsa.server.bootstrap.FoundingBackups");
+        LogTap archive = new LogTap("dev.balsa.server.storage.archive.ArchiveAgent")) {
       startThree();
       assertEquals(1, log.lines.stream().filter(line -> line.contains("restored the")).count());
+      Eventually.until(
+          "all archive their log",
+          () ->
+              archive.lines.stream()
+                      .filter(line -> line.matches(".*(starting new|resuming) log.*"))
+                      .count()
+                  >= 3);
+      putAndArchive("a", "archived");
+      assertEquals(List.of(), archive.lines.stream().filter(line -> line.contains("gap")).toList());
     }
     awaitVoters("a", "b", "c");
     for (String name : List.of("a", "b", "c")) {

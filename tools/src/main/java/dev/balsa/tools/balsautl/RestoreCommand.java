@@ -1,5 +1,8 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.server.storage.archive.Identities;
+import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
 import java.time.temporal.ChronoUnit;
 import java.time.Instant;
 import dev.balsa.server.storage.restore.RevisionPolicy;
@@ -99,15 +102,14 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
     }
     RestoreConfig config = cluster.restoredMemberConfig();
     PrintWriter err = output.err();
-    RevisionPolicy revisions = bumpBy == null ? raise(config) : RevisionPolicy.bumpBy(bumpBy);
     RestoredMemberWriter.Result result =
-        file == null ? fromArchive(config, revisions, err) : fromFile(config, revisions, err);
+        file == null ? fromArchive(config, err) : fromFile(config, err);
     report(result, output);
     return 0;
   }
 
-  private RestoredMemberWriter.Result fromArchive(
-      RestoreConfig config, RevisionPolicy revisions, PrintWriter err) throws IOException {
+  private RestoredMemberWriter.Result fromArchive(RestoreConfig config, PrintWriter err)
+      throws IOException {
     Moment at;
     LastChange before;
     try {
@@ -117,24 +119,32 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
       throw output.usageError(e.getMessage());
     }
     try (BackupStore store = BackupStores.open(moment.backupDir())) {
+      // The backups of earlier restores count even if this machine's clock is behind theirs.
+      long issued =
+          new ArchiveDirectory(store, Identities.NONE)
+              .backups().stream().mapToLong(BackupName::revision).max().orElse(0);
       return ArchiveRestore.of(store, identity.identities(), moment.cluster(), err)
-          .run(at, before, config, revisions);
+          .run(at, before, config, revisions(config, issued));
     }
   }
 
-  private RestoredMemberWriter.Result fromFile(
-      RestoreConfig config, RevisionPolicy revisions, PrintWriter err) throws IOException {
+  private RestoredMemberWriter.Result fromFile(RestoreConfig config, PrintWriter err)
+      throws IOException {
     try (BackupFile backup =
         BackupFile.open(file, identity.identities(), config.dataDir().toAbsolutePath())) {
       return new RestoredMemberWriter(config, ProgressReporter.on(err), !skipHashCheck)
-          .run(backup, revisions, RestoredMemberWriter.Finish.NOTHING);
+          .run(backup, revisions(config, 0), RestoredMemberWriter.Finish.NOTHING);
     }
   }
 
+  private RevisionPolicy revisions(RestoreConfig config, long issued) {
+    return bumpBy == null ? raise(config, issued) : RevisionPolicy.bumpBy(bumpBy);
+  }
+
   /** The default: a revision that no client has seen. */
-  static RevisionPolicy raise(RestoreConfig config) {
+  static RevisionPolicy raise(RestoreConfig config, long issued) {
     long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-    return RevisionPolicy.raise(config.size(), nowMicros);
+    return RevisionPolicy.raise(config.size(), nowMicros, issued);
   }
 
   static void report(RestoredMemberWriter.Result result, OutputFlags output) {

@@ -290,6 +290,28 @@ class ArchiveRestoreTest extends OwnDirectory {
   }
 
   @Test
+  void aRestoreBeginsAboveAnEarlierOneWhoseClockWasAhead() throws Exception {
+    String original;
+    try (BalsaServer member = member()) {
+      awaitBackups(1);
+      original = Long.toHexString(member.memberApi().cluster().clusterId());
+    }
+    String restore = "snapshot restore --cluster " + original + " --backup-dir";
+    long ahead = 4_000_000_000_000_000L;
+    Path first = directory.resolve("first");
+    UtlRun.ok(restore, backups, "--data-dir", first, "--bump-revision", ahead, "--mark-compacted");
+    try (BalsaServer member = member(first, "", "")) {
+      awaitBackups(2);
+      assertTrue(member.memberApi().reads().view().revision() >= ahead);
+    }
+    Path second = directory.resolve("second");
+    UtlRun.ok(restore, backups, "--data-dir", second);
+    try (BalsaServer member = SingleServer.onFreePort(second).start()) {
+      assertTrue(member.memberApi().reads().view().compactRevision() >= ahead + 1_000_000_000);
+    }
+  }
+
+  @Test
   void aRestoredClusterInTheSameBackupDirectoryIsASeparateCluster() throws Exception {
     try (BalsaServer member = member();
         HeldState state = new HeldState(member.clientPort())) {

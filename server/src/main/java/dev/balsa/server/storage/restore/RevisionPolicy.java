@@ -23,10 +23,13 @@ public record RevisionPolicy(LongUnaryOperator target, boolean raisedAtStart) {
   /**
    * Goes beyond the lost cluster and beyond earlier restores; see {@link RevisionRaise}. Several
    * members must begin with equal stores, so their clocks play no part until they have a leader.
+   *
+   * @param issued the highest revision that is known to have been issued; 0 for none
    */
-  public static RevisionPolicy raise(int members, long wallMicros) {
+  public static RevisionPolicy raise(int members, long wallMicros, long issued) {
     return members > 1
         ? new RevisionPolicy(revision -> revision + RevisionRaise.MARGIN, true)
-        : new RevisionPolicy(revision -> RevisionRaise.target(revision, wallMicros), false);
+        : new RevisionPolicy(
+            revision -> RevisionRaise.target(Math.max(revision, issued), wallMicros), false);
   }
 }
