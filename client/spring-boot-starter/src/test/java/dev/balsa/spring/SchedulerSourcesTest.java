@@ -83,6 +83,18 @@ class SchedulerSourcesTest {
   }
 
   @Test
+  void theExampleDependsOnThisVersion() throws IOException {
+    Matcher version =
+        Pattern.compile("(?m)^  <version>(.*)<")
+            .matcher(Files.readString(Examples.root().resolve("pom.xml")));
+    assertTrue(version.find());
+    for (String pom : List.of("pom.xml", "spring/pom.xml")) {
+      String text = Files.readString(EXAMPLE.resolve(pom));
+      assertTrue(text.contains("<balsa.version>" + version.group(1) + "<"), pom);
+    }
+  }
+
+  @Test
   void theBuildForOnePlatformHasTheServersVersionOfRocksDb() throws IOException {
     Matcher version =
         Pattern.compile("<rocksdb.version>(.*)<")
