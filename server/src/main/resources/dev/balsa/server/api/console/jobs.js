@@ -134,7 +134,7 @@ export default function jobs(_, leaving) {
       each.error && h('div', { class: each.error.time <= each.success ? 'faint' : 'error' }, 'Last error ', when(each.error.time),
         each.error.instance && ' on ' + each.error.instance, ': ', h('code', null, each.error.message)),
       each.requested && h('div', { class: 'faint' }, 'A request waits for the leader.'),
-      !!each.older && h('div', { class: 'faint' }, `${some(each.older, 'instance')} with an older client, which ignores a pause and requests while it leads.`),
+      each.tooOld && h('div', { class: 'error' }, 'An instance runs a release that is too old, so the others do not run this job. Stop all instances and upgrade them together.'),
     ].filter(Boolean);
     // The due time is part of the markup, so that a refresh replaces buttons that would act on an earlier one.
     return h('tbody', { 'data-due': each.due },

@@ -9,7 +9,7 @@ import { decode, encode, prefixRange, toLooseText } from './bytes.js';
 /**
  * Times are in milliseconds, and NaN if there is none.
  *
- * @typedef {{name: Bytes, state: string, paused: boolean, leader: string, older: number, due: string, attempts: number, next: number,
+ * @typedef {{name: Bytes, state: string, paused: boolean, leader: string, tooOld: boolean, due: string, attempts: number, next: number,
  *   late: number, success: number, error: Failure|null, skippable: boolean, requested: boolean}} Job
  * @typedef {{name: string, owned: number[], failing: number[]}} Instance
  * @typedef {{name: Bytes, partitions: number, instances: Instance[], idle: number[]}} Group
@@ -85,7 +85,7 @@ export async function job(name, options) {
   return {
     name, state, paused, due, attempts,
     leader: queue.length ? queue[0].text || 'lease ' + queue[0].lease : '',
-    older: queue.filter(each => !each.text).length,
+    tooOld: queue.some(each => !each.text),
     next: suspended ? NaN : Date.parse(running ? current.then : current.retryAt || due),
     late: suspended || !(since < Date.now()) ? 0 : Date.now() - since,
     success: Date.parse(noted.successAt),

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Lease;
+import dev.balsa.client.Put;
 import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.MissedRuns;
@@ -108,6 +110,17 @@ class ConsoleJobsTest extends ConsoleFixture {
     browser.answer("Delete");
     browser.see("2 jobs and");
     assertTrue(Jobs.of(balsa.client()).status("jobs/b").isEmpty());
+  }
+
+  @Test
+  void aJobThatAnInstanceWithoutANameHoldsUpShowsTheRemedy() throws Exception {
+    dueToday("jobs/a");
+    Lease old = balsa.client().leases().grant(Duration.ofMinutes(1)).await();
+    opened.push(old);
+    String key = "jobs/a/#job/leader/" + Long.toHexString(old.id());
+    balsa.client().kv().put(Put.of(key, "").withLease(old)).await();
+    open("jobs");
+    browser.see("Stop all instances and upgrade them together.");
   }
 
   @Test
