@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * for (String endpoint : client.endpoints()) {
  *   show(client.maintenance().status(endpoint).await());
  * }
- * try (OutputStream file = Files.newOutputStream(Path.of("backup.db"))) {
+ * Path backup = Files.createTempFile(directory, "backup", ".db"); // only its owner can read it
+ * try (OutputStream file = Files.newOutputStream(backup)) {
  *   long bytes = client.maintenance().snapshot(file).await();
  * }
  * }</pre>
