@@ -1,5 +1,6 @@
 package dev.balsa.client.engine.transport;
 
+import dev.balsa.api.FrameLogs;
 import dev.balsa.api.DirectMemory;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
@@ -35,6 +36,7 @@ final class ClientSockets {
     Channel socket = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
     try {
       DirectMemory.conserve(socket);
+      FrameLogs.silenceOutgoing(socket);
       prepare.accept(socket);
       open.add(socket);
       var unused = socket.closeFuture().addListener(closed -> open.remove(socket));

@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.api.FrameLogs;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
@@ -28,6 +29,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     return PortSniffer.first(
         rules,
         (channel, security, known, memory) -> {
+          FrameLogs.silence(grpcHandler);
           grpcHandler.connection().addListener(new FrameFloodLimit(channel));
           Http2Pages.attach(grpcHandler, rules, security);
           MalformedRequestFilter.attach(grpcHandler);

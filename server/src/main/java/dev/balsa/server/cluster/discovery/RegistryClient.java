@@ -1,5 +1,9 @@
 package dev.balsa.server.cluster.discovery;
 
+import dev.balsa.server.platform.env.NettyEventLoops;
+import dev.balsa.server.platform.env.PortSockets;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import java.net.InetSocketAddress;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.AuthenticateRequest;
@@ -37,6 +41,11 @@ final class RegistryClient implements AutoCloseable {
   private final RegistryConfig config;
   private final List<ManagedChannel> servers = new ArrayList<>();
 
+  /** gRPC's shared loops take no custom sockets, which keep the password out of debug logs. */
+  private final EventLoopGroup loop = NettyEventLoops.group(1, "balsa-discovery");
+
+  private final PortSockets sockets = new PortSockets();
+
   /** Index of the server that answered last. */
   private int current;
 
@@ -53,6 +62,8 @@ final class RegistryClient implements AutoCloseable {
     boolean secure = scheme < 0 ? config.secure() : endpoint.startsWith("https://");
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget("dns:///" + endpoint.substring(scheme < 0 ? 0 : scheme + 3))
+            .eventLoopGroup(loop)
+            .channelFactory(sockets.calling(new InetSocketAddress(0), socket -> {}))
             .directExecutor()
             .proxyDetector(address -> null)
             .withOption(
@@ -197,5 +208,7 @@ final class RegistryClient implements AutoCloseable {
   @Override
   public void close() {
     servers.forEach(ManagedChannel::shutdownNow);
+    NettyEventLoops.awaitEnd(
+        loop.shutdownGracefully(0, 0, TimeUnit.SECONDS), sockets::closeLeftovers);
   }
 }

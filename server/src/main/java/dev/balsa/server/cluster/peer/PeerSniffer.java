@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
+import dev.balsa.api.FrameLogs;
 import dev.balsa.server.platform.env.ConnectionLimit;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -98,6 +99,7 @@ final class PeerSniffer extends ByteToMessageDecoder {
       deadline.cancel(false);
       ctx.pipeline().addAfter(ctx.name(), null, grpc.get());
       ctx.fireUserEventTriggered(negotiationEvent);
+      FrameLogs.silence(ctx.pipeline());
       ctx.pipeline().remove(this);
     }
   }

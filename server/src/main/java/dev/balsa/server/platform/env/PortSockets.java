@@ -1,5 +1,6 @@
 package dev.balsa.server.platform.env;
 
+import dev.balsa.api.FrameLogs;
 import dev.balsa.api.DirectMemory;
 import dev.balsa.server.platform.errors.Causes;
 import dev.balsa.server.platform.logging.Log;
@@ -70,6 +71,7 @@ public final class PortSockets {
       Channel connection = factory.newChannel();
       try {
         DirectMemory.conserve(connection);
+        FrameLogs.silenceOutgoing(connection);
         prepare.accept(connection);
         add(connection);
       } catch (OutOfMemoryError e) {
