@@ -4,6 +4,9 @@ import static dev.balsa.server.api.services.Calls.fails;
 
 import com.google.protobuf.Message;
 import dev.balsa.api.AuthEnableRequest;
+import dev.balsa.api.AuthGrpc;
+import dev.balsa.api.AuthRoleAddRequest;
+import dev.balsa.api.AuthUserChangePasswordRequest;
 import dev.balsa.api.AuthUserRevokeRoleRequest;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.MemberAddRequest;
@@ -26,7 +29,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** A member that lags checks changes of members against the cluster's current permissions. */
+/** A member that lags checks administrative changes against the cluster's current permissions. */
 class LaggingMemberPermissionTest {
 
   private static final String URL = "http://127.0.0.1:1";
@@ -88,6 +91,17 @@ class LaggingMemberPermissionTest {
           AuthUserRevokeRoleRequest.newBuilder().setName("ann").setRole("root").build());
       fails(EtcdError.PERMISSION_DENIED, () -> change.apply(ann));
     }
+  }
+
+  @Test
+  void aTokenThatANewPasswordHasRevokedCannotChangeUsersOrRoles() {
+    users.enable();
+    Channel old = users.as("root");
+    replica.miss(
+        CommandKind.AUTH_USER_CHANGE_PASSWORD,
+        AuthUserChangePasswordRequest.newBuilder().setName("root").setPassword("new").build());
+    var role = AuthRoleAddRequest.newBuilder().setName("mine").build();
+    fails(EtcdError.INVALID_AUTH_TOKEN, () -> AuthGrpc.newBlockingStub(old).roleAdd(role));
   }
 
   @Test
