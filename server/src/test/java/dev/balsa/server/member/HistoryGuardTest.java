@@ -266,7 +266,7 @@ class HistoryGuardTest {
     cluster.crash(1);
     SimulatedMember last = cluster.machine(LAST);
     last.membership = new MemberConfig.Membership(true, 1, true, List.of());
-    assertEquals(revision, last.start().store.view().revision());
+    assertEquals(revision, last.start().member.lastRaise().from());
   }
 
   private List<String> idFiles(int member) throws IOException {

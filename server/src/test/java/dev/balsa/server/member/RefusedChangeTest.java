@@ -139,7 +139,9 @@ class RefusedChangeTest {
     machine.start();
     serves();
     assertEquals(
-        List.of("--force-new-cluster: this member is already the only one"),
+        List.of(
+            "--force-new-cluster: this member is already the only one; the revision is raised;"
+                + " omit the flag at the next start"),
         machine.member.repairs());
     machine.membership = MemberConfig.Membership.DEFAULT;
     restartAndServe();

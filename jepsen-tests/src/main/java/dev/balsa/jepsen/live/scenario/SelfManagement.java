@@ -203,7 +203,8 @@ final class SelfManagement {
     admit(List.copyOf(run.members));
     awaitFullStrength(true);
     for (int member : run.members) {
-      if (!run.admin.contents(member, revision).equals(contents)) {
+      long raised = run.admin.revision(member, true);
+      if (!run.admin.contents(member, raised).equals(contents)) {
         throw new AssertionError("member " + member + " lacks the data of revision " + revision);
       }
     }
