@@ -44,9 +44,8 @@ public final class Kv {
   private final ProtoConverter wire;
   private final ExpiryLeasePool expiring;
   private final KeyClaims claims;
-  private final CounterBatches counters;
   private final Watches watches;
-  private final MapWrites mapWrites;
+  private final KeyWrites writes;
 
   Kv(Calls calls, KeyPrefix keys, Watches watches) {
     this.calls = calls;
@@ -54,9 +53,8 @@ public final class Kv {
     wire = new ProtoConverter(keys);
     expiring = new ExpiryLeasePool(calls, false);
     claims = new KeyClaims(calls, this, watches);
-    counters = new CounterBatches(calls, this);
     this.watches = watches;
-    mapWrites = new MapWrites(calls, this);
+    writes = new KeyWrites(calls, this);
   }
 
   /**
@@ -64,7 +62,7 @@ public final class Kv {
    * {@code "items/"}, so that it does not cover other keys.
    */
   public <V> SharedMap<V> map(String prefix, ValueCodec<V> codec) {
-    return new SharedMap<>(calls, this, watches, mapWrites, Bytes.of(prefix), codec);
+    return new SharedMap<>(calls, this, watches, writes, Bytes.of(prefix), codec);
   }
 
   /** Returns the current value of a key; empty if the key does not exist. */
@@ -249,7 +247,7 @@ public final class Kv {
    * @throws IllegalArgumentException if the name contains {@code #/}
    */
   public SharedCounter counter(String name) {
-    return new SharedCounter(counters, name, 0);
+    return new SharedCounter(calls, writes, name, 0);
   }
 
   /**
@@ -264,7 +262,7 @@ public final class Kv {
    * @throws IllegalArgumentException if the name contains {@code #/}, or the time is not positive
    */
   public SharedCounter counter(String name, Duration ttl) {
-    return new SharedCounter(counters, name, ExpiryLeasePool.seconds(ttl));
+    return new SharedCounter(calls, writes, name, ExpiryLeasePool.seconds(ttl));
   }
 
   /** Deletes a key. */
@@ -318,7 +316,7 @@ public final class Kv {
   }
 
   void clientClosed() {
-    mapWrites.clientClosed();
+    writes.clientClosed();
     calls.ignoredFailures().clientClosed();
   }
 

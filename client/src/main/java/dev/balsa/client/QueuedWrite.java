@@ -7,11 +7,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of one key of a {@link SharedMap}, from the call until its reply completes.
+ * A write of a map or a counter, from the call until its reply completes.
  *
  * @param <T> the type of the caller's result
  */
-abstract sealed class QueuedWrite<T extends @Nullable Object> {
+abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCore.Write {
 
   final Bytes key;
   final int bytes;
@@ -63,11 +63,35 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> {
     }
   }
 
+  /** An addition to the counter whose prefix is the key. */
+  static final class Addition extends QueuedWrite<Long> {
+    final long delta;
+
+    /** The counter's time to live if this addition creates it; 0 for none. */
+    final long ttlSeconds;
+
+    Addition(Calls calls, Bytes prefix, long delta, long ttlSeconds) {
+      super(calls, prefix, prefix.size());
+      this.delta = delta;
+      this.ttlSeconds = ttlSeconds;
+    }
+  }
+
   /** The value that an update leaves, which is null for none, and the caller's result. */
   record Change<T extends @Nullable Object>(@Nullable Bytes value, T result) {}
 
-  /** Whether the outcome is known, or the caller no longer waits for it. */
-  final boolean hasEnded() {
+  @Override
+  public final Bytes key() {
+    return key;
+  }
+
+  @Override
+  public final int bytes() {
+    return bytes;
+  }
+
+  @Override
+  public final boolean hasEnded() {
     return completion != null || reply.isDone();
   }
 

@@ -11,7 +11,7 @@ package dev.balsa.client;
  *
  * <p>An addition never counts twice. If it fails with {@link OutcomeUnknownException} or {@link
  * ClientClosedException}, it has counted once or not at all; after any other failure it has not
- * counted.
+ * counted. It waits for room like the writes of a {@link SharedMap}.
  *
  * <p>A restore from a backup sets the counter back, so that it issues numbers again. If they must
  * be unique, skip the lost ones with {@link #addAndGet} before you use it.
@@ -24,24 +24,26 @@ public final class SharedCounter {
   /** Keeps the keys out of the queue of a lock with the same name, which is {@code <name>/}. */
   private static final String SUFFIX = "#/";
 
-  private final CounterBatches batches;
+  private final Calls calls;
+  private final KeyWrites writes;
   private final Bytes prefix;
 
   /** 0 if the counter does not expire. */
   private final long ttlSeconds;
 
-  SharedCounter(CounterBatches batches, String name, long ttlSeconds) {
+  SharedCounter(Calls calls, KeyWrites writes, String name, long ttlSeconds) {
     if (name.contains(SUFFIX)) {
       throw new IllegalArgumentException("the name of a counter cannot contain #/: " + name);
     }
-    this.batches = batches;
+    this.calls = calls;
+    this.writes = writes;
     this.ttlSeconds = ttlSeconds;
     this.prefix = Bytes.of(name + SUFFIX);
   }
 
   /** Returns the current value. */
   public Reply<Long> get() {
-    return batches.sum(prefix);
+    return writes.kv.read(Get.prefix(prefix), cells -> CounterRound.sum(cells.kvs()));
   }
 
   /** Adds 1 and returns the new value. */
@@ -51,6 +53,6 @@ public final class SharedCounter {
 
   /** Adds a number, which may be negative, and returns the new value. */
   public Reply<Long> addAndGet(long delta) {
-    return batches.add(prefix, delta, ttlSeconds);
+    return writes.submit(new QueuedWrite.Addition(calls, prefix, delta, ttlSeconds));
   }
 }

@@ -88,12 +88,12 @@ public final class SharedMap<V> {
   private final Calls calls;
   private final Kv kv;
   private final Watches watches;
-  private final MapWrites writes;
+  private final KeyWrites writes;
   private final Bytes prefix;
   private final ValueCodec<V> codec;
 
   SharedMap(
-      Calls calls, Kv kv, Watches watches, MapWrites writes, Bytes prefix, ValueCodec<V> codec) {
+      Calls calls, Kv kv, Watches watches, KeyWrites writes, Bytes prefix, ValueCodec<V> codec) {
     this.calls = calls;
     this.kv = kv;
     this.watches = watches;
@@ -187,7 +187,7 @@ public final class SharedMap<V> {
 
   /** Loads all records into a cache that stays up to date until it is closed. */
   public Reply<MapCache<V>> cache() {
-    return new MapCache<>(this, calls.context(), kv, writes.ownWrites()).start();
+    return new MapCache<>(this, calls.context(), kv, writes.ownWrites).start();
   }
 
   /**
@@ -232,8 +232,10 @@ public final class SharedMap<V> {
     List<Plain<Long>> puts = new ArrayList<>(records.size());
     records.forEach((id, value) -> puts.add(put(key(id), value, 0)));
     Reply<Void> all = AllWrites.of(puts, calls);
+    boolean admitted = false;
     for (int i = 0; i < puts.size(); i += PUTS_AT_ONCE) {
-      writes.submit(puts.subList(i, Math.min(puts.size(), i + PUTS_AT_ONCE)));
+      admitted |=
+          writes.submit(puts.subList(i, Math.min(puts.size(), i + PUTS_AT_ONCE)), !admitted);
     }
     return all;
   }
@@ -314,7 +316,7 @@ public final class SharedMap<V> {
   private void delete(KeyRange records) {
     DeleteResult result = kv.delete(Delete.range(records)).await();
     if (result.deleted() > 0) {
-      writes.ownWrites().cleared(prefix, calls.context().epoch(), result.revision());
+      writes.ownWrites.cleared(prefix, calls.context().epoch(), result.revision());
     }
   }
 

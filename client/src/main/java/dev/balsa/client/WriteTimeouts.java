@@ -5,8 +5,9 @@ import dev.balsa.client.engine.ClientContext;
 import java.time.Duration;
 
 /**
- * Applies the request timeout to the writes of maps, which wait for each other before they are
- * sent. As in the engine's queue, waiting uses up no time while servers answer. Thread-safe.
+ * Applies the request timeout to the writes of maps and counters, which wait for each other before
+ * they are sent. As in the engine's queue, waiting uses up no time while servers answer.
+ * Thread-safe.
  */
 final class WriteTimeouts {
 

@@ -194,6 +194,14 @@ class LargeMapsTest extends OnEachServer {
   }
 
   @Test
+  void anIdleClientThatRefusesWhenBusyStoresAllRecords() {
+    try (BalsaClient hasty = clientAt(server.endpoints()).refuseWhenBusy().build()) {
+      mapOf(hasty).putAll(records("", 20_000, "")).await();
+    }
+    assertEquals(20_000, map.asMap().size());
+  }
+
+  @Test
   @Tag("extended")
   void aCacheThatTakesHalfOfTheHeapLoadsAgainAfterAllRecordsHaveChanged() throws Exception {
     ChildJvm.Result result =

@@ -21,6 +21,9 @@ import dev.balsa.programs.Eventually;
 import dev.balsa.client.Put;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.recipes.Stm;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
+import dev.balsa.server.interop.Subjects;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -186,6 +189,29 @@ class MapFaultsTest {
           assertEquals(each + " " + lease, stored.valueText() + " " + stored.lease());
         }
       }
+    }
+  }
+
+  @Test
+  @Needs(Program.ETCD)
+  void aFullEtcdRemovesRecordsAmongPutsThatItRefuses() {
+    try (var etcd = Subjects.etcdWithQuota(1_000_000);
+        BalsaClient client =
+            BalsaClient.builder().endpoints(etcd.endpoints()).requestTimeout(MAX_REQUEST).build()) {
+      SharedMap<String> map = client.kv().map("m/", ValueCodec.text());
+      map.putAll(LargeMapsTest.records("", 300, "")).await();
+      String large = "x".repeat(100_000);
+      assertThrows(
+          BalsaException.class,
+          () -> IntStream.range(0, 100).forEach(i -> map.put("large", large).await()));
+      List<Reply<Long>> puts = new ArrayList<>();
+      List<Reply<Boolean>> removals = new ArrayList<>();
+      for (int i = 0; i < 300; i++) {
+        puts.add(map.put("new" + i, ""));
+        removals.add(map.remove("" + i));
+      }
+      puts.forEach(each -> assertThrows(BalsaException.class, each::await));
+      removals.forEach(each -> assertTrue(each.await()));
     }
   }
 

@@ -16,8 +16,6 @@ final class RequestQueue {
 
   static final int MAX_IN_FLIGHT = 1_024;
   static final long MAX_IN_FLIGHT_BYTES = 16 << 20;
-  static final int MAX_HELD = 8_192;
-  static final long MAX_HELD_BYTES = 16 << 20;
 
   /** Bounds the requests that need no room while no server is connected. */
   private static final int MAX_IN_FRONT = 10_000;
@@ -27,8 +25,7 @@ final class RequestQueue {
   /** The beginning of the second section; null if that is empty. */
   private Entry firstHeld;
 
-  private int held;
-  private long heldBytes;
+  private final Backlog held = new Backlog();
   private int inFlight;
   private int reservationsInFlight;
   private long inFlightBytes;
@@ -53,7 +50,7 @@ final class RequestQueue {
 
   /** Whether so many wait for room that callers have to wait, too. */
   boolean isFull() {
-    return held >= MAX_HELD || heldBytes >= MAX_HELD_BYTES;
+    return held.isFull();
   }
 
   /** Whether only the end of a reservation can make room for the entries that wait for it. */
@@ -62,11 +59,11 @@ final class RequestQueue {
   }
 
   boolean isFrontFull() {
-    return entries.size() - held >= MAX_IN_FRONT;
+    return entries.size() - held.entries() >= MAX_IN_FRONT;
   }
 
   boolean isHalfEmpty() {
-    return held < MAX_HELD / 2 && heldBytes < MAX_HELD_BYTES / 2;
+    return held.isHalfEmpty();
   }
 
   /** Adds an entry that needs room. */
@@ -74,8 +71,7 @@ final class RequestQueue {
     entries.insertBefore(null, entry);
     firstHeld = firstHeld == null ? entry : firstHeld;
     entry.room = Entry.Room.AWAITED;
-    held++;
-    heldBytes += entry.bytes;
+    held.add(1, entry.bytes);
   }
 
   /** Adds an entry that has room or needs none. */
@@ -146,8 +142,7 @@ final class RequestQueue {
   private void stopHolding(Entry entry) {
     if (entry.room == Entry.Room.AWAITED) {
       firstHeld = firstHeld == entry ? entry.next : firstHeld;
-      held--;
-      heldBytes -= entry.bytes;
+      held.add(-1, -entry.bytes);
     }
   }
 

@@ -1,0 +1,369 @@
+package dev.balsa.client;
+
+import dev.balsa.api.ServerError;
+import dev.balsa.client.QueuedWrite.Addition;
+import dev.balsa.client.QueuedWrite.Plain;
+import dev.balsa.client.QueuedWrite.Update;
+import dev.balsa.client.WriteCore.Batch;
+import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.engine.threads.Deliveries;
+import dev.balsa.client.env.Recovery;
+import io.grpc.Context;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the writes of a client's maps and counters. It hands each event to the {@link WriteCore}
+ * under its monitor, and then the same thread carries out the effects without it. Thread-safe.
+ */
+final class KeyWrites {
+
+  // Constants, because the first use of a lambda needs memory.
+  private static final BiConsumer<KeyWrites, QueuedWrite<?>> PROCEED = KeyWrites::proceed;
+  private static final BiConsumer<KeyWrites, Turn<?>> END_TURN = KeyWrites::endTurn;
+  private static final BiConsumer<KeyWrites, Batch<Turn<?>>> SEND = KeyWrites::send;
+
+  // What the turns share.
+  final ClientContext context;
+  final Kv kv;
+  final WriteTimeouts timeouts;
+  final WinStreaks streaks = new WinStreaks();
+  final CounterRound.LastCells lastCells = new CounterRound.LastCells();
+
+  /** It learns of each change before the change's caller does. */
+  final OwnWrites ownWrites = new OwnWrites();
+
+  /** The threads that run functions of updates. */
+  final Set<Thread> computing;
+
+  private final Calls calls;
+
+  /** Guarded by this. */
+  private final WriteCore<QueuedWrite<?>, Turn<?>> core = new WriteCore<>(this::newTurn);
+
+  KeyWrites(Calls calls, Kv kv) {
+    this.calls = calls;
+    this.kv = kv;
+    context = calls.context();
+    computing = context.environment().newConcurrentSet();
+    timeouts = new WriteTimeouts(context);
+  }
+
+  /** Whether the server has refused a write, perhaps only because of one part of it. */
+  static boolean isRefusal(Throwable failure) {
+    return failure instanceof InvalidRequestException
+        || failure instanceof NotAllowedException
+        || failure instanceof RetryLaterException;
+  }
+
+  private Turn<?> newTurn(QueuedWrite<?> first, Turn<?> last) {
+    Turn.Succession succession = last == null ? new Turn.Succession() : last.succession;
+    return first instanceof Plain<?> plain
+        ? new PlainTurn<>(this, plain, succession)
+        : first instanceof Update<?> update
+            ? new UpdateRound(this, update, succession)
+            : new CounterRound(this, (Addition) first, succession);
+  }
+
+  <T extends @Nullable Object> Reply<T> submit(QueuedWrite<T> write) {
+    submit(List.of(write), true);
+    return write.reply;
+  }
+
+  /**
+   * Queues writes, and only then sends any, so that they share transactions.
+   *
+   * @param mayRefuse false for the rest of a call whose first writes have found room
+   * @return false if they were refused
+   */
+  boolean submit(List<? extends QueuedWrite<?>> writes, boolean mayRefuse) {
+    QueuedWrite<?> first = writes.get(0);
+    RuntimeException refusal = null;
+    if (computing.contains(Thread.currentThread()) && !(first instanceof Addition)) {
+      // Two functions could wait for each other.
+      String text = "the function of an update must not write to a map, as it does to the key ";
+      refusal = new IllegalStateException(text + first.key());
+    } else if (!awaitRoom(mayRefuse)) {
+      refusal = new RetryLaterException("too many queued requests", null);
+    }
+    if (refusal != null) {
+      for (QueuedWrite<?> each : writes) {
+        each.reply.completeExceptionally(refusal);
+      }
+      return false;
+    }
+    writes.forEach(each -> calls.pendingWrites().add(each.reply));
+    try {
+      synchronized (this) {
+        writes.forEach(core::submitted);
+      }
+    } finally {
+      Recovery.run(PROCEED, this, first);
+    }
+    if (context.isClosed()) {
+      clientClosed();
+    }
+    return true;
+  }
+
+  /**
+   * Returns false if the caller is refused. It waits only while writes end, because it may be the
+   * very thread that they need.
+   */
+  private boolean awaitRoom(boolean mayRefuse) {
+    for (CompletableFuture<Void> room = roomIfFull(); room != null; room = roomIfFull()) {
+      if (Deliveries.areRunningHere()) {
+        return true;
+      } else if (context.settings().refuseWhenBusy()) {
+        return !mayRefuse;
+      }
+      long before = progress();
+      context.environment().await(room, 2 * context.settings().requestTimeout().toNanos());
+      if (Thread.currentThread().isInterrupted()) {
+        return true; // waiting for the reply reports the interrupt
+      } else if (!room.isDone() && progress() == before) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private synchronized CompletableFuture<Void> roomIfFull() {
+    return core.roomIfFull();
+  }
+
+  private synchronized long progress() {
+    return core.progress();
+  }
+
+  /** Fails the writes that the engine's end has not, such as those behind a blocked function. */
+  void clientClosed() {
+    List<QueuedWrite<?>> left;
+    synchronized (this) {
+      left = core.closed();
+    }
+    ClientClosedException closed = new ClientClosedException("the client was closed", null);
+    for (QueuedWrite<?> each : left) {
+      each.fail(closed);
+      each.deliver();
+    }
+    Recovery.run(PROCEED, this, null);
+  }
+
+  // --- For the turns. ---
+
+  /** See {@link WriteCore#leading}. */
+  synchronized <W extends QueuedWrite<?>> List<W> leading(Bytes key, Class<W> kind, int limit) {
+    return core.leading(key, kind, limit);
+  }
+
+  void offer(Turn<?> turn) {
+    synchronized (this) {
+      core.offered(turn);
+    }
+    Recovery.run(PROCEED, this, null);
+  }
+
+  void changed(Bytes key, long revision) {
+    ownWrites.changed(key, context.epoch(), revision);
+  }
+
+  /** Never throws. */
+  void turnEnded(Turn<?> turn) {
+    Recovery.run(END_TURN, this, turn);
+  }
+
+  private void endTurn(Turn<?> turn) {
+    synchronized (this) {
+      core.turnEnded(turn.key, turn);
+    }
+    proceed(null);
+  }
+
+  // --- Effects. ---
+
+  /**
+   * Throws only for lack of memory, and is then repeated.
+   *
+   * @param own the write whose call this thread is in; null outside one
+   */
+  private void proceed(QueuedWrite<?> own) {
+    for (boolean again = true; again; ) {
+      WriteCore.Step<Turn<?>> step = new WriteCore.Step<>();
+      try {
+        synchronized (this) {
+          core.proceed(step);
+        }
+      } finally {
+        again = perform(step, own);
+      }
+    }
+  }
+
+  /** Returns whether a transaction has ended at once, which makes room for another. */
+  private boolean perform(WriteCore.Step<Turn<?>> step, QueuedWrite<?> own) {
+    if (step.room != null) {
+      step.room.complete(null);
+    }
+    boolean answered = false;
+    for (int i = 0; i < step.batches.size(); i++) { // an iterator would need memory
+      Recovery.run(SEND, this, step.batches.get(i));
+      answered |= step.batches.get(i).isAnswered();
+    }
+    Turn<?> inCall = null;
+    for (int i = 0; i < step.turns.size(); i++) {
+      Turn<?> each = step.turns.get(i);
+      if (each.first == own) {
+        inCall = each;
+      } else {
+        each.start(false);
+      }
+    }
+    if (inCall != null) { // last, because the caller's function may run in it
+      inCall.start(true);
+    }
+    return answered;
+  }
+
+  private void send(Batch<Turn<?>> batch) {
+    Transaction transaction = new Transaction(batch);
+    Recovery.guard(Transaction::send, transaction, transaction);
+    transaction.sender = null;
+  }
+
+  /**
+   * A transaction, and the handler for a step that throws. If a server refuses it, each half is
+   * sent again, so that only the operation at fault fails.
+   */
+  private final class Transaction implements Consumer<Throwable> {
+    private final Batch<Turn<?>> batch;
+    private List<Turn<?>> parts;
+
+    /** Whether the transaction is the operation of its only part. */
+    private boolean unwrapped;
+
+    /** The thread that is sending it, which then goes on in a loop; null afterwards. */
+    private volatile Thread sender = Thread.currentThread();
+
+    private Transaction(Batch<Turn<?>> batch) {
+      this.batch = batch;
+      parts = batch.parts;
+    }
+
+    private void send() {
+      List<Turn<?>> wanted = new ArrayList<>(parts.size());
+      for (Turn<?> each : parts) {
+        if (each.maySend()) {
+          wanted.add(each);
+        }
+      }
+      parts = wanted;
+      if (wanted.isEmpty()) {
+        answered();
+        return;
+      }
+      long youngest = wanted.get(0).last().sinceNanos;
+      Op[] ops = new Op[wanted.size()];
+      for (int i = 0; i < ops.length; i++) {
+        long since = wanted.get(i).last().sinceNanos;
+        youngest = since - youngest > 0 ? since : youngest;
+        ops[i] = wanted.get(i).op();
+      }
+      unwrapped = ops.length == 1 && ops[0] instanceof Txn;
+      Context callers = ops.length == 1 ? wanted.get(0).callersContext() : Context.ROOT;
+      Context previous = callers.attach();
+      Reply<TxnResult> reply;
+      try {
+        reply = kv.commitInline(unwrapped ? (Txn) ops[0] : Txn.of(ops), timeouts.left(youngest));
+      } finally {
+        callers.detach(previous);
+      }
+      reply.markAwaited(); // blocked callbacks may wait for any of the parts
+      Recovery.whenDone(reply, this::ended, this);
+    }
+
+    private void answered() {
+      synchronized (KeyWrites.this) {
+        core.answered(batch);
+      }
+      if (sender != Thread.currentThread()) {
+        Recovery.run(PROCEED, KeyWrites.this, null);
+      }
+    }
+
+    private void ended(TxnResult result, Throwable failure) {
+      timeouts.ended(failure);
+      answered();
+      if (failure == null) {
+        for (int i = 0; i < parts.size(); i++) {
+          parts.get(i).succeeded(unwrapped ? result : result.results().get(i), result.revision());
+        }
+      } else if (parts.size() > 1 && isRefusal(failure)) {
+        split(failure);
+      } else {
+        parts.forEach(each -> each.failed(failure));
+      }
+    }
+
+    private void split(Throwable refusal) {
+      int half = parts.size() / 2;
+      if (ServerError.TOO_MANY_OPS.is(refusal)) {
+        synchronized (KeyWrites.this) {
+          core.tooManyOps(half);
+        }
+      }
+      Batch<Turn<?>> first = new Batch<>(parts.subList(0, half));
+      Batch<Turn<?>> second = new Batch<>(parts.subList(half, parts.size()));
+      Recovery.run(SEND, KeyWrites.this, first);
+      Recovery.run(SEND, KeyWrites.this, second);
+    }
+
+    @Override
+    public void accept(Throwable thrown) {
+      parts.forEach(each -> each.accept(thrown));
+      answered();
+    }
+  }
+
+  /** The turn of a plain write. */
+  private static final class PlainTurn<T extends @Nullable Object> extends Turn<Plain<T>> {
+
+    private PlainTurn(KeyWrites host, Plain<T> write, Succession succession) {
+      super(host, write, succession, false);
+      applied.add(write);
+    }
+
+    @Override
+    Op op() {
+      return first.op;
+    }
+
+    @Override
+    public int bytes() {
+      return first.bytes();
+    }
+
+    @Override
+    public boolean removes() {
+      return (first.op instanceof Txn guarded ? guarded.success().get(0) : first.op)
+          instanceof Delete;
+    }
+
+    @Override
+    void succeeded(OpResult result, long revision) {
+      boolean noChange =
+          (result instanceof TxnResult conditional && !conditional.succeeded())
+              || (result instanceof DeleteResult delete && delete.deleted() == 0);
+      if (!noChange) {
+        host.changed(key, revision);
+      }
+      first.succeed(first.result.apply(result, revision));
+      end(null);
+    }
+  }
+}
