@@ -10,6 +10,7 @@ import dev.balsa.tools.bench.compare.ObserversCommand;
 import dev.balsa.tools.bench.compare.PodsCommand;
 import dev.balsa.tools.bench.compare.QuietCommand;
 import dev.balsa.tools.bench.compare.ReconnectCommand;
+import dev.balsa.tools.bench.compare.RecordsCommand;
 import dev.balsa.tools.bench.compare.ReplicaCommand;
 import dev.balsa.tools.bench.compare.RestartCommand;
 import dev.balsa.tools.bench.compare.UpkeepCommand;
@@ -51,6 +52,7 @@ import picocli.CommandLine.Command;
       PodsCommand.class,
       QuietCommand.class,
       ReconnectCommand.class,
+      RecordsCommand.class,
       ReplicaCommand.class,
       RestartCommand.class,
       BackupRestoreCommand.class,
