@@ -1,12 +1,12 @@
 package dev.balsa.client;
 
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /**
  * The revision of a client's last write under each prefix that has a {@link MapCache}. A write
- * visits only the prefixes of its key. Thread-safe.
+ * looks up only the prefixes of its key. Thread-safe.
  */
 final class OwnWrites {
 
@@ -21,10 +21,14 @@ final class OwnWrites {
     }
   }
 
-  /** Guarded by this. */
-  private final NavigableMap<Bytes, LastWrite> prefixes = new TreeMap<>();
+  // Guarded by this.
+  private final Map<Bytes, LastWrite> prefixes = new HashMap<>();
+
+  /** The lengths that prefixes have had. */
+  private final BitSet lengths = new BitSet();
 
   synchronized void add(Bytes prefix) {
+    lengths.set(prefix.size());
     prefixes.computeIfAbsent(prefix, any -> new LastWrite()).caches++;
   }
 
@@ -39,17 +43,10 @@ final class OwnWrites {
   }
 
   synchronized void changed(Bytes key, long epoch, long revision) {
-    for (Map.Entry<Bytes, LastWrite> each = prefixes.floorEntry(key); each != null; ) {
-      Bytes prefix = each.getKey();
-      if (key.startsWith(prefix)) {
-        each.getValue().note(epoch, revision);
-        each = prefixes.lowerEntry(prefix);
-      } else { // any earlier prefix of the key also begins this one
-        int common = 0;
-        while (key.at(common) == prefix.at(common)) {
-          common++;
-        }
-        each = prefixes.floorEntry(Bytes.from(key.toByteString().substring(0, common)));
+    for (int n = lengths.nextSetBit(0); n >= 0 && n <= key.size(); n = lengths.nextSetBit(n + 1)) {
+      LastWrite last = prefixes.get(Bytes.from(key.toByteString().substring(0, n)));
+      if (last != null) {
+        last.note(epoch, revision);
       }
     }
   }
@@ -57,8 +54,8 @@ final class OwnWrites {
   /** Notes the deletion of all keys under a prefix. */
   synchronized void cleared(Bytes prefix, long epoch, long revision) {
     changed(prefix, epoch, revision);
-    prefixes.tailMap(prefix, false).entrySet().stream()
-        .takeWhile(each -> each.getKey().startsWith(prefix))
+    prefixes.entrySet().stream()
+        .filter(each -> each.getKey().startsWith(prefix))
         .forEach(each -> each.getValue().note(epoch, revision));
   }
 }
