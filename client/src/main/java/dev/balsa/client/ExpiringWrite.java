@@ -52,11 +52,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   /** What is added to each time to live, because attempts took longer than their leases. */
   private long extraSeconds;
 
-  /**
-   * @param request gets the lease of each key, and must not wait for room, which this write holds
-   *     until it has ended
-   */
-  ExpiringWrite(
+  private ExpiringWrite(
       Calls calls,
       ExpiryLeasePool pool,
       List<ExpiringKey> keys,
@@ -69,7 +65,22 @@ final class ExpiringWrite<T> implements Reservation.Holder {
     this.request = request;
   }
 
-  Reply<T> begin() {
+  /**
+   * Sends a write of this many bytes.
+   *
+   * @param request gets the lease of each key, and must not wait for room, which this write holds
+   *     until it has ended
+   */
+  static <T> Reply<T> send(
+      Calls calls,
+      ExpiryLeasePool pool,
+      List<ExpiringKey> keys,
+      int bytes,
+      Function<List<Long>, Reply<T>> request) {
+    return new ExpiringWrite<>(calls, pool, keys, bytes, request).begin();
+  }
+
+  private Reply<T> begin() {
     chain.reply().completesIn(calls.context());
     chain.reply().onEnd(() -> Recovery.guard(ExpiringWrite::leave, this, false, abort));
     chain.reply().logIfIgnored(calls.ignoredFailures(), keys.get(0).key());

@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import dev.balsa.client.engine.connection.GrpcCalls;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.Recovery;
@@ -14,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Shares leases among keys that expire at nearly the same time, so that such a key costs one commit
@@ -117,11 +115,6 @@ final class ExpiryLeasePool {
   static long longestLease(long ttlSeconds) {
     long slack = Math.max(1, Math.min(MAX_SLACK_SECONDS, ttlSeconds / 100));
     return ttlSeconds + Math.max(0, Math.min(slack, MAX_TTL_SECONDS - ttlSeconds));
-  }
-
-  /** Sends a write of this many bytes; see {@link ExpiringWrite}. */
-  <T> Reply<T> write(List<ExpiringKey> keys, int bytes, Function<List<Long>, Reply<T>> request) {
-    return new ExpiringWrite<>(calls, this, keys, bytes, request).begin();
   }
 
   /** Returns a lease for a write of a key, and requests it if it is new. */

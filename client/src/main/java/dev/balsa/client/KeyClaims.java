@@ -57,7 +57,9 @@ final class KeyClaims {
   }
 
   private Reply<Boolean> claimShared(Bytes key, Bytes value, long ttlSeconds) {
-    return leases.write(
+    return ExpiringWrite.send(
+        calls,
+        leases,
         List.of(new ExpiringKey(key, ttlSeconds)),
         key.size() + value.size(),
         lease -> claim(key, value, lease.get(0), kv::commitAtOnce, () -> {}));

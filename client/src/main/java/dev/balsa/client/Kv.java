@@ -165,7 +165,9 @@ public final class Kv {
   public Reply<PutResult> put(Put put) {
     List<ExpiringKey> expiringKeys = put.expiringKeys();
     if (!expiringKeys.isEmpty()) {
-      return expiring.write(
+      return ExpiringWrite.send(
+          calls,
+          expiring,
           expiringKeys,
           put.request().getSerializedSize(),
           leases -> putAtOnce(put.expiringWith(leases.get(0))));
@@ -285,7 +287,9 @@ public final class Kv {
     List<ExpiringKey> expiringKeys = txn.expiringKeys();
     return expiringKeys.isEmpty()
         ? calls.unary(KVGrpc.getTxnMethod(), request, safety(txn), wire::result)
-        : expiring.write(
+        : ExpiringWrite.send(
+            calls,
+            expiring,
             expiringKeys,
             request.getSerializedSize(),
             leases -> commitAtOnce(txn.expiringWith(leases.iterator())));

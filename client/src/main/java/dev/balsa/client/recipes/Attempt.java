@@ -12,7 +12,6 @@ import dev.balsa.client.Op;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
-import dev.balsa.client.recipes.Stm.Isolation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,13 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /** One execution of an STM function, with its reads and its pending writes. */
-final class Attempt implements Stm.Tx {
+final class Attempt {
 
-  /** What decoding puts in place of bytes that are not UTF-8. */
-  private static final char REPLACEMENT = '\ufffd';
+  /** What an isolation level protects. */
+  record Rules(boolean checksReads, boolean oneRevision, boolean checksWrites) {}
 
   private final Kv kv;
-  private final Isolation isolation;
+  private final Rules rules;
   private final Map<Bytes, Optional<KeyValue>> reads = new LinkedHashMap<>();
   private final Map<Bytes, Write> writes = new LinkedHashMap<>();
   private final List<Compare> required = new ArrayList<>();
@@ -34,9 +33,6 @@ final class Attempt implements Stm.Tx {
 
   /** The revision of the first read, which all later reads use. */
   private long snapshot;
-
-  /** A key whose binary value was read as text; null if there is none. */
-  private Bytes readLossily;
 
   /** The pending value of a key; empty for a deletion. */
   private record Write(Optional<Bytes> value, long lease, boolean keepsLease, Op op) {}
@@ -46,49 +42,33 @@ final class Attempt implements Stm.Tx {
     static final Snapshot NONE = new Snapshot(Map.of(), 0);
   }
 
-  Attempt(Kv kv, Isolation isolation, Snapshot earlier) {
+  Attempt(Kv kv, Rules rules, Snapshot earlier) {
     this.kv = kv;
     this.earlier = earlier;
-    this.isolation = isolation;
+    this.rules = rules;
   }
 
-  @Override
-  public Optional<String> get(String key) {
-    Optional<Bytes> value = getBytes(Bytes.of(key));
-    if (value.isPresent() && !value.get().toByteString().isValidUtf8()) {
-      readLossily = Bytes.of(key);
-    }
-    return value.map(Bytes::utf8);
-  }
-
-  @Override
-  public Optional<Bytes> getBytes(Bytes key) {
+  Optional<Bytes> getBytes(Bytes key) {
     Write written = writes.get(key);
     return written != null ? written.value() : read(key).map(KeyValue::value);
   }
 
-  @Override
-  public long leaseOfBytes(Bytes key) {
+  long leaseOfBytes(Bytes key) {
     Write written = writes.get(key);
     return written != null ? written.lease() : read(key).map(KeyValue::lease).orElse(0L);
   }
 
-  @Override
-  public long modRevision(String key) {
-    return read(Bytes.of(key)).map(KeyValue::modRevision).orElse(0L);
-  }
-
-  private Optional<KeyValue> read(Bytes key) {
+  Optional<KeyValue> read(Bytes key) {
     Optional<KeyValue> known = reads.get(key);
     if (known == null
         && earlier.keys().containsKey(key)
         && (snapshot == 0 || snapshot == earlier.revision())) {
-      snapshot = ofOneRevision() ? earlier.revision() : 0;
+      snapshot = rules.oneRevision() ? earlier.revision() : 0;
       known = earlier.keys().get(key);
       reads.put(key, known);
-    } else if (known == null || isolation == Isolation.READ_COMMITTED) {
+    } else if (known == null || !rules.checksReads()) {
       GetResult result = kv.get(Get.key(key).atRevision(snapshot)).await();
-      if (ofOneRevision() && snapshot == 0) {
+      if (rules.oneRevision() && snapshot == 0) {
         snapshot = result.revision();
       }
       known = result.first();
@@ -97,28 +77,7 @@ final class Attempt implements Stm.Tx {
     return known;
   }
 
-  private boolean ofOneRevision() {
-    return isolation == Isolation.SERIALIZABLE_SNAPSHOT || isolation == Isolation.SERIALIZABLE;
-  }
-
-  @Override
-  public void put(String key, String value) {
-    put(key, value, 0);
-  }
-
-  @Override
-  public void put(String key, String value, long lease) {
-    if (readLossily != null && value.indexOf(REPLACEMENT) >= 0) {
-      throw new IllegalArgumentException(
-          "the value of "
-              + readLossily
-              + " is not UTF-8, and reading it as text has corrupted it: use getBytes and putBytes");
-    }
-    putBytes(Bytes.of(key), Bytes.of(value), lease);
-  }
-
-  @Override
-  public void putBytes(Bytes key, Bytes value, long lease) {
+  void putBytes(Bytes key, Bytes value, long lease) {
     Put put = Put.of(key, value);
     // A put that names a lease needs the permission for all of that lease's keys.
     long stored = reads.getOrDefault(key, Optional.empty()).map(KeyValue::lease).orElse(0L);
@@ -129,18 +88,11 @@ final class Attempt implements Stm.Tx {
             Optional.of(value), lease, keeps, keeps ? put.keepingLease() : put.withLease(lease)));
   }
 
-  @Override
-  public void delete(String key) {
-    deleteBytes(Bytes.of(key));
-  }
-
-  @Override
-  public void deleteBytes(Bytes key) {
+  void deleteBytes(Bytes key) {
     writes.put(key, new Write(Optional.empty(), 0, false, Delete.key(key)));
   }
 
-  @Override
-  public void require(Compare condition) {
+  void require(Compare condition) {
     required.add(condition);
   }
 
@@ -150,7 +102,7 @@ final class Attempt implements Stm.Tx {
    */
   Txn commit() {
     Txn commit = Txn.when().then(writes.values().stream().map(Write::op).toArray(Op[]::new));
-    if (isolation != Isolation.READ_COMMITTED) {
+    if (rules.checksReads()) {
       for (Map.Entry<Bytes, Optional<KeyValue>> read : reads.entrySet()) {
         long revision = read.getValue().map(KeyValue::modRevision).orElse(0L);
         commit = commit.and(Compare.modRevision(KeyRange.key(read.getKey())).equalTo(revision));
@@ -164,7 +116,7 @@ final class Attempt implements Stm.Tx {
         }
       }
     }
-    if (isolation == Isolation.SERIALIZABLE_SNAPSHOT && snapshot > 0) {
+    if (rules.checksWrites() && snapshot > 0) {
       for (Bytes key : writes.keySet()) {
         if (!reads.containsKey(key)) { // a second condition would count towards the limit
           commit = commit.and(Compare.modRevision(KeyRange.key(key)).lessThan(snapshot + 1));
@@ -180,7 +132,7 @@ final class Attempt implements Stm.Tx {
 
   /** The keys that a failed commit reads. One without operations stays local to its member. */
   private List<Bytes> readAgain() {
-    return isolation == Isolation.READ_COMMITTED || (writes.isEmpty() && required.isEmpty())
+    return !rules.checksReads() || (writes.isEmpty() && required.isEmpty())
         ? List.of()
         : List.copyOf(reads.keySet());
   }

@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.client.KeyValue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
@@ -109,9 +110,9 @@ public final class Stm {
           known = Snapshot.NONE; // the winners have changed it meanwhile
         }
         long beganNanos = environment.nanoTime();
-        Attempt tx = new Attempt(client.kv(), isolation, known);
+        Attempt tx = new Attempt(client.kv(), rules(), known);
         try {
-          T result = body.apply(tx);
+          T result = body.apply(new AttemptTx(tx));
           TxnResult committed = client.kv().commit(tx.commit()).await();
           if (committed.succeeded()) {
             return new Committed<>(result, committed.revision());
@@ -136,6 +137,14 @@ public final class Stm {
       }
     }
     throw new ConflictException(maxAttempts);
+  }
+
+  private Attempt.Rules rules() {
+    boolean snapshot = isolation == Isolation.SERIALIZABLE_SNAPSHOT;
+    return new Attempt.Rules(
+        isolation != Isolation.READ_COMMITTED,
+        snapshot || isolation == Isolation.SERIALIZABLE,
+        snapshot);
   }
 
   private Contention contention() {
@@ -218,6 +227,82 @@ public final class Stm {
      * two keys towards the limit of a transaction.
      */
     void require(Compare condition);
+  }
+
+  /** Shows an attempt to the function, and converts its text. */
+  private static final class AttemptTx implements Tx {
+
+    /** What decoding puts in place of bytes that are not UTF-8. */
+    private static final char REPLACEMENT = '\ufffd';
+
+    private final Attempt attempt;
+
+    /** A key whose binary value was read as text; null if there is none. */
+    private Bytes readLossily;
+
+    AttemptTx(Attempt attempt) {
+      this.attempt = attempt;
+    }
+
+    @Override
+    public Optional<String> get(String key) {
+      Optional<Bytes> value = getBytes(Bytes.of(key));
+      if (value.isPresent() && !value.get().toByteString().isValidUtf8()) {
+        readLossily = Bytes.of(key);
+      }
+      return value.map(Bytes::utf8);
+    }
+
+    @Override
+    public long modRevision(String key) {
+      return attempt.read(Bytes.of(key)).map(KeyValue::modRevision).orElse(0L);
+    }
+
+    @Override
+    public void put(String key, String value) {
+      put(key, value, 0);
+    }
+
+    @Override
+    public void put(String key, String value, long lease) {
+      if (readLossily != null && value.indexOf(REPLACEMENT) >= 0) {
+        throw new IllegalArgumentException(
+            "the value of "
+                + readLossily
+                + " is not UTF-8, and reading it as text has corrupted it: use getBytes and putBytes");
+      }
+      putBytes(Bytes.of(key), Bytes.of(value), lease);
+    }
+
+    @Override
+    public void delete(String key) {
+      deleteBytes(Bytes.of(key));
+    }
+
+    @Override
+    public long leaseOfBytes(Bytes key) {
+      return attempt.leaseOfBytes(key);
+    }
+
+    @Override
+    public Optional<Bytes> getBytes(Bytes key) {
+      return attempt.getBytes(key);
+    }
+
+    @Override
+    public void putBytes(Bytes key, Bytes value, long lease) {
+      attempt.putBytes(key, value, lease);
+    }
+
+    @Override
+    public void deleteBytes(Bytes key) {
+      attempt.deleteBytes(key);
+    }
+
+    @Override
+    public void require(Compare condition) {
+      attempt.require(condition);
+    }
   }
 
   /** Thrown when a condition of {@link Tx#require} is false. Nothing was written. */
