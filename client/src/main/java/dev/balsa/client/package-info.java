@@ -33,6 +33,8 @@
  *   <li><b>Handles represent something that lasts</b>: {@link Watcher}, {@link WatchIterator},
  *       {@link Lease}, {@link HeldLock}, {@link Leadership}, {@link Observation}. Close them when
  *       you no longer need them. If they end earlier, they report it.
+ *   <li><b>A {@link SharedMap} stores objects</b> under a prefix, and a {@link MapCache} keeps them
+ *       in memory. A {@link SharedCounter} counts.
  *   <li><b>Exceptions tell the caller what to do next</b>: see {@link BalsaException}.
  * </ul>
  *
@@ -78,13 +80,34 @@
  *       the streams; the endpoints; the requests. Under any other monitor, no further one is taken.
  * </ol>
  *
- * <h2>Other packages</h2>
+ * <h2>Layers</h2>
  *
- * <p>The API consists of the public types here. Their requests go to {@code
- * dev.balsa.client.engine}, which is internal and has the path of one write in its documentation.
- * The classes here that are not public connect the two, as {@code Calls} does, or hold the logic of
- * watches, leases, locks and counters. They are here because they need package-private members of
- * the public types.
+ * <p>The API consists of the public types here. The classes that are not public hold its logic.
+ * They are in this package because they need package-private members of the public types.
+ *
+ * <pre>
+ *   caches    MapCache, KeyRangeCache and a map's listener each have a RangeFollower: its FollowerCore decides,
+ *             and its RangeContent answers. A Pager sizes the pages of every read of a whole range
+ *   writes    maps and counters queue theirs in KeyWrites: its WriteCore gives each key one Turn at a time
+ *   locks     QueueTicket, QueueWatch and SessionPool
+ *   streams   WatchStreamPool for watches, LeaseRenewer for leases
+ *   requests  Calls hands them to dev.balsa.client.engine, whose documentation has the path of one write
+ * </pre>
+ *
+ * <h2>The path of a {@code compute}</h2>
+ *
+ * <ol>
+ *   <li>{@code SharedMap.compute} gives {@code KeyWrites} an update, which the {@code WriteCore}
+ *       puts into the queue of its key.
+ *   <li>When it is first there, an {@code UpdateRound} reads the key, unless the last turn has left
+ *       its value. It applies the functions of the waiting updates, and offers a compare-and-set.
+ *   <li>The core has that sent, in one transaction with the operations of other keys that wait.
+ *   <li>If the comparison fails, the next round starts from the value that the server has returned.
+ *       Otherwise {@code OwnWrites} notes the revision for the caches, the key's next turn begins,
+ *       and the replies complete.
+ * </ol>
+ *
+ * <h2>Other packages</h2>
  *
  * <p>{@link dev.balsa.client.recipes} and {@link dev.balsa.client.discovery} are built on this
  * package, and are API too. The packages {@code dns}, {@code env}, {@code pem}, {@code tls} and
