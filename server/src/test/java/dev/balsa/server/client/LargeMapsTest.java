@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -174,6 +175,33 @@ class LargeMapsTest extends OnEachServer {
       cache.awaitRevision(last).await();
       assertEquals(Map.of("changed", "new", "same", "kept"), cache.snapshot());
       assertSame(same, cache.get("same").orElseThrow());
+    }
+  }
+
+  @Test
+  void aReaderWaitsWhileALargeReloadReplacesTheRecordsInPlace() throws Exception {
+    map.putAll(records("", 30, "old")).await();
+    CompletableFuture<Void> halfway = new CompletableFuture<>();
+    CompletableFuture<String> resumed = new CompletableFuture<>();
+    ValueCodec<String> pausing =
+        ValueCodec.ofText(
+            text -> text,
+            text -> text.equals("last") && halfway.complete(null) ? resumed.join() : text.strip());
+    try (Relay relay = new Relay(server.clientPort());
+        BalsaClient far = clientAt(relay.endpoint()).build();
+        MapCache<String> cache = far.kv().map("m/", pausing).cache().await()) {
+      relay.cut();
+      map.putAll(records("", 30, "new" + " ".repeat(300_000))).await();
+      client.kv().compact(map.put("z", "last").await()).await();
+      relay.restore();
+      halfway.join();
+      FutureTask<Map<String, String>> read = new FutureTask<>(cache::snapshot);
+      Thread reader = new Thread(read);
+      reader.start();
+      Eventually.until(
+          "the read", () -> read.isDone() || reader.getState() == Thread.State.TIMED_WAITING);
+      resumed.complete("new");
+      assertEquals(Collections.nCopies(31, "new"), List.copyOf(read.get().values()));
     }
   }
 

@@ -17,6 +17,7 @@ import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
 import dev.balsa.client.RetryLaterException;
+import dev.balsa.client.SharedCounter;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.client.Watch;
@@ -373,6 +374,20 @@ class SharedWritesTest extends OnEachServer {
 
     assertThrows(InvalidRequestException.class, map.putAll(Map.of("b", large))::await);
     assertNull(map.putAll(Map.of()).await());
+  }
+
+  @Test
+  void theAdditionsToACounterCountTowardsTheSameLimit() {
+    gated.close();
+    gated = builder().refuseWhenBusy().build();
+    SharedCounter counter = gated.kv().counter("hits");
+    var unused = gate.close();
+    var queued = IntStream.range(0, 8_192).mapToObj(i -> counter.incrementAndGet()).toList();
+    Reply<Long> refused = counter.incrementAndGet();
+    gate.open();
+
+    assertThrows(RetryLaterException.class, refused::await);
+    assertEquals(8_192, queued.get(8_191).await());
   }
 
   @Test
