@@ -1,7 +1,7 @@
 package dev.balsa.client;
 
 import java.util.BitSet;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -22,7 +22,7 @@ final class OwnWrites {
   }
 
   // Guarded by this.
-  private final Map<Bytes, LastWrite> prefixes = new HashMap<>();
+  private final Map<Bytes, LastWrite> prefixes = new LinkedHashMap<>();
 
   /** The lengths that prefixes have had. */
   private final BitSet lengths = new BitSet();
