@@ -142,6 +142,7 @@ final class GatewayExchange implements GatewayReply {
     HttpResponse head =
         new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(httpStatus));
     head.headers().set(HttpHeaderNames.CONTENT_TYPE, PageResponse.JSON);
+    head.headers().set("x-accel-buffering", "no"); // else nginx holds back the events of a watch
     if (request.http10()) { // the end of the connection marks the end of the response
       head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     } else {

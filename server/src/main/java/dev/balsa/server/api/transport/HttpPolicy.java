@@ -102,7 +102,7 @@ public record HttpPolicy(
           "the host " + host + " is not allowed: add it to --host-whitelist, or use TLS");
     }
     String origin = headers.get(HttpHeaderNames.ORIGIN);
-    if (!Browsers.sent(headers) || isNamed(origin, query) || isStaticFile(query)) {
+    if (!Browsers.sent(query.method(), headers) || isNamed(origin, query) || isStaticFile(query)) {
       return null;
     }
     if (origin == null ? isLoadedByAnotherSite(query, headers) : !isOriginOf(host, origin)) {
@@ -120,9 +120,14 @@ public record HttpPolicy(
         || (origins.contains(ALL) && !query.path().startsWith(Console.CALLS));
   }
 
-  /** The console's files are the same on all members, and show why its calls are refused. */
+  /**
+   * The console's files and the redirects to them are the same on all members, and its page shows
+   * why its calls are refused.
+   */
   private static boolean isStaticFile(HttpQuery query) {
-    return query.method().equals("GET") && query.path().startsWith(Console.PAGES);
+    String path = query.path();
+    return query.method().equals("GET")
+        && (path.equals("/") || (path + "/").startsWith(Console.PAGES));
   }
 
   /** A link from another site is fine, except to the profiles, which put load on the member. */

@@ -43,7 +43,7 @@ final class PeerPages extends SimpleChannelInboundHandler<FullHttpRequest> {
     if (!request.decoderResult().isSuccess()) {
       return page(HttpResponseStatus.BAD_REQUEST, TEXT, "400 Bad Request\n");
     }
-    if (Browsers.sent(request.headers())) {
+    if (Browsers.sent(request.method().name(), request.headers())) {
       return page(HttpResponseStatus.BAD_REQUEST, TEXT, Browsers.PEER_PORT + "\n");
     }
     String path = new QueryStringDecoder(request.uri()).rawPath();

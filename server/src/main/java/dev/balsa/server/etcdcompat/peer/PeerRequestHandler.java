@@ -113,7 +113,7 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
 
   /** The response if the request is rejected before its content has arrived; null if it is not. */
   private PeerHttpPages.Page refusal() {
-    if (Browsers.sent(request.headers())) {
+    if (Browsers.sent(request.method().name(), request.headers())) {
       return PeerHttpPages.Page.error(HttpResponseStatus.BAD_REQUEST, Browsers.PEER_PORT);
     }
     boolean isStream = StreamKind.of(path) != null;

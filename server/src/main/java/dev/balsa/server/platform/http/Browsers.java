@@ -18,18 +18,20 @@ public final class Browsers {
   private Browsers() {}
 
   /**
-   * Whether a browser has sent these headers.
+   * Whether a browser has sent a request.
    *
-   * <p>Browsers add {@code Origin} to every request but a plain GET, and {@code Sec-Fetch-*} only
-   * with TLS or at the loopback address. The remaining requests are known by {@code User-Agent},
-   * which a page can replace in some browsers, or by {@code Accept-Language}, which it cannot
-   * remove. Node.js also sends a language, but with a {@code Sec-Fetch-Mode} and no {@code
-   * Sec-Fetch-Site}, which no browser does.
+   * <p>Browsers add {@code Origin} to every request but a plain GET or HEAD, and {@code
+   * Sec-Fetch-*} only with TLS or at the loopback address. The remaining requests are known by
+   * {@code User-Agent}, which a page can replace in some browsers, or by {@code Accept-Language},
+   * which it cannot remove. Some programs also send a language, so it does not count for a POST, or
+   * with a {@code Sec-Fetch-Mode} and no {@code Sec-Fetch-Site}, as from Node.js.
    */
-  public static boolean sent(HttpHeaders headers) {
+  public static boolean sent(String method, HttpHeaders headers) {
     return headers.contains(HttpHeaderNames.ORIGIN)
         || headers.contains(FETCH_SITE)
         || headers.get(HttpHeaderNames.USER_AGENT, "").contains("Gecko") // or "like Gecko"
-        || (headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !headers.contains(FETCH_MODE));
+        || (headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE)
+            && !method.equals("POST")
+            && !headers.contains(FETCH_MODE));
   }
 }

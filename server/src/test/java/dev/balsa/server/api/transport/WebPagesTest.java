@@ -9,6 +9,7 @@ import dev.balsa.programs.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -117,6 +118,34 @@ class WebPagesTest {
         assertStatus(200, send(request, "balsa.default.svc:2379", headers));
       }
       assertStatus(101, send("GET /v3/watch", "balsa.default.svc:2379", headers, UPGRADE));
+    }
+  }
+
+  @Test
+  void aProgramThatSendsALanguageMayCallTheGatewayAtAnyName() throws IOException {
+    start();
+    assertStatus(200, send(PUT, "balsa:2379", "User-Agent: Deno/2.9.6", "Accept-Language: *"));
+  }
+
+  @Test
+  void theWayToTheConsoleIsOpenBehindAProxyThatChangesTheHost() throws IOException {
+    start("cors", "https://proxy.example");
+    for (String request : List.of("GET /", "GET /console")) {
+      assertStatus(302, send(request, "upstream", FIREFOX, "Accept: text/html"));
+    }
+  }
+
+  @Test
+  void aProxyIsAskedNotToHoldBackTheEventsOfAWatch() throws IOException {
+    start();
+    URI watch = URI.create(balsa.endpoints().get(0) + "/v3/watch");
+    HttpURLConnection call = (HttpURLConnection) watch.toURL().openConnection();
+    try {
+      call.setDoOutput(true);
+      call.getOutputStream().write("{\"create_request\":{}}".getBytes(StandardCharsets.UTF_8));
+      assertEquals("no", call.getHeaderField("X-Accel-Buffering"));
+    } finally {
+      call.disconnect();
     }
   }
 
