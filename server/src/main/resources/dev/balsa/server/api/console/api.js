@@ -28,6 +28,11 @@ export class CallError extends Error {
 
 const UNAVAILABLE = 14;
 
+/** What a proxy answers if it cannot reach the member. */
+const BAD_GATEWAY = [502, 503, 504];
+
+const noAnswer = () => new CallError('this member does not answer', 0, UNAVAILABLE);
+
 /** @param {string} message */
 const withoutPrefix = message => message.replace(/^(rpc error: .*? desc = )?(etcdserver: )?/, '');
 
@@ -80,8 +85,7 @@ async function send(path, body, options, token) {
   try {
     answer = await fetch(BASE + path, { method: 'POST', headers, body: JSON.stringify(body), signal: options.signal });
   } catch (e) {
-    if (options.signal?.aborted) throw e;
-    throw new CallError('this member does not answer', 0, UNAVAILABLE);
+    throw options.signal?.aborted ? e : noAnswer();
   }
   if (answer.ok) return answer;
   const text = await answer.text();
@@ -91,7 +95,8 @@ async function send(path, body, options, token) {
     const json = JSON.parse(text);
     ({ message = '', code = 0 } = json.error?.code ? json.error : json); // a stream wraps its error
   } catch {
-    // The text itself is the message.
+    if (BAD_GATEWAY.includes(answer.status)) throw noAnswer();
+    if (message.startsWith('<')) message = ''; // a proxy's page; any other text is the message
   }
   throw new CallError(withoutPrefix(message) || 'HTTP ' + answer.status, answer.status, code);
 }
@@ -144,8 +149,12 @@ export async function* stream(path, body, signal) {
   /** @type {string[]} */
   let rest = [];
   for (;;) {
-    const { done, value } = await reader.read();
-    const lines = done ? [decoder.decode(), ''] : decoder.decode(value, { stream: true }).split('\n');
+    const { done, value } = await reader.read().catch(e => { throw signal.aborted ? e : noAnswer(); });
+    if (done) {
+      if (rest.some(Boolean)) throw noAnswer(); // the server ends each line
+      return;
+    }
+    const lines = decoder.decode(value, { stream: true }).split('\n');
     while (lines.length > 1) {
       const line = rest.join('') + lines.shift();
       rest = [];
@@ -155,7 +164,6 @@ export async function* stream(path, body, signal) {
         yield message.result;
       }
     }
-    if (done) return;
     rest.push(lines[0]);
   }
 }

@@ -111,6 +111,9 @@ export async function defragment(own) {
   if (done) notify('Defragmented');
 }
 
+/** A snapshot's last message is its SHA-256. Behind a proxy, a broken stream can look like one that has ended. */
+const CHECKSUM_BYTES = 32;
+
 /** @param {any} own */
 export async function snapshot(own) {
   const progress = h('progress', { max: '1', value: '0', hidden: true });
@@ -124,12 +127,15 @@ export async function snapshot(own) {
       /** @type {Uint8Array[]} */
       const parts = [];
       let got = 0;
+      let complete = false;
       for await (const part of stream('/v3/maintenance/snapshot', {}, closed)) {
         const bytes = toArray(decode(part.blob));
         parts.push(bytes);
         got += bytes.length;
         progress.value = got / (got + Number(part.remaining_bytes || 0));
+        complete = !part.remaining_bytes && bytes.length === CHECKSUM_BYTES;
       }
+      if (!complete) throw new Error('The snapshot ended early. Nothing was saved.');
       save('balsa-' + new Date().toISOString().slice(0, 19).replace(/\D/g, '') + '.db', parts, 'application/octet-stream');
     },
   });
