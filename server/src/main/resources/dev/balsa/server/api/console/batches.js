@@ -81,6 +81,12 @@ async function commit(transactions) {
   }
 }
 
+/** @param {Pair} pair */
+async function isStored({ key, value }) {
+  const { kvs = [] } = await call('/v3/kv/range', { key: encode(key) });
+  return kvs.length > 0 && (kvs[0].value || '') === encode(value);
+}
+
 /**
  * Writes the keys that have no final outcome yet. A key that the server refuses does not hold up
  * the others; any other error ends the run, and is recorded instead of thrown.
@@ -118,11 +124,12 @@ export async function writeAll(transfer, stop, progressed) {
   /** @param {Write[]} batch */
   async function write(batch) {
     const held = await commit(batch.map(each => transaction(each, keep, isGone(each))));
-    batch.forEach((each, i) => {
+    for (const [i, each] of batch.entries()) {
       if (held[i]) outcomes.set(each.key, isGone(each) ? LEASE_GONE : WRITTEN);
-      else if (keep) outcomes.set(each.key, KEPT);
-      else queue.push({ ...each, expires: !each.expires });
-    });
+      else if (!keep) queue.push({ ...each, expires: !each.expires });
+      // The key exists, perhaps because of an attempt whose answer was lost.
+      else outcomes.set(each.key, outcomes.get(each.key) === UNKNOWN && await isStored(each) ? WRITTEN : KEPT);
+    }
     keys = Math.min(maxKeys, 2 * keys);
   }
 
@@ -144,7 +151,7 @@ export async function writeAll(transfer, stop, progressed) {
       ended.add(batch[0].lease);
       outcomes.set(batch[0].key, LEASE_GONE);
     } else if (aboutAKey) {
-      outcomes.set(batch[0].key, tooLarge ? 'too large for --max-request-bytes' : e.message);
+      outcomes.set(batch[0].key, tooLarge ? `too large for ${e.status === 413 ? 'a proxy or for ' : ''}--max-request-bytes` : e.message);
     } else {
       if (!REFUSALS.includes(e.code)) batch.forEach(each => outcomes.set(each.key, UNKNOWN));
       throw e;

@@ -20,6 +20,9 @@ const PAGE_BYTES = 1000000;
 
 const RESOURCE_EXHAUSTED = 8;
 
+/** Any other field may be a misspelt lease, or belong to a format whose "key" is in base64. */
+const FIELDS = ['key', 'value', 'key_base64', 'value_base64', 'lease'];
+
 /**
  * All keys with a prefix, as of one revision. They are read before any is written, so that a
  * compaction cannot end a copy halfway.
@@ -69,7 +72,7 @@ const toLine = ({ key, value, lease }) =>
 function fromLine(line, number) {
   const wrong = (what = 'is not {"key":"…","value":"…"}') => new Error(`Line ${number} ${what}. Nothing was imported.`);
   const text = toText(line);
-  if (text === null) throw wrong('is not UTF-8; save the file in that encoding');
+  if (text === null || text.includes('\0')) throw wrong('is not UTF-8; save the file in that encoding'); // UTF-16 has zeros
   let fields, key, value;
   try {
     const parsed = fields = JSON.parse(text.trim()); // also trims a byte order mark
@@ -79,6 +82,8 @@ function fromLine(line, number) {
     throw wrong();
   }
   if (!key || value === null) throw wrong();
+  const unknown = Object.keys(fields).find(name => !FIELDS.includes(name));
+  if (unknown !== undefined) throw wrong(`has the unknown field "${unknown}"; the fields are ${FIELDS.join(', ')}`);
   if ([fields.key, fields.value].some(each => /\p{Cs}/u.test(each))) throw wrong('has half a surrogate pair, which UTF-8 cannot store');
   const hex = fields.lease || '0';
   if (typeof hex !== 'string' || !/^[0-9a-f]{1,16}$/i.test(hex)) throw wrong('has a lease that is not a hexadecimal ID in quotes');

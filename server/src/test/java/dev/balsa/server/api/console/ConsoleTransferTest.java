@@ -146,7 +146,10 @@ class ConsoleTransferTest extends ConsoleFixture {
     Map<String, String> errors =
         Map.of(
             "{\"key\":\"b\",\"value\":\"\\ud800\"}", "Line 2 has half a surrogate pair",
-            "{\"key\":\"b\",\"value\":\"\",\"lease\":7587}", "Line 2 has a lease that is not");
+            "{\"key\":\"b\",\"value\":\"\",\"lease\":7587}", "Line 2 has a lease that is not",
+            "{\"key\":\"b\",\"value\":\"\",\"Lease\":\"7a\"}",
+                "Line 2 has the unknown field \"Lease\"",
+            "{\0\"\0k\0e\0y\0", "Line 2 is not UTF-8");
     for (Map.Entry<String, String> error : errors.entrySet()) {
       Path other =
           Files.writeString(Files.createTempFile(folder, "", ".jsonl"), good + error.getKey());
@@ -243,6 +246,38 @@ class ConsoleTransferTest extends ConsoleFixture {
     browser.see("dialog h2", "270 of 300 keys imported");
     browser.see("dialog", "30 keys skipped, because their lease is gone");
     assertEquals(270, contents("a/").size());
+  }
+
+  @Test
+  @Tag("extended")
+  void keysWhoseAnswerWasLostCountAsWrittenAfterItContinues() throws Exception {
+    balsa.client().kv().put("a/1", "old").await();
+    open("keys");
+    browser.run(
+        """
+        const send = fetch;
+        let transactions = 0;
+        window.fetch = async (url, options) => {
+          const answer = await send(url, options);
+          if (url.endsWith('/txn') && ++transactions === 1) throw new TypeError();
+          return answer;
+        }""");
+    importFile(lines("a/", 10));
+    browser.click("dialog button", "Continue");
+    browser.see("#toasts", "9 of 10 keys imported; 1 keeps its current value");
+  }
+
+  @Test
+  @Tag("extended")
+  void namesAProxyAsAPossibleLimit() throws Exception {
+    open("keys");
+    browser.run(
+        """
+        const send = fetch;
+        window.fetch = async (url, options) => url.endsWith('/txn') ? new Response('<html>', {status: 413}) : send(url, options)
+        """);
+    importFile(lines("a/", 1));
+    browser.see("dialog details", "too large for a proxy");
   }
 
   /** A text, followed by bytes that are not UTF-8. */
