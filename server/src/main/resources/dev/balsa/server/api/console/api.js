@@ -28,10 +28,10 @@ export class CallError extends Error {
 
 const UNAVAILABLE = 14;
 
-/** What a proxy answers if it cannot reach the member. */
-const BAD_GATEWAY = [502, 503, 504];
+/** What a proxy answers if it cannot reach the member, and a member while it waits for its cluster. */
+const NOT_SERVED = [502, 503, 504];
 
-const noAnswer = () => new CallError('this member does not answer', 0, UNAVAILABLE);
+const noAnswer = (reason = '') => new CallError(reason || 'this member does not answer', 0, UNAVAILABLE);
 
 /** @param {string} message */
 const withoutPrefix = message => message.replace(/^(rpc error: .*? desc = )?(etcdserver: )?/, '');
@@ -95,8 +95,8 @@ async function send(path, body, options, token) {
     const json = JSON.parse(text);
     ({ message = '', code = 0 } = json.error?.code ? json.error : json); // a stream wraps its error
   } catch {
-    if (BAD_GATEWAY.includes(answer.status)) throw noAnswer();
     if (message.startsWith('<')) message = ''; // a proxy's page; any other text is the message
+    if (NOT_SERVED.includes(answer.status)) throw noAnswer(message);
   }
   throw new CallError(withoutPrefix(message) || 'HTTP ' + answer.status, answer.status, code);
 }
