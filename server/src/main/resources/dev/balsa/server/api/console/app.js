@@ -161,6 +161,19 @@ addEventListener('keydown', event => {
   }
 });
 
+let shownAddress = location.hash;
+addEventListener('hashchange', async () => {
+  const wanted = location.hash;
+  if (losesEdits(here())) {
+    history.replaceState(null, '', shownAddress || address('keys'));
+    if (!await discard()) return;
+    discardEdits();
+    history.replaceState(null, '', wanted);
+  }
+  shownAddress = wanted;
+  show().catch(complain);
+});
+
 const begun = show().catch(complain);
 // The frame and what is in it are painted together, unless the server takes longer than the eye notices.
 await Promise.race([begun.then(() => page?.ready), new Promise(resolve => setTimeout(resolve, 150))]);
@@ -175,18 +188,6 @@ document.body.append(
     button('', otherTheme, { icon: 'theme', kind: 'quiet', title: 'Light or dark' }),
     button('', help, { icon: 'help', kind: 'quiet', title: 'Keyboard shortcuts' })),
   links, main);
-let shownAddress = location.hash;
-addEventListener('hashchange', async () => {
-  const wanted = location.hash;
-  if (losesEdits(here())) {
-    history.replaceState(null, '', shownAddress || address('keys'));
-    if (!await discard()) return;
-    discardEdits();
-    history.replaceState(null, '', wanted);
-  }
-  shownAddress = wanted;
-  show().catch(complain);
-});
 addEventListener('beforeunload', event => {
   if (losesEdits({ page: '', params: {} })) event.preventDefault();
 });

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,19 @@ class ConsoleViewsTest extends ConsoleFixture {
     assertEquals(0, browser.count("main", "forbidden"));
     logIn("root");
     browser.see("main", "forbidden");
+  }
+
+  @Test
+  void followsAnAddressThatChangesWhileTheFirstPageLoads() throws Exception {
+    String script =
+        """
+        if (location.hash.endsWith('early')) {
+          const race = Promise.race.bind(Promise); // the wait for the first page
+          Promise.race = promises => { location.hash = '#/live'; return race(promises); };
+        }""";
+    browser.devTools("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
+    open("keys?at=early");
+    browser.see("main", "Waiting for changes");
   }
 
   @Test
