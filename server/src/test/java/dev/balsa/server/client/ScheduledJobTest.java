@@ -399,6 +399,7 @@ class ScheduledJobTest extends OnEachServer {
       client.kv().put(Put.of(key, "").withLease(old)).await();
       var failure = assertThrows(CompletionException.class, () -> start(at("01:30"), run -> {}));
       assertTrue(failure.getMessage().contains(remedy), failure.getMessage());
+      assertTrue(failure.getMessage().contains("until its lease expires"), failure.getMessage());
       var refusal = assertThrows(IllegalStateException.class, () -> Jobs.of(client).pause("job"));
       assertTrue(refusal.getMessage().contains(remedy), refusal.getMessage());
       assertEquals(List.of(), List.copyOf(runs));
