@@ -149,6 +149,9 @@ final class CounterRound extends Turn<Addition> {
       each.succeed(value);
     }
     host.lastCells.remember(key, new Choice(cell, own(now).stream().toList()));
+    // Before the next turn, which callers that add again at once can then still join.
+    applied.forEach(Addition::deliver);
+    applied.clear();
     end(null);
   }
 
