@@ -258,7 +258,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
       return this;
     }
 
-    /** Sets the TLS settings for {@code https} and {@code unixs} endpoints. */
+    /**
+     * Sets the TLS settings for {@code https} and {@code unixs} endpoints, or a {@linkplain
+     * Tls#secretFile secret}.
+     */
     public Builder tls(Tls how) {
       tls = how;
       return this;
@@ -423,11 +426,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
           channels
               .filter(LocalChannelFactory.class::isInstance)
               .map(LocalChannelFactory.class::cast);
-      Tls how = tls;
       return new BalsaClient(
           new ClientSettings(
               endpoints,
-              odd -> odd.isPresent() ? how.credentials(odd.get()) : how.credentials(),
+              tls.forEngine(),
               authority,
               user,
               password,

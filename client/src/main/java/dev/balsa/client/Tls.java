@@ -1,5 +1,8 @@
 package dev.balsa.client;
 
+import dev.balsa.client.tls.SharedSecrets;
+import dev.balsa.client.tls.SecretClient;
+import dev.balsa.client.engine.settings.Credentials;
 import dev.balsa.client.pem.PemFile;
 import dev.balsa.client.tls.Authorities;
 import dev.balsa.client.tls.CallingContext;
@@ -36,18 +39,20 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The TLS settings for {@code https} endpoints, from PEM files, key stores or an {@link
- * SSLContext}. Immutable: each method returns a new instance.
+ * The TLS settings for {@code https} endpoints, from the cluster's secret, PEM files, key stores or
+ * an {@link SSLContext}. Immutable: each method returns a new instance.
  *
  * <pre>{@code
+ * Tls.secretFile(Path.of("secret"))
  * Tls.trusting(Path.of("ca.pem")).identity(Path.of("client.pem"), Path.of("client.key"))
  * Tls.trusting(trustStore).identity(keyStore, password)
  * Tls.of(sslContext)
  * }</pre>
  *
- * <p>The client always checks that a server's certificate contains the endpoint's host name (or
- * {@link BalsaClient.Builder#authority}). It reads the files when it is built, and again before it
- * reconnects after a failure. Private keys may be in any unencrypted format that OpenSSL writes.
+ * <p>Except with a secret, the client checks that a server's certificate contains the endpoint's
+ * host name (or {@link BalsaClient.Builder#authority}). It reads the files when it is built, and
+ * again before it reconnects after a failure. Private keys may be in any unencrypted format that
+ * OpenSSL writes.
  *
  * <p>Certificates are verified by the same rules as in etcd's Go client. An {@link SSLContext}
  * keeps its own rules.
@@ -80,11 +85,17 @@ public final class Tls {
    */
   private final boolean ownAuthorities;
 
+  private final boolean ofSecret;
   private final Identity identity;
   private final Optional<ReadyContext> context;
 
   private Tls(
-      Trust trust, boolean ownAuthorities, Identity identity, Optional<ReadyContext> context) {
+      Trust trust,
+      boolean ownAuthorities,
+      Identity identity,
+      Optional<ReadyContext> context,
+      boolean ofSecret) {
+    this.ofSecret = ofSecret;
     this.trust = trust;
     this.ownAuthorities = ownAuthorities;
     this.identity = identity;
@@ -92,7 +103,29 @@ public final class Tls {
   }
 
   private static Tls trusting(Trust trust, boolean ownAuthorities) {
-    return new Tls(trust, ownAuthorities, () -> null, Optional.empty());
+    return new Tls(trust, ownAuthorities, () -> null, Optional.empty(), false);
+  }
+
+  /**
+   * Uses the join secret of a cluster, from a file like that of its members. The client then uses
+   * TLS for all TCP endpoints, whatever their scheme, and accepts only members with that secret.
+   */
+  public static Tls secretFile(Path file) {
+    return ofSecret(new SecretClient(() -> SharedSecrets.read(file)));
+  }
+
+  /**
+   * Like {@link #secretFile}, with the content of the file.
+   *
+   * @throws IllegalArgumentException if the secret is too short
+   */
+  public static Tls secret(String value) {
+    SharedSecrets secrets = SharedSecrets.of(value);
+    return ofSecret(new SecretClient(() -> secrets));
+  }
+
+  private static Tls ofSecret(SecretClient client) {
+    return new Tls(client::trust, false, client::keys, Optional.empty(), true);
   }
 
   /** Trusts the default authorities of the Java runtime. */
@@ -142,7 +175,7 @@ public final class Tls {
   public static Tls of(Supplier<SSLContext> context, SSLParameters parameters) {
     ReadyContext ready =
         new ReadyContext(context, parameters.getProtocols(), parameters.getCipherSuites());
-    return new Tls(() -> null, false, () -> null, Optional.of(ready));
+    return new Tls(() -> null, false, () -> null, Optional.of(ready), false);
   }
 
   /** Authenticates with a client certificate from PEM files. */
@@ -191,12 +224,29 @@ public final class Tls {
   }
 
   private Tls withIdentity(Identity presented) {
-    if (context.isPresent()) {
+    if (ofSecret) {
+      throw new IllegalStateException("cannot combine a client certificate with a secret");
+    } else if (context.isPresent()) {
       throw new IllegalStateException(
           "cannot combine a client certificate with an SSLContext: configure it in the"
               + " SSLContext");
     }
-    return new Tls(trust, ownAuthorities, presented, context);
+    return new Tls(trust, ownAuthorities, presented, context, false);
+  }
+
+  /** Returns these settings as the engine takes them. */
+  Credentials forEngine() {
+    return new Credentials() {
+      @Override
+      public ChannelCredentials read(Optional<OddServers> odd) {
+        return odd.isPresent() ? credentials(odd.get()) : credentials();
+      }
+
+      @Override
+      public boolean isMandatory() {
+        return ofSecret;
+      }
+    };
   }
 
   /** Returns credentials that work with every gRPC transport. */

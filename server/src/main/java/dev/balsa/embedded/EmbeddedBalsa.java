@@ -264,9 +264,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
     /**
      * Sets the port for etcd clients, and for other instances whose member is down: 0 for a free
      * one, -1 for none. The default is 2379 if the peer port is 2380, and otherwise a free port.
-     * With a join secret or peer TLS, the default is none, unless clients need a certificate
-     * ({@link #tls}) or a password (the flag {@code root-password-file}): the port would let in
-     * callers whom the peer port keeps out.
+     * With a join secret, clients need that secret; if you set the port, those on the loopback
+     * interface do not. With certificates for members but not for clients, the default is none.
      */
     public Builder clientPort(int port) {
       draft.clientPort = checked("clientPort", port, -1);
@@ -320,9 +319,25 @@ public final class EmbeddedBalsa implements AutoCloseable {
       return flag("balsa-leader-priority", String.valueOf(priority));
     }
 
-    /** Admits only members that have the secret in this file, of at least 16 bytes. */
+    /**
+     * Admits only members and clients that have the secret in this file, and encrypts their
+     * traffic. Create it with {@code openssl rand -hex 32}. A changed file is read again.
+     */
     public Builder joinSecret(Path file) {
       return flag("balsa-join-secret-file", file.toString());
+    }
+
+    /** Like {@link #joinSecret}, with the content of the file. */
+    public Builder joinSecretValue(String secret) {
+      return flag("balsa-join-secret", secret);
+    }
+
+    /**
+     * Serves members and clients that have no join secret. Anyone who can reach one of the ports
+     * can then read and change all data.
+     */
+    public Builder insecure() {
+      return flag("balsa-insecure", "true");
     }
 
     /**

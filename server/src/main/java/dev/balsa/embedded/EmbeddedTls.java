@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.client.Tls;
 import dev.balsa.client.pem.PemFile;
 import dev.balsa.server.config.BalsaConfig;
@@ -41,8 +42,17 @@ final class EmbeddedTls {
     }
   }
 
-  /** Returns the settings for the client ports of members that share this member's authority. */
+  /**
+   * Returns the settings for the client ports of members that share this member's secret or
+   * authority.
+   */
   static Tls forOtherMembers(BalsaConfig config) {
+    if (JoinSettings.securesClients(config)) {
+      String value = config.get(JoinSettings.SECRET);
+      return value.isEmpty()
+          ? Tls.secretFile(Path.of(config.get(JoinSettings.SECRET_FILE)))
+          : Tls.secret(value);
+    }
     String authority = config.get(ClientTlsSettings.TRUSTED_CA_FILE);
     return authority.isEmpty()
         ? Tls.system()

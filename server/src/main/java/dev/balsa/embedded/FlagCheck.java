@@ -23,6 +23,7 @@ final class FlagCheck {
           "balsa-voters",
           "balsa-voter-timeout",
           "balsa-join-secret-file",
+          "balsa-join-secret",
           "balsa-bootstrap",
           "balsa-ephemeral",
           "balsa-founders");

@@ -50,18 +50,31 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
     if (!has(EmbeddedSettings.LISTEN_PEER_URLS) && !has(EmbeddedSettings.PEER_URLS)) {
       all.put(DerivedSettings.LISTEN_ADDRESS.name(), "true");
     }
-    int forClients = clientPort.orElse(defaultClientPort(peer));
+    boolean console = has("balsa-console") && !derived.get(HttpSettings.CONSOLE).equals("off");
+    // Other programs on an application's host get in without the secret only on request.
+    boolean onlySecret =
+        JoinSettings.securesClients(derived)
+            && !derived.get(JoinSettings.INSECURE)
+            && clientPort.isEmpty()
+            && !console;
+    int forClients = clientPort.orElse(defaultClientPort(derived));
     if (forClients >= 0 && !loopbackPort) {
       int chosen = forClients == 0 ? FreePorts.choose(1).get(0) : forClients;
       all.put(
           EmbeddedSettings.LISTEN_CLIENT_URLS,
           derived.listenClientUrls().stream()
-              .map(url -> url.getScheme() + "://" + url.getHost() + ":" + chosen)
+              .filter(url -> !onlySecret || url.equals(derived.listenClientUrls().get(0)))
+              .map(
+                  url ->
+                      (onlySecret ? "https" : url.getScheme())
+                          + "://"
+                          + url.getHost()
+                          + ":"
+                          + chosen)
               .collect(Collectors.joining(",")));
     } else if (!has(EmbeddedSettings.LISTEN_CLIENT_URLS)) {
       all.put(EmbeddedSettings.ADVERTISE_CLIENT_URLS, "");
     }
-    boolean console = has("balsa-console") && !derived.get(HttpSettings.CONSOLE).equals("off");
     all.put("enable-grpc-gateway", String.valueOf(console));
     all.put(JoinSettings.EPHEMERAL.name(), String.valueOf(temporary));
     // The host's garbage collector also pauses the member.
@@ -108,12 +121,14 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
 
   /**
    * Other instances use the client port when their own member is down. It stays closed if it would
-   * let in callers whom the peer port keeps out.
+   * let in callers whom the peer port keeps out. A root password does not count, because an
+   * existing cluster ignores it.
    */
-  private int defaultClientPort(URI peer) {
-    boolean peersProve = has(JoinSettings.SECRET_FILE.name()) || peer.getScheme().equals("https");
+  private int defaultClientPort(BalsaConfig derived) {
+    URI peer = derived.listenPeerUrls().get(0);
+    boolean peersProve = JoinSettings.hasSecret(derived) || peer.getScheme().equals("https");
     boolean clientsProve =
-        has("trusted-ca-file") || has("root-password") || has("root-password-file");
+        JoinSettings.securesClients(derived) || (has("cert-file") && has("trusted-ca-file"));
     if (peersProve && !clientsProve) {
       return -1;
     }

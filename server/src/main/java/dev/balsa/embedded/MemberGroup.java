@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.api.GrpcThreads;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.platform.env.HeapProbe;
@@ -80,6 +81,9 @@ record MemberGroup(
         builder.tls(EmbeddedTls.forOtherMembers(members.get(0).config()));
       }
       return builder.channels(new MemberChannels(settings, members, states, channelTimer));
+    }
+    if (JoinSettings.securesClients(members.get(0).config())) {
+      return builder.tls(EmbeddedTls.forOtherMembers(members.get(0).config()));
     }
     return settings.clientScheme().equals("https") ? builder.tls(EmbeddedTls.of(members)) : builder;
   }

@@ -299,13 +299,13 @@ class JoinedMembersTest {
     assertEquals("1", get(fourth, "a"));
   }
 
-  /** With a secret there is no client port, so the client has no other member to use meanwhile. */
+  /** Without client ports, the client has no other member to use meanwhile. */
   @Test
   @Tag("extended")
   void aCacheOutlastsAnAutomaticRemovalButNotAnOperators() throws Exception {
     Path secret = Files.writeString(directory.resolve("secret"), "a secret of the members");
     UnaryOperator<EmbeddedBalsa.Builder> settings =
-        builder -> builder.joinSecret(secret).flag("balsa-observer-timeout", "1s");
+        builder -> builder.joinSecret(secret).clientPort(-1).flag("balsa-observer-timeout", "1s");
     startThree(settings);
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     EmbeddedBalsa fourth =
@@ -379,13 +379,6 @@ class JoinedMembersTest {
 
   private boolean hasGateway(EmbeddedBalsa.Builder builder) {
     return configOf(started(builder)).get(HttpSettings.ENABLE_GRPC_GATEWAY);
-  }
-
-  @Test
-  void aJoinSecretKeepsTheClientPortClosedUnlessItIsAskedFor() throws Exception {
-    Path secret = Files.writeString(directory.resolve("secret"), "a secret of the members");
-    assertThrows(IllegalStateException.class, started(instance(0).joinSecret(secret))::endpoints);
-    assertEquals(1, started(instance(1).joinSecret(secret).clientPort(0)).endpoints().size());
   }
 
   @Test

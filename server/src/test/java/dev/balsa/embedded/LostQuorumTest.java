@@ -52,6 +52,7 @@ class LostQuorumTest {
             .port(ports[index])
             .name("app-" + index)
             .joinSecret(Files.writeString(secret, "the secret of this test"))
+            .clientPort(-1)
             .flag("election-timeout", "500")
             .directory(directory.resolve("app-" + index))
             .log(log)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Optional;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.MemberAddRequest;
 import dev.balsa.client.BalsaClient;
@@ -74,7 +75,8 @@ class PeerCertificatesTest {
    */
   private ClusterLookup.Found responseTo(KeyFiles caller) throws IOException {
     return PeerProbe.send(
-        TlsConfigFactory.forPeers(as(caller).build(), new SystemEnvironment("test").clock()),
+        TlsConfigFactory.forPeers(
+            as(caller).build(), new SystemEnvironment("test").clock(), Optional.empty()),
         peer.toString());
   }
 

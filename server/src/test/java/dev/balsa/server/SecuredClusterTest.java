@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Optional;
 import dev.balsa.server.bootstrap.TlsConfigFactory;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
@@ -95,7 +96,7 @@ class SecuredClusterTest extends ServerCluster {
       BalsaConfig.Builder untrusted = BalsaConfig.builder();
       adjust(untrusted);
       dev.balsa.server.cluster.peer.PeerTls tls =
-          TlsConfigFactory.forPeers(untrusted.build(), CLOCK);
+          TlsConfigFactory.forPeers(untrusted.build(), CLOCK, Optional.empty());
       assertNull(PeerProbe.send(tls, "https://127.0.0.1:" + peerPort(0)));
       member = own;
       BalsaConfig.Builder friend = BalsaConfig.builder();
@@ -103,7 +104,7 @@ class SecuredClusterTest extends ServerCluster {
       assertEquals(
           SIZE,
           PeerProbe.send(
-                  TlsConfigFactory.forPeers(friend.build(), CLOCK),
+                  TlsConfigFactory.forPeers(friend.build(), CLOCK, Optional.empty()),
                   "https://127.0.0.1:" + peerPort(0))
               .members()
               .size());

@@ -3,6 +3,7 @@ package dev.balsa.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.URI;
 import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.client.BalsaClient;
@@ -66,16 +67,21 @@ class SecuredJoinTest extends ServerCluster {
     assertRefused("b", "needs a peer certificate or the join secret");
 
     kill("a");
+    String newKey = file("--balsa-encryption-key-file", "new-key", "fedcba9876543210".repeat(4));
     start(
         "a",
         0,
         secret("the-right-secret\n"),
         key.replace("encryption-key", "encryption-previous-key"),
-        file("--balsa-encryption-key-file", "new-key", "fedcba9876543210".repeat(4)));
+        newKey);
+    server("a");
+    Eventually.until("the secret is required", () -> !peerPortAnswers(0));
     start("b", 1);
-    assertRefused("b", "the cluster has a join secret");
+    awaitReason("b", "if it has a join secret, set --balsa-join-secret-file");
+    kill("b");
     start("b", 1, secret("a-different-secret"));
-    assertRefused("b", "the join secrets differ");
+    awaitReason("b", "it has another join secret");
+    kill("b");
     assertEquals(1, cluster("a").members().size());
 
     start("b", 1, secret("the-right-secret"));
@@ -83,8 +89,21 @@ class SecuredJoinTest extends ServerCluster {
 
     // Knowing the IDs of the cluster and of a member is not enough for the peer port.
     kill("b");
-    start("b", 1);
-    awaitReason("b", "this member has no join secret");
+    try (LogTap log = new LogTap("dev.balsa.server.platform.tls.RejectedConnections")) {
+      kill("a");
+      start("a", 0, secret("the-right-secret"), newKey);
+      start("b", 1);
+      Eventually.contains("it has no join secret", log.lines::toString);
+      awaitReason("b", "");
+    }
+  }
+
+  private boolean peerPortAnswers(int slot) {
+    try (var page = URI.create(Ports.url(peerPort(slot)) + "/members").toURL().openStream()) {
+      return page.read() >= 0;
+    } catch (IOException refused) {
+      return false;
+    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.balsa.spring;
 
+import org.springframework.core.env.Environment;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import dev.balsa.client.BalsaClient;
 import io.micrometer.core.instrument.binder.grpc.ObservationGrpcClientInterceptor;
 import io.micrometer.observation.ObservationRegistry;
@@ -96,6 +98,17 @@ public class BalsaAutoConfiguration {
     @Order(Ordered.HIGHEST_PRECEDENCE) // the application's can override it
     BalsaClientCustomizer observedBalsaClient(ObjectProvider<ObservationRegistry> registry) {
       return client -> registry.ifAvailable(found -> client.interceptors(new ObservedCalls(found)));
+    }
+  }
+
+  /** Keeps the join secret off Actuator's pages. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(SanitizingFunction.class)
+  static class Masked {
+
+    @Bean
+    SanitizingFunction balsaSecretMask(Environment environment) {
+      return new SecretMask(environment);
     }
   }
 

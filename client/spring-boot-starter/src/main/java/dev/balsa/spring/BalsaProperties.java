@@ -9,6 +9,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The properties under {@code balsa}, which configure the client.
  *
  * @param endpoints the servers, such as {@code https://10.0.0.1:2379}
+ * @param secretFile a file with the join secret of those servers; the client then uses TLS
+ * @param secret that secret itself
  * @param user the user for authentication; none if not set
  * @param password the user's password
  * @param namespace a prefix for every key, invisible to the application
@@ -22,6 +24,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 @ConfigurationProperties("balsa")
 public record BalsaProperties(
     @DefaultValue("http://127.0.0.1:2379") List<String> endpoints,
+    String secretFile,
+    String secret,
     String user,
     @DefaultValue("") String password,
     @DefaultValue("") String namespace,
@@ -49,7 +53,7 @@ public record BalsaProperties(
       String election, @DefaultValue("") String proposal, @DefaultValue("10s") Duration lease) {}
 
   @Override
-  public String toString() { // without the password
+  public String toString() { // without the password and the secret
     return "BalsaProperties[endpoints=" + endpoints + ", user=" + user + "]";
   }
 }

@@ -1,5 +1,7 @@
 package dev.balsa.spring;
 
+import java.util.stream.Stream;
+import java.nio.file.Path;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,11 +18,24 @@ public final class ClientFactory {
 
   /** Starts a client for the endpoints in the properties. */
   public static BalsaClient.Builder at(BalsaProperties properties) {
-    return BalsaClient.builder().endpoints(properties.endpoints().toArray(String[]::new));
+    BalsaClient.Builder client =
+        BalsaClient.builder().endpoints(properties.endpoints().toArray(String[]::new));
+    if (Stream.of(properties.secretFile(), properties.secret(), properties.ssl().bundle())
+            .filter(StringUtils::hasText)
+            .count()
+        > 1) {
+      throw new IllegalStateException(
+          "set only one of balsa.secret-file, balsa.secret and balsa.ssl.bundle");
+    } else if (StringUtils.hasText(properties.secretFile())) {
+      client.tls(Tls.secretFile(Path.of(properties.secretFile())));
+    } else if (StringUtils.hasText(properties.secret())) {
+      client.tls(Tls.secret(properties.secret()));
+    }
+    return client;
   }
 
   /**
-   * Applies all properties except the endpoints.
+   * Applies all properties except the endpoints and their secret.
    *
    * @param bundles the application's SSL bundles, one of which {@code balsa.ssl.bundle} names
    */

@@ -12,5 +12,8 @@
  *
  * <p>So the first library is chosen by the own certificate and the authorities, and changed for
  * servers that turn out to need the other one ({@link dev.balsa.client.tls.OddServers}).
+ *
+ * <p>Holders of a cluster's secret need no files: they derive their certificates from it ({@link
+ * dev.balsa.client.tls.SecretAuthority}).
  */
 package dev.balsa.client.tls;

@@ -8,7 +8,7 @@ public final class UnknownAuthorityException extends CertificateException {
   private static final long serialVersionUID = 1;
 
   /** The hint says why a possible authority was not used; empty if there was none. */
-  UnknownAuthorityException(String hint) {
+  public UnknownAuthorityException(String hint) {
     super(
         "x509: certificate signed by unknown authority"
             + (hint.isEmpty() ? "" : " (" + hint + ")"));

@@ -205,6 +205,7 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
             ? JoinSecret.of("the secret of all members".getBytes(StandardCharsets.UTF_8))
             : JoinSecret.NONE,
         false,
+        false,
         forcesNewCluster,
         DATA,
         WAL);

@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
@@ -46,6 +47,7 @@ public final class EtcdStartupLog {
     for (SettingGroup group : Settings.groups()) {
       for (Setting<?> setting : group.settings()) {
         if (setting != DiscoverySettings.DISCOVERY_PASSWORD
+            && setting != JoinSettings.SECRET
             && setting != AuthSettings.ROOT_PASSWORD) {
           fields.add(setting.name());
           fields.add(loggedValue(config, setting));

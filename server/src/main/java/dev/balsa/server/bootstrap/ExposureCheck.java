@@ -30,11 +30,12 @@ final class ExposureCheck {
       warn(
           "client",
           clients,
-          !config.get(ClientTlsSettings.TRUSTED_CA_FILE).isEmpty(),
+          JoinSettings.securesClients(config)
+              || !config.get(ClientTlsSettings.TRUSTED_CA_FILE).isEmpty(),
           "enable authentication, or require certificates with --trusted-ca-file");
     }
     boolean joins = JoinSettings.isOn(config);
-    if (hasPeerPort && (!joins || config.get(JoinSettings.SECRET_FILE).isEmpty())) {
+    if (hasPeerPort && (!joins || !JoinSettings.hasSecret(config))) {
       warn(
           "peer",
           config.listenPeerUrls(),

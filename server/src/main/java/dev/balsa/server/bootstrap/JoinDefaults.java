@@ -196,11 +196,15 @@ public final class JoinDefaults {
         && !given.advertiseClientUrls().isEmpty()) {
       port = Math.max(0, HostPort.of(given.advertiseClientUrls().get(0)).port());
     }
-    List<URI> urls = new ArrayList<>(List.of(url(scheme, bindHost, port)));
-    if (!UrlList.isLoopback(bindHost) && !UrlList.isWildcard(bindHost)) {
-      urls.add(url(scheme, "127.0.0.1", port));
+    if (UrlList.isLoopback(bindHost)) {
+      return List.of(url(scheme, bindHost, port));
     }
-    return urls;
+    URI local = url(scheme, "127.0.0.1", port);
+    if (JoinSettings.securesClients(given) && !given.get(JoinSettings.INSECURE)) {
+      return List.of(url("https", bindHost, port), local);
+    }
+    URI remote = url(scheme, bindHost, port);
+    return UrlList.isWildcard(bindHost) ? List.of(remote) : List.of(remote, local);
   }
 
   /** The listen URLs as other machines can use them. */

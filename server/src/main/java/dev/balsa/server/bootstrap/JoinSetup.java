@@ -1,5 +1,7 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.platform.tls.SecretTls;
+import java.util.Optional;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.cluster.join.Backups;
 import dev.balsa.server.cluster.join.Identity;
@@ -33,6 +35,7 @@ final class JoinSetup implements AutoCloseable {
    */
   private final CompletableFuture<Throwable> failure;
 
+  private final Optional<SecretTls> secret;
   private final JoinConfig joinConfig;
 
   /** Null until the search has begun. */
@@ -58,12 +61,17 @@ final class JoinSetup implements AutoCloseable {
     this.config = address.config();
     this.platform = platform;
     this.failure = failure;
-    this.joinConfig = JoinConfig.of(config);
+    this.secret = SecretSetup.open(config);
+    this.joinConfig = JoinConfig.of(config, SecretSetup.proofs(secret));
   }
 
   /** The settings, with the name and the URLs that were not given. */
   BalsaConfig config() {
     return config;
+  }
+
+  Optional<SecretTls> secret() {
+    return secret;
   }
 
   /** Returns why the member is not ready. Any thread. */

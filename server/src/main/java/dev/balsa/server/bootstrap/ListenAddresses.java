@@ -69,8 +69,25 @@ final class ListenAddresses {
       }
     }
     List<Listener> all = new ArrayList<>(merged.values());
+    for (Listener each : merged.values()) {
+      if (each.address() instanceof InetSocketAddress tcp && tcp.getAddress().isAnyLocalAddress()) {
+        absorbLoopback(all, each, tcp.getPort());
+      }
+    }
     all.addAll(anyPort);
     return all;
+  }
+
+  /** No loopback address can be bound beside a wildcard, so that one's socket serves both. */
+  private static void absorbLoopback(List<Listener> all, Listener wildcard, int port) {
+    if (all.removeIf(
+        each ->
+            !each.secure()
+                && each.address() instanceof InetSocketAddress tcp
+                && tcp.getAddress().isLoopbackAddress()
+                && tcp.getPort() == port)) {
+      all.set(all.indexOf(wildcard), wildcard.withPlainOnLoopback());
+    }
   }
 
   /** Returns the addresses for peers. */

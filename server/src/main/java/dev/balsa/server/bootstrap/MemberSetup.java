@@ -1,5 +1,7 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.platform.tls.SecretTls;
+import java.util.Optional;
 import dev.balsa.server.api.audit.AuditLog;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
@@ -39,6 +41,7 @@ final class MemberSetup {
   private final CompletableFuture<Void> cancelled;
   private final BalsaConfig config;
   private final Lifecycle lifecycle;
+  private final Optional<SecretTls> secret;
 
   /** Null without {@code --balsa-join}. */
   private final JoinSetup join;
@@ -63,6 +66,7 @@ final class MemberSetup {
             ? new JoinSetup(given, platform, environment.failure().toCompletableFuture())
             : null;
     config = joins() ? join.config() : given;
+    secret = joins() ? join.secret() : SecretSetup.open(config);
     Disk plain =
         platform.store() instanceof StoreDirectory directory
             ? directory.encryption().plainDisk()
@@ -73,6 +77,10 @@ final class MemberSetup {
   /** Returns the settings, with those that {@code --balsa-join} derives. */
   BalsaConfig config() {
     return config;
+  }
+
+  Optional<SecretTls> secret() {
+    return secret;
   }
 
   Lifecycle lifecycle() {
@@ -122,14 +130,14 @@ final class MemberSetup {
       prepareFiles((others, self) -> "");
       network = platform.peers().get();
     } else {
-      peerPort = new PeerPortOpener(config, memberConfig.node(), environment, metrics);
+      peerPort = new PeerPortOpener(config, memberConfig.node(), environment, metrics, secret);
       memberConfig = identify(memberConfig, first, probes);
       network =
           peerPort.network(
               memberConfig.membership().joined().map(JoinedCluster::members).orElse(List.of()));
     }
 
-    var certificates = TlsConfigFactory.monitored(config, tls, peerPort);
+    var certificates = TlsConfigFactory.monitored(config, tls, peerPort, secret);
     member =
         Member.start(
             memberConfig,

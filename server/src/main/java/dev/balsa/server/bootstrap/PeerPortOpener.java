@@ -1,7 +1,8 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.platform.tls.SecretTls;
+import java.util.Optional;
 import dev.balsa.raft.node.CloseSteps;
-import dev.balsa.server.cluster.join.JoinSecret;
 import dev.balsa.server.cluster.peer.PeerPort;
 import dev.balsa.server.cluster.peer.PeerTiming;
 import dev.balsa.server.cluster.peer.PeerTls;
@@ -54,17 +55,22 @@ final class PeerPortOpener implements AutoCloseable {
    * @param node provides the timeouts
    * @throws IOException if a TLS file cannot be used
    */
-  PeerPortOpener(BalsaConfig config, NodeConfig node, Environment environment, Metrics metrics)
+  PeerPortOpener(
+      BalsaConfig config,
+      NodeConfig node,
+      Environment environment,
+      Metrics metrics,
+      Optional<SecretTls> secret)
       throws IOException {
     this.config = config;
     this.environment = environment;
     PeerTiming timing =
         PeerTiming.of(node.tickNanos(), node.electionTicks(), node.requestTimeoutNanos());
-    this.tls = TlsConfigFactory.forPeers(config, environment.clock());
+    this.tls = TlsConfigFactory.forPeers(config, environment.clock(), secret);
     this.transport =
         new PeerTransport(
             metrics.network, environment, timing, this::openThen, tls, config.apiVersion());
-    transport.prove(JoinSecret.of(config));
+    transport.prove(SecretSetup.proofs(secret));
     List<String> urls = config.initialAdvertisePeerUrls().stream().map(URI::toString).toList();
     this.etcd = new EtcdLink(environment, timing, tls, urls, transport::loops);
     this.electionTicks = node.electionTicks();

@@ -142,7 +142,7 @@ public final class ServerComponents implements AutoCloseable {
     ListenSettings listen = null;
     if (platform.listens()) {
       NetworkLibraries.load(config.dataDir());
-      tls = TlsConfigFactory.forClients(config, environment.clock());
+      tls = TlsConfigFactory.forClients(config, environment.clock(), setup.secret());
       listen = new ListenSettings(ListenAddresses.forClients(config), tls, config);
     }
     tracing = startTracing(config);

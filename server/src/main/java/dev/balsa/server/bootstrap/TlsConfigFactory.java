@@ -1,5 +1,8 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.cluster.peer.SecretProbe;
+import dev.balsa.server.cluster.peer.PeerEncryption;
+import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.client.tls.CipherSuites;
 import dev.balsa.server.cluster.peer.PeerTls;
@@ -51,12 +54,16 @@ public final class TlsConfigFactory {
   /**
    * Returns the TLS configuration for clients.
    *
-   * @return null if there are no certificates, or no URL that uses them
+   * @return null if there is no join secret, and no URL that uses certificates
    * @throws IOException if a file cannot be used
    */
-  static TlsServer forClients(BalsaConfig config, Clock clock) throws IOException {
+  static TlsServer forClients(BalsaConfig config, Clock clock, Optional<SecretTls> secret)
+      throws IOException {
     TlsConfigFactory factory = new TlsConfigFactory(config, clock);
     List<String> suites = factory.cipherSuites(); // reports an invalid name even if TLS is not used
+    if (JoinSettings.securesClients(config)) {
+      return secret.orElseThrow().forClients();
+    }
     List<URI> urls = new ArrayList<>(config.listenClientUrls());
     urls.addAll(config.get(HttpSettings.LISTEN_CLIENT_HTTP_URLS));
     List<URI> all = new ArrayList<>(urls);
@@ -72,7 +79,10 @@ public final class TlsConfigFactory {
    *
    * @throws IOException if a file cannot be used
    */
-  public static PeerTls forPeers(BalsaConfig config, Clock clock) throws IOException {
+  public static PeerTls forPeers(BalsaConfig config, Clock clock, Optional<SecretTls> secret)
+      throws IOException {
+    Optional<PeerEncryption> encryption =
+        secret.isEmpty() ? Optional.empty() : Optional.of(new PeerEncryption(secret.get()));
     // As in etcd: if members are found by DNS and trusted by the runtime's CAs, their certificates
     // must be valid for the domain.
     String serverName =
@@ -81,7 +91,7 @@ public final class TlsConfigFactory {
             : "";
     if (config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()
         && !config.get(PeerTlsSettings.PEER_AUTO_TLS)) {
-      return new PeerTls(null, null, serverName);
+      return new PeerTls(null, null, serverName, encryption);
     }
     TlsConfig tls = new TlsConfigFactory(config, clock).peer(config.listenPeerUrls());
     List<String> joinNames =
@@ -89,7 +99,7 @@ public final class TlsConfigFactory {
             .map(HostPort::host)
             .filter(host -> !UrlList.isAddress(host))
             .toList();
-    return new PeerTls(TlsServer.open(tls), TlsClient.open(tls, joinNames), serverName);
+    return new PeerTls(TlsServer.open(tls), TlsClient.open(tls, joinNames), serverName, encryption);
   }
 
   /**
@@ -99,20 +109,24 @@ public final class TlsConfigFactory {
    * @param clients null for none
    * @param peerPort null for none
    */
-  static MonitoredTls monitored(BalsaConfig config, TlsServer clients, PeerPortOpener peerPort) {
+  static MonitoredTls monitored(
+      BalsaConfig config, TlsServer clients, PeerPortOpener peerPort, Optional<SecretTls> secret) {
     Map<String, PortCertificates> byPort = new TreeMap<>();
-    if (clients != null && !clients.config().selfSigned()) {
+    if (clients != null && !clients.config().selfSigned() && !clients.config().isOfSecret()) {
       byPort.put("client", new PortCertificates(clients, null));
     }
     PeerTls peers = peerPort == null ? PeerTls.NONE : peerPort.tls();
     boolean secure =
         Stream.concat(config.listenPeerUrls().stream(), config.initialAdvertisePeerUrls().stream())
             .anyMatch(UrlList::isSecure);
-    if (!secure || peers.server() == null || peers.server().config().selfSigned()) {
-      return new MonitoredTls(byPort, Optional.empty());
+    if (!secure) {
+      return new MonitoredTls(
+          byPort, peers.secret().map(any -> new SecretProbe(peerPort.transport())), secret);
+    } else if (peers.server() == null || peers.server().config().selfSigned()) {
+      return new MonitoredTls(byPort, Optional.empty(), secret);
     }
     byPort.put("peer", new PortCertificates(peers.server(), peers.client()));
-    return new MonitoredTls(byPort, Optional.of(peerPort.handshakeProbe()));
+    return new MonitoredTls(byPort, Optional.of(peerPort.handshakeProbe()), secret);
   }
 
   private TlsConfig client(List<URI> urls, List<String> suites) throws IOException {

@@ -51,8 +51,21 @@ public final class JoinSettings {
       Setting.text(
           "balsa-join-secret-file",
           "FILE",
-          "File with a secret of at least 16 bytes that all members share; proves membership"
-              + " where there are no peer certificates.");
+          "File with a secret from openssl rand -hex 32 that members and clients share. It"
+              + " authenticates them and encrypts their traffic. While you replace it, the file"
+              + " has one on each line.");
+
+  public static final Setting<String> SECRET =
+      Setting.text(
+          "balsa-join-secret",
+          "SECRET",
+          "The join secret itself. Other users can see flags: prefer the variable or the file.");
+
+  public static final Setting<Boolean> INSECURE =
+      Setting.off(
+          "balsa-insecure",
+          "Serve members and clients that have no join secret. Anyone who can reach a port can then"
+              + " read and change all data.");
 
   public static final Setting<Boolean> BOOTSTRAP =
       Setting.of(
@@ -69,12 +82,33 @@ public final class JoinSettings {
   static SettingGroup group() {
     return new SettingGroup(
         "Self-managing cluster",
-        List.of(JOIN, VOTERS, FOUNDERS, VOTER_TIMEOUT, SECRET_FILE, BOOTSTRAP, EPHEMERAL));
+        List.of(
+            JOIN,
+            VOTERS,
+            FOUNDERS,
+            VOTER_TIMEOUT,
+            SECRET_FILE,
+            SECRET,
+            INSECURE,
+            BOOTSTRAP,
+            EPHEMERAL));
   }
 
   /** Whether the member takes part in a self-managing cluster. */
   public static boolean isOn(BalsaConfig config) {
     return !config.get(JOIN).isBlank();
+  }
+
+  /** Whether the member has a join secret, in a file or as a value. */
+  public static boolean hasSecret(BalsaConfig config) {
+    return !config.get(SECRET_FILE).isEmpty() || !config.get(SECRET).isEmpty();
+  }
+
+  /** Whether the TLS of the client ports comes from the join secret, for lack of a certificate. */
+  public static boolean securesClients(BalsaConfig config) {
+    return hasSecret(config)
+        && config.get(ClientTlsSettings.CERT_FILE).isEmpty()
+        && !config.get(ClientTlsSettings.AUTO_TLS);
   }
 
   /** Returns the join list, each entry once and with a port; empty if it is off. */
@@ -126,6 +160,10 @@ public final class JoinSettings {
    * @throws ConfigException at the first violation
    */
   static List<String> check(BalsaConfig config) {
+    if (!config.get(SECRET_FILE).isEmpty() && !config.get(SECRET).isEmpty()) {
+      throw new ConfigException(
+          "the join secret is given twice: remove " + SECRET.variable() + " or " + SECRET_FILE);
+    }
     if (!isOn(config)) {
       return List.of();
     }

@@ -22,7 +22,7 @@ final class OwnSettings {
 
   /** Settings that protect data, and that no script for etcd would have without their prefix. */
   private static final Pattern PROTECTIVE =
-      Pattern.compile("encryption-.*|join-secret-file|backup-recipient");
+      Pattern.compile("encryption-.*|join-secret(-file)?|backup-recipient");
 
   /** The variables that Kubernetes sets for a Service such as etcd-balsa. */
   private static final Pattern SERVICE_LINK =

@@ -113,7 +113,7 @@ final class TlsRules {
     List<URI> urls = new ArrayList<>(listenUrls(MemberSettings.LISTEN_CLIENT_URLS));
     urls.addAll(config.get(HttpSettings.LISTEN_CLIENT_HTTP_URLS));
     for (URI url : urls) {
-      if (UrlList.isSecure(url) && !given) {
+      if (UrlList.isSecure(url) && !given && !JoinSettings.hasSecret(config)) {
         throw new ConfigException(
             "TLS key/cert (--cert-file, --key-file) must be provided for client url "
                 + url

@@ -52,8 +52,9 @@ class EditedSecretFilesTest {
   }
 
   private static JoinSecret joinSecret(Path file) {
-    return JoinSecret.of(
-        BalsaConfig.builder().set(JoinSettings.SECRET_FILE, file.toString()).build());
+    return SecretSetup.proofs(
+        SecretSetup.open(
+            BalsaConfig.builder().set(JoinSettings.SECRET_FILE, file.toString()).build()));
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.cluster.join.JoinSecret;
 import dev.balsa.server.cluster.join.JoinConfig;
 import java.time.Duration;
 import java.util.List;
@@ -55,9 +56,11 @@ class JoinSettingsTest {
   @Test
   void theDefaultVoterTimeoutGrowsWithALongerElectionTimeout() {
     BalsaConfig slow = parse("--balsa-join=a", "--election-timeout=40000");
-    assertEquals(Duration.ofSeconds(40).toNanos(), JoinConfig.of(slow).forgetNanos());
+    assertEquals(
+        Duration.ofSeconds(40).toNanos(), JoinConfig.of(slow, JoinSecret.NONE).forgetNanos());
     BalsaConfig usual = parse("--balsa-join=a");
-    assertEquals(Duration.ofSeconds(30).toNanos(), JoinConfig.of(usual).forgetNanos());
+    assertEquals(
+        Duration.ofSeconds(30).toNanos(), JoinConfig.of(usual, JoinSecret.NONE).forgetNanos());
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.client.tls.SharedSecrets;
+import dev.balsa.client.tls.SecretClient;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
 import dev.balsa.client.tls.Authorities;
@@ -31,6 +33,20 @@ import picocli.CommandLine.ScopeType;
 final class ConnectionFlags {
 
   private static final String SCHEME_END = "://";
+
+  @Option(
+      names = "--secret-file",
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "The join secret of the cluster; all TCP endpoints then use TLS.")
+  private Path secretFile;
+
+  @Option(
+      names = "--secret",
+      paramLabel = "SECRET",
+      scope = ScopeType.INHERIT,
+      description = "The join secret itself. Other users can see flags: prefer ETCDCTL_SECRET.")
+  private String secret;
 
   @Option(
       names = "--cacert",
@@ -113,7 +129,29 @@ final class ConnectionFlags {
   }
 
   private boolean isSecure() {
-    return authorities != null || certificate != null || key != null || !insecure || unverified;
+    return hasSecret() || hasCertificateFlags() || !insecure;
+  }
+
+  private boolean hasSecret() {
+    return secretFile != null || secret != null;
+  }
+
+  private boolean hasCertificateFlags() {
+    return authorities != null || certificate != null || key != null || unverified;
+  }
+
+  private SharedSecrets secrets() {
+    if (hasCertificateFlags() || (secretFile != null && secret != null)) {
+      throw new UserError(
+          UserError.BAD_ARGS,
+          "use only one of --secret-file, --secret and the flags for certificates");
+    }
+    try {
+      return secret == null ? SharedSecrets.read(secretFile) : SharedSecrets.of(secret);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new UserError(
+          UserError.BAD_ARGS, (secret == null ? "--secret-file: " : "--secret: ") + e.getMessage());
+    }
   }
 
   /** Whether none of these flags is set. */
@@ -131,6 +169,7 @@ final class ConnectionFlags {
         endpoint.contains(SCHEME_END) || endpoint.startsWith("unix")
             ? endpoint
             : (isSecure() ? "https" : "http") + SCHEME_END + endpoint;
+    url = hasSecret() ? url.replaceFirst("(?i)^http:", "https:") : url;
     // For Go, an address without a host is on this machine.
     return url.startsWith("http") ? url.replace("://:", "://127.0.0.1:") : url;
   }
@@ -180,6 +219,10 @@ final class ConnectionFlags {
   }
 
   private Tls tls() {
+    if (hasSecret()) {
+      var unused = secrets(); // reports a mistake in the terms of the flags
+      return secret == null ? Tls.secretFile(secretFile) : Tls.secret(secret);
+    }
     if ((certificate == null) != (key == null)) {
       throw new UserError(
           UserError.BAD_ARGS,
@@ -193,10 +236,17 @@ final class ConnectionFlags {
   /** The TLS settings, for connections that do not use gRPC. */
   SSLContext sslContext(TlsLibrary library) {
     try {
-      KeyPairFiles own = certificate == null ? null : KeyPairFiles.read(certificate, key);
-      OwnKeys keys = own == null ? null : new OwnKeys(() -> own);
-      X509ExtendedTrustManager trust =
-          unverified ? new AnyCertificate() : Authorities.read(authorities);
+      OwnKeys keys;
+      X509ExtendedTrustManager trust;
+      if (hasSecret()) {
+        SecretClient derived = new SecretClient(this::secrets);
+        keys = derived.keys();
+        trust = derived.trust();
+      } else {
+        KeyPairFiles own = certificate == null ? null : KeyPairFiles.read(certificate, key);
+        keys = own == null ? null : new OwnKeys(() -> own);
+        trust = unverified ? new AnyCertificate() : Authorities.read(authorities);
+      }
       if (library == TlsLibrary.BORING_SSL) {
         List<String> suites = ContextRecipe.suites(List.of());
         return new BoringSslContext(

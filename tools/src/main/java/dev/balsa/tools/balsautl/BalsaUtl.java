@@ -20,6 +20,7 @@ import picocli.CommandLine.ScopeType;
       HashKvCommand.class,
       CheckFilesCommand.class,
       DefragFilesCommand.class,
+      CertificatesCommand.class,
       UtlVersionCommand.class,
       UtlCompletionCommand.class,
       UtlHelpCommand.class
@@ -46,7 +47,8 @@ public final class BalsaUtl {
   static final int FAILED = 1;
 
   /** The commands that etcdutl lacks. */
-  private static final Set<String> OWN = Set.of("convert-to-etcd", "check", "list", "verify");
+  private static final Set<String> OWN =
+      Set.of("certificates", "convert-to-etcd", "check", "list", "verify");
 
   @Option(
       names = "--timeout",

@@ -72,6 +72,8 @@ record EarlyMember(EmbeddedProperties known) {
         known.clusterName(),
         known.voters(),
         known.joinSecret(),
+        known.joinSecretValue(),
+        known.insecure(),
         known.encryptionKey(),
         known.tls(),
         Objects.requireNonNullElse(known.startTimeout(), TIMEOUT),

@@ -22,12 +22,15 @@ import org.springframework.util.StringUtils;
  *     that balsa.embedded.join lists for this host, or 2380
  * @param clientPort the port for etcd clients and for instances whose member is down; 0 for a free
  *     one, -1 for none. The default is 2379 if the other members reach this one at 2380, and
- *     otherwise a free port. With a join secret or peer TLS, the default is no port, unless clients
- *     need a certificate or a password
+ *     otherwise a free port. With a join secret, clients need that secret
  * @param name the member's name; by default that of the host
  * @param clusterName the name of the cluster; members of other clusters are ignored
  * @param voters how many members of a new cluster vote; by default 3
- * @param joinSecret a file with a secret that all members share
+ * @param joinSecret a file with a secret from openssl rand -hex 32 that members and clients share.
+ *     It authenticates them and encrypts their traffic
+ * @param joinSecretValue that secret itself
+ * @param insecure whether members and clients without the join secret are served, so that anyone
+ *     who can reach a port can read and change all data
  * @param encryptionKey a file with the key that encrypts the member's data
  * @param tls the files for mutual TLS on all ports
  * @param startTimeout how long the start may wait for other members; by default without a limit. It
@@ -45,6 +48,8 @@ public record EmbeddedProperties(
     String clusterName,
     Integer voters,
     String joinSecret,
+    String joinSecretValue,
+    @DefaultValue("false") boolean insecure,
     String encryptionKey,
     @DefaultValue TlsFiles tls,
     Duration startTimeout,
@@ -64,6 +69,11 @@ public record EmbeddedProperties(
 
   static EmbeddedProperties from(Binder binder) {
     return binder.bindOrCreate(PREFIX, EmbeddedProperties.class);
+  }
+
+  @Override
+  public String toString() { // without the secret and the flags, which may have passwords
+    return "EmbeddedProperties[join=" + join + ", directory=" + directory + "]";
   }
 
   /** An empty value, such as from an empty variable, does not count. */

@@ -43,6 +43,10 @@ final class MemberFactory {
     Optional.ofNullable(OperatorProperties.get(binder, "finish-upgrade", Boolean.class))
         .ifPresent(builder::finishUpgrade);
     text(properties.joinSecret()).map(Path::of).ifPresent(builder::joinSecret);
+    text(properties.joinSecretValue()).ifPresent(builder::joinSecretValue);
+    if (properties.insecure()) {
+      builder.insecure();
+    }
     text(properties.encryptionKey()).map(Path::of).ifPresent(builder::encryptionKey);
     secure(builder, properties.tls());
     Optional.ofNullable(properties.startTimeout()).ifPresent(builder::startTimeout);

@@ -1,5 +1,6 @@
 package dev.balsa.client.engine.failure;
 
+import dev.balsa.client.tls.SecretTrust;
 import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.client.x509.UnknownAuthorityException;
 import io.grpc.Status;
@@ -44,7 +45,7 @@ public record ConnectionError(String text, Throwable cause) {
   public static ConnectionError closedAfterHandshake(String endpoint) {
     return new ConnectionError(
         "it closed the connection right after accepting it; it may have stopped, "
-            + (endpoint.startsWith("http://") ? "need https://, " : "")
+            + (endpoint.startsWith("http://") ? "need its secret or https://, " : "")
             + "or not serve gRPC on this port",
         null);
   }
@@ -88,6 +89,8 @@ public record ConnectionError(String text, Throwable cause) {
       return "its certificate has expired";
     } else if (thrown instanceof CertificateNotYetValidException) {
       return "its certificate is not valid yet";
+    } else if (causeMessage.contains(SecretTrust.OTHER_SECRET)) {
+      return "check the secret";
     } else if (thrown instanceof UnknownAuthorityException
         || causeMessage.contains("valid certification path")
         || causeMessage.contains("trust anchors")) {

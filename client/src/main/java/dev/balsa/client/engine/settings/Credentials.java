@@ -14,4 +14,9 @@ public interface Credentials {
    * @param oddServers empty for the transport of another library
    */
   ChannelCredentials read(Optional<OddServers> oddServers);
+
+  /** Whether TCP connections use TLS whatever the scheme of their endpoint. */
+  default boolean isMandatory() {
+    return false;
+  }
 }

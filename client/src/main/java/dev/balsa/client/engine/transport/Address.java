@@ -80,6 +80,10 @@ public record Address(String host, int port, String socket, boolean secure) {
             + endpoint);
   }
 
+  Address withTlsOverTcp() {
+    return isSocket() ? this : new Address(host, port, socket, true);
+  }
+
   boolean isSocket() {
     return !socket.isEmpty();
   }

@@ -96,7 +96,8 @@ public final class ChannelBuilder implements AutoCloseable {
         && settings.local().map(local -> local.handles(endpoint)).orElse(true)) {
       return settings.channels().get().apply(endpoint);
     }
-    Address address = Address.parse(endpoint);
+    Address given = Address.parse(endpoint);
+    Address address = settings.tls().isMandatory() ? given.withTlsOverTcp() : given;
     boolean foreign = otherTransport && !address.isSocket();
     ChannelCredentials credentials =
         address.secure()

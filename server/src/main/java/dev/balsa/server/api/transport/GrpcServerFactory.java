@@ -139,8 +139,8 @@ final class GrpcServerFactory {
   private PortRules rules(Listener listener) {
     return new PortRules(
         true,
-        listener.plain(),
-        listener.secure() ? settings.tls() : null,
+        listener::servesPlain,
+        listener.offered(settings.tls()),
         http,
         connections,
         shortMethods,

@@ -113,7 +113,7 @@ public final class HttpPort implements AutoCloseable {
     for (Listener listener : listeners) {
       PortRules rules =
           new PortRules(
-              false, listener.plain(), listener.secure() ? tls : null, http, count, null, null);
+              false, listener::servesPlain, listener.offered(tls), http, count, null, null);
       ChannelFuture bound =
           new ServerBootstrap()
               .group(loops.group())

@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.platform.tls.TlsServer;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -12,8 +13,38 @@ import java.util.List;
  *     UnixDomainSocketAddress}
  * @param plain whether connections without TLS are served
  * @param secure whether connections with TLS are served
+ * @param plainOnLoopback whether those without TLS are served if they are made to a loopback
+ *     address
  */
-public record Listener(SocketAddress address, boolean plain, boolean secure) {
+public record Listener(
+    SocketAddress address, boolean plain, boolean secure, boolean plainOnLoopback) {
+
+  /** Treats all connections alike. */
+  public Listener(SocketAddress address, boolean plain, boolean secure) {
+    this(address, plain, secure, false);
+  }
+
+  /** Returns a listener that also serves this machine's programs without TLS. */
+  public Listener withPlainOnLoopback() {
+    return new Listener(address, plain, secure, true);
+  }
+
+  /** Whether a connection to this address of the machine may do without TLS. */
+  boolean servesPlain(SocketAddress local) {
+    return plain
+        || (plainOnLoopback
+            && local instanceof InetSocketAddress tcp
+            && tcp.getAddress().isLoopbackAddress());
+  }
+
+  /**
+   * Returns the TLS to serve; null for none. Clients with the join secret use TLS at every address.
+   *
+   * @param tls null if the member has none
+   */
+  TlsServer offered(TlsServer tls) {
+    return secure || (tls != null && tls.config().isOfSecret()) ? tls : null;
+  }
 
   /** Without TLS. */
   public static Listener plain(InetSocketAddress address) {
@@ -27,7 +58,10 @@ public record Listener(SocketAddress address, boolean plain, boolean secure) {
 
   /** Whether both can be served by one gRPC server. */
   boolean isLike(Listener other) {
-    return plain == other.plain && secure == other.secure && isUnix() == other.isUnix();
+    return plain == other.plain
+        && secure == other.secure
+        && plainOnLoopback == other.plainOnLoopback
+        && isUnix() == other.isUnix();
   }
 
   /** The addresses of some listeners. */

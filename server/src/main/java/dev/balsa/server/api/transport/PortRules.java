@@ -1,12 +1,14 @@
 package dev.balsa.server.api.transport;
 
+import java.util.function.Predicate;
+import java.net.SocketAddress;
 import dev.balsa.server.platform.tls.TlsServer;
 
 /**
  * The settings shared by all connections of one port.
  *
  * @param grpc whether gRPC is served
- * @param plain whether connections without TLS are served
+ * @param plain whether a connection to a local address is served without TLS
  * @param tls null if connections with TLS are not served
  * @param http serves HTTP requests; null to refuse them
  * @param connections counts the open connections, including those of other ports
@@ -15,7 +17,7 @@ import dev.balsa.server.platform.tls.TlsServer;
  */
 record PortRules(
     boolean grpc,
-    boolean plain,
+    Predicate<SocketAddress> plain,
     TlsServer tls,
     Http1Settings http,
     Connections connections,

@@ -119,7 +119,7 @@ final class PortSniffer extends ByteToMessageDecoder {
       }
     }
     if (length == PREFACE.length && hasFirstFrame(in, start + PREFACE.length)) {
-      if (!isAllowed()) {
+      if (!isAllowed(ctx)) {
         log(ctx, HandshakeErrors.NO_TLS);
         refuse(ctx, in, WrongProtocolReply.ofPlainHttp2());
       } else if (rules.grpc()) {
@@ -146,8 +146,8 @@ final class PortSniffer extends ByteToMessageDecoder {
     rules.connections().rejected().log(ctx, reason);
   }
 
-  private boolean isAllowed() {
-    return rules.plain() || security.isSecure();
+  private boolean isAllowed(ChannelHandlerContext ctx) {
+    return security.isSecure() || rules.plain().test(ctx.channel().localAddress());
   }
 
   private static void refuse(ChannelHandlerContext ctx, ByteBuf in, ByteBuf response) {
@@ -205,11 +205,11 @@ final class PortSniffer extends ByteToMessageDecoder {
 
   private void becomeHttp(ChannelHandlerContext ctx, ByteBuf in) {
     if (!isLetter(in.getByte(in.readerIndex()))) {
-      log(ctx, isAllowed() ? "client speaks neither HTTP nor gRPC" : HandshakeErrors.NO_TLS);
+      log(ctx, isAllowed(ctx) ? "client speaks neither HTTP nor gRPC" : HandshakeErrors.NO_TLS);
       ctx.close(); // no HTTP method starts like this; probably random bytes
       return;
     }
-    if (!isAllowed()) {
+    if (!isAllowed(ctx)) {
       log(ctx, HandshakeErrors.NO_TLS);
       refuse(ctx, in, WrongProtocolReply.ofPlainHttp());
       return;

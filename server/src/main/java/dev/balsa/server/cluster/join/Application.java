@@ -87,6 +87,15 @@ final class Application {
       return;
     }
     boolean proven = trusted.stream().anyMatch(each -> each.proof() == Proof.VALID);
+    if (!proven && context.config().secret().isSet() && !context.config().insecure()) {
+      context
+          .driver()
+          .waitFor(
+              "only members without a join secret answer, which may be another cluster's: "
+                  + names(trusted)
+                  + "; correct --balsa-join, or set --balsa-insecure until they have the secret");
+      return;
+    }
     List<Answer> able =
         trusted.stream()
             .filter(each -> each.report().getHasLeader())
@@ -182,6 +191,7 @@ final class Application {
         Stored.newBuilder()
             .setForceUsed(context.file().content().getForceUsed())
             .setRequiresProof(report.getRequiresProof() && answer.proof() == Proof.VALID)
+            .setRequiresTls(report.getRequiresTls() && answer.proof() == Proof.VALID)
             .addAllRecoveries(report.getRecoveriesList());
     context.file().write(report.hasRestore() ? stored.setRestore(report.getRestore()) : stored);
     LOG.info(

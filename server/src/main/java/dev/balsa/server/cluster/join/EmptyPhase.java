@@ -217,6 +217,10 @@ final class EmptyPhase implements Phase {
   private void found(Proposal proposal) throws IOException {
     application.withdraw();
     JoinFile file = context.file();
+    // A backup may have a format with which the cluster can still go back to an older release.
+    boolean encrypts =
+        !proposal.getRestore()
+            && proposal.getParticipantsList().stream().allMatch(Peer::getSpeaksTls);
     file.write(
         file.content().toBuilder()
             .setFounderId(founderId)
@@ -224,7 +228,8 @@ final class EmptyPhase implements Phase {
             .setDecided(true)
             .clearRecoveries() // of an admission that ended before the log was created
             .clearRestore()
-            .setRequiresProof(context.config().secret().isSet()));
+            .setRequiresProof(context.config().secret().isSet())
+            .setRequiresTls(encrypts));
     LOG.info(
         "founding a cluster: all members were empty and accepted the same founders",
         "cluster-id",

@@ -2,7 +2,6 @@ package dev.balsa.server.cluster.join;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
-import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
@@ -24,6 +23,7 @@ import java.util.concurrent.TimeUnit;
  * @param electionNanos the election timeout, by which the operator says how slow links and disks
  *     are
  * @param peerCertificates whether the peer port accepts only callers with a valid certificate
+ * @param insecure whether the operator allows connections without the secret's TLS
  */
 public record JoinConfig(
     String clusterName,
@@ -39,6 +39,7 @@ public record JoinConfig(
     long electionNanos,
     JoinSecret secret,
     boolean peerCertificates,
+    boolean insecure,
     boolean forceNewCluster,
     Path dataDir,
     Path walDir) {
@@ -47,12 +48,8 @@ public record JoinConfig(
     peerUrls = peerUrls.stream().sorted().toList();
   }
 
-  /**
-   * Takes the values from the operator's settings.
-   *
-   * @throws ConfigException if the secret cannot be read
-   */
-  public static JoinConfig of(BalsaConfig config) {
+  /** Takes the values from the operator's settings. */
+  public static JoinConfig of(BalsaConfig config, JoinSecret secret) {
     int voters = Math.toIntExact(config.get(JoinSettings.VOTERS));
     int founders = Math.toIntExact(config.get(JoinSettings.FOUNDERS));
     return new JoinConfig(
@@ -67,8 +64,9 @@ public record JoinConfig(
         config.get(JoinSettings.EPHEMERAL),
         JoinSettings.voterTimeout(config).toNanos(),
         config.electionTimeout().toNanos(),
-        JoinSecret.of(config),
+        secret,
         checksCertificates(config),
+        config.get(JoinSettings.INSECURE),
         config.get(UnsafeSettings.FORCE_NEW_CLUSTER),
         config.dataDir(),
         config.walDir());
@@ -83,13 +81,12 @@ public record JoinConfig(
   /** What is wrong with these settings if authentication is enabled; empty if nothing is. */
   public static String authWarning(BalsaConfig config) {
     boolean open =
-        JoinSettings.isOn(config)
-            && config.get(JoinSettings.SECRET_FILE).isEmpty()
-            && !checksCertificates(config);
+        JoinSettings.isOn(config) && !JoinSettings.hasSecret(config) && !checksCertificates(config);
     return open ? Admission.UNPROTECTED : "";
   }
 
-  private static boolean checksCertificates(BalsaConfig config) {
+  /** Whether the peer port accepts only callers with a certificate of a given authority. */
+  public static boolean checksCertificates(BalsaConfig config) {
     return config.listenPeerUrls().stream().allMatch(UrlList::isSecure)
         && !config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()
         && !config.get(PeerTlsSettings.PEER_TRUSTED_CA_FILE).isEmpty();

@@ -105,7 +105,8 @@ record JoinContext(
                 .addAllUrls(config.peerUrls())
                 .setZone(config.zone())
                 .setMayFound(config.mayFound())
-                .setEphemeral(config.ephemeral()));
+                .setEphemeral(config.ephemeral())
+                .setSpeaksTls(config.secret().isSet()));
   }
 
   /** Whether the state of this member may depend on a message with this proof. */

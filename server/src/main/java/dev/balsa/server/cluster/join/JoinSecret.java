@@ -1,14 +1,12 @@
 package dev.balsa.server.cluster.join;
 
-import dev.balsa.client.pem.FileErrors;
+import static dev.balsa.client.tls.SharedSecrets.stripped;
+
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.client.pem.TextFiles;
-import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.config.ConfigException;
-import dev.balsa.server.config.JoinSettings;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -16,14 +14,16 @@ import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The secret that members share. Only HMACs under it cross the network. Immutable. */
+/**
+ * Proves the secret that members share by HMACs. Members of release 0.1.0 know no other way, and
+ * those with certificates of their own do not use the secret's TLS. Thread-safe.
+ */
 public final class JoinSecret {
 
   /** No secret: its proofs are empty. */
-  public static final JoinSecret NONE = new JoinSecret(List.of());
+  public static final JoinSecret NONE = new JoinSecret(List::of);
 
   private static final String ALGORITHM = "HmacSHA256";
-  private static final int MIN_BYTES = 16;
 
   /** How a sender's proof compares with this member's secret. */
   public enum Proof {
@@ -38,44 +38,41 @@ public final class JoinSecret {
   }
 
   /** The first one makes this member's proofs; a proof under any of them is valid. */
-  private final List<SecretKeySpec> keys;
+  private final Supplier<List<SecretKeySpec>> keys;
 
-  private JoinSecret(List<byte[]> secrets) {
-    this.keys = secrets.stream().map(bytes -> new SecretKeySpec(bytes, ALGORITHM)).toList();
+  private JoinSecret(Supplier<List<SecretKeySpec>> keys) {
+    this.keys = keys;
   }
 
   /** Returns a secret with these bytes. */
   public static JoinSecret of(byte[] bytes) {
-    return new JoinSecret(List.of(bytes));
+    List<SecretKeySpec> keys = List.of(new SecretKeySpec(bytes, ALGORITHM));
+    return new JoinSecret(() -> keys);
   }
 
-  /**
-   * Reads the file that the settings name, without the white space around its content.
-   *
-   * @throws ConfigException if it cannot be read or is too short
-   */
-  public static JoinSecret of(BalsaConfig config) {
-    String file = config.get(JoinSettings.SECRET_FILE);
-    if (file.isEmpty()) {
-      return NONE;
+  /** Returns a secret that changes with its source. */
+  public static JoinSecret following(Supplier<SharedSecrets> source) {
+    AtomicReference<Keys> last = new AtomicReference<>(Keys.of(source.get()));
+    return new JoinSecret(
+        () -> {
+          SharedSecrets now = source.get();
+          return last.updateAndGet(old -> old.source().equals(now) ? old : Keys.of(now)).all();
+        });
+  }
+
+  private record Keys(SharedSecrets source, List<SecretKeySpec> all) {
+
+    static Keys of(SharedSecrets source) {
+      List<byte[]> secrets = new ArrayList<>(source.all());
+      if (secrets.size() == 1) {
+        secrets.add(0, stripped(source.content()));
+      }
+      for (byte[] secret : source.all()) {
+        TextFiles.decode(secret).ifPresent(text -> secrets.addAll(encodings(text)));
+      }
+      return new Keys(
+          source, secrets.stream().map(bytes -> new SecretKeySpec(bytes, ALGORITHM)).toList());
     }
-    byte[] content;
-    try {
-      content = Files.readAllBytes(Path.of(file));
-    } catch (IOException e) {
-      throw new ConfigException("--balsa-join-secret-file: " + FileErrors.say(Path.of(file), e));
-    }
-    if (stripped(content).length < MIN_BYTES) {
-      throw new ConfigException(
-          "--balsa-join-secret-file: %s must have at least %d bytes; create it with openssl rand -hex 32"
-              .formatted(file, MIN_BYTES));
-    }
-    List<byte[]> secrets = new ArrayList<>(List.of(stripped(content)));
-    TextFiles.decode(content)
-        .map(String::strip)
-        .filter(text -> text.length() >= MIN_BYTES)
-        .ifPresent(text -> secrets.addAll(encodings(text)));
-    return new JoinSecret(secrets);
   }
 
   /**
@@ -92,15 +89,9 @@ public final class JoinSecret {
     return all;
   }
 
-  private static byte[] stripped(byte[] content) {
-    return new String(content, StandardCharsets.ISO_8859_1)
-        .strip()
-        .getBytes(StandardCharsets.ISO_8859_1);
-  }
-
   /** Whether there is a secret. */
   public boolean isSet() {
-    return !keys.isEmpty();
+    return !keys.get().isEmpty();
   }
 
   /**
@@ -109,7 +100,7 @@ public final class JoinSecret {
    * @param purpose keeps the proof for one kind of message from being used for another
    */
   public byte[] prove(String purpose, byte[] message) {
-    return isSet() ? prove(keys.get(0), purpose, message) : new byte[0];
+    return isSet() ? prove(keys.get().get(0), purpose, message) : new byte[0];
   }
 
   private static byte[] prove(SecretKeySpec key, String purpose, byte[] message) {
@@ -130,7 +121,8 @@ public final class JoinSecret {
     } else if (proof.length == 0) {
       return Proof.MISSING;
     }
-    return keys.stream().anyMatch(key -> MessageDigest.isEqual(prove(key, purpose, message), proof))
+    return keys.get().stream()
+            .anyMatch(key -> MessageDigest.isEqual(prove(key, purpose, message), proof))
         ? Proof.VALID
         : Proof.WRONG;
   }

@@ -131,6 +131,14 @@ public final class Joiner implements AutoCloseable {
     return context.file().content().getRequiresProof();
   }
 
+  /** Whether connections between members must have the TLS of the join secret. */
+  public boolean requiresTls() {
+    JoinConfig config = context.config();
+    return context.file().content().getRequiresTls()
+        && config.secret().isSet()
+        && !config.insecure();
+  }
+
   /** Takes over the member that was started with the outcome. */
   public void attach(Member member) {
     loop.post(() -> run(member));
@@ -153,6 +161,7 @@ public final class Joiner implements AutoCloseable {
     attached = member;
     loop.enter(new RunningPhase(context, member));
     Stored stored = context.file().content();
+    boolean hasSecret = context.config().secret().isSet();
     context
         .file()
         .write(
@@ -161,7 +170,8 @@ public final class Joiner implements AutoCloseable {
                 .setMemberId(cluster.memberId())
                 .clearUrls()
                 .addAllUrls(context.config().peerUrls())
-                .setRequiresProof(stored.getRequiresProof() && context.config().secret().isSet()));
+                .setRequiresProof(stored.getRequiresProof() && hasSecret)
+                .setRequiresTls(stored.getRequiresTls() && hasSecret));
   }
 
   private void noteRemoval() throws IOException {

@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.join;
 
+import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.cluster.join.JoinContext.Answer;
 import dev.balsa.server.cluster.join.JoinProto.Peer;
 import dev.balsa.server.cluster.join.JoinProto.Reply;
@@ -33,6 +34,7 @@ final class RunningPhase implements Phase {
   private static final long HEALTHY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private static final int REMEMBERED_PEERS = 16;
+  private static final String OPEN = "join-secret";
 
   private final JoinContext context;
   private final Member member;
@@ -74,6 +76,7 @@ final class RunningPhase implements Phase {
             .setClusterId(cluster.clusterId())
             .setRevision(member.api().reads().view().revision())
             .setRequiresProof(stored.getRequiresProof())
+            .setRequiresTls(stored.getRequiresTls())
             .setCommittedIndex(cluster.status().committedIndex())
             .setDamage(damaged.own(cluster.memberId()))
             .setTie(cluster.alarms().contains(DamagePolicy.TIE))
@@ -222,7 +225,9 @@ final class RunningPhase implements Phase {
     damaged.show(report(), context.now());
     admission.warnIfClosed();
     compareVoters();
+    showIfOpen();
     requireProofsOnceAllGiveThem();
+    requireTlsOnceAllSpeakIt();
     alarm.tick();
     if (cluster.status().hasLeader()) {
       ledNanos = context.now();
@@ -270,6 +275,33 @@ final class RunningPhase implements Phase {
             .allMatch(each -> proven.contains(each.id()))) {
       context.file().write(stored.toBuilder().setRequiresProof(true));
       LOG.info("requiring the join secret from all members: every voter has it");
+    }
+  }
+
+  /** The format says that no member goes back to a release that lacks the secret's TLS. */
+  private void requireTlsOnceAllSpeakIt() throws IOException {
+    Stored stored = context.file().content();
+    if (stored.getRequiresProof()
+        && !stored.getRequiresTls()
+        && cluster.has(ClusterFeature.SECRET_TLS)) {
+      context.file().write(stored.toBuilder().setRequiresTls(true));
+      LOG.info("every member can encrypt, so only --balsa-insecure allows peers that do not");
+    }
+  }
+
+  /** A member with a secret passes for protected, so the status says if it is not. */
+  private void showIfOpen() {
+    JoinConfig config = context.config();
+    if (!config.secret().isSet() || config.peerCertificates() || !member.ready().isDone()) {
+      return;
+    }
+    String open = "member " + config.name() + " also serves callers without the join secret: ";
+    if (config.insecure()) {
+      cluster.health().notice(OPEN, open + "remove --balsa-insecure once all have it");
+    } else if (!context.file().content().getRequiresProof()) {
+      cluster.health().alarm(OPEN, open + "give it to all voters");
+    } else {
+      cluster.health().clear(OPEN);
     }
   }
 }

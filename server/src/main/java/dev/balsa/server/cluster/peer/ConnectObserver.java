@@ -52,6 +52,13 @@ final class ConnectObserver extends ChannelDuplexHandler {
     context.connect(to, from, done);
   }
 
+  /** Reports the failure of a TLS handshake that takes place below gRPC. */
+  void handshakeFailed(Throwable cause) {
+    if (HandshakeErrors.isRejection(cause)) {
+      outcome.accept(cause);
+    }
+  }
+
   private void reportEnd() {
     String reason = secure ? HandshakeErrors.CLOSED : "the connection was closed without an answer";
     outcome.accept(knownToGrpc ? null : new EOFException(reason));

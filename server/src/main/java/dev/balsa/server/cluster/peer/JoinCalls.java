@@ -1,5 +1,7 @@
 package dev.balsa.server.cluster.peer;
 
+import dev.balsa.client.tls.SecretTrust;
+import java.io.EOFException;
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.server.cluster.join.JoinNetwork;
@@ -278,11 +280,24 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
     }
   }
 
-  private static String reason(Status status) {
+  private String reason(Status status) {
     return switch (status.getCode()) {
       case UNIMPLEMENTED -> "it runs without --balsa-join";
       case DEADLINE_EXCEEDED -> "timed out";
-      default -> OutageLog.reasonOf(status);
+      default -> explained(status);
     };
+  }
+
+  private String explained(Status status) {
+    String reason = OutageLog.reasonOf(status);
+    boolean hasSecret = transport.tls().secret().isPresent();
+    if (UrlList.isSecure(own)) {
+      return reason;
+    } else if (hasSecret && HandshakeErrors.isRejection(status.asException())) {
+      return SecretTrust.OTHER_SECRET;
+    }
+    return !hasSecret && status.getCause() instanceof EOFException
+        ? reason + "; if it has a join secret, set --balsa-join-secret-file"
+        : reason;
   }
 }

@@ -164,8 +164,16 @@ public final class PeerEventLoops implements AutoCloseable {
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (plain) {
+      Consumer<Channel> encrypt =
+          socket ->
+              tls.secret()
+                  .ifPresent(
+                      secret ->
+                          socket.pipeline().addLast(new TlsDialer(secret, calling(socketAddress))));
       return gate.build(
-          builder.channelFactory(sockets.calling(socketAddress, observe)).usePlaintext());
+          builder
+              .channelFactory(sockets.calling(socketAddress, observe.andThen(encrypt)))
+              .usePlaintext());
     }
     String name = serverName.isEmpty() ? tls.serverName() : serverName;
     if (!name.isEmpty()) {

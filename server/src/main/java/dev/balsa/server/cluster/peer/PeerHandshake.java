@@ -258,7 +258,7 @@ record PeerHandshake(
         }
       }
       Joiner joiner = transport.joiner();
-      if (rejection == null && joiner != null) {
+      if (rejection == null && joiner != null && !isProvenByTls(joiner)) {
         rejection = handshake.proofError(transport.secret(), joiner.requiresProof());
       }
       if (rejection == null && handshake.hasOtherHistory(host) && isQuery(call)) {
@@ -288,6 +288,11 @@ record PeerHandshake(
       }
       return Contexts.interceptCall(
           Context.current().withValue(CALLER, handshake), call, headers, next);
+    }
+
+    /** A connection outlasts a change of the secret, as it does that of a certificate. */
+    private boolean isProvenByTls(Joiner joiner) {
+      return joiner.requiresTls() && transport.tls().server() == null;
     }
 
     private static boolean isMessageStream(ServerCall<?, ?> call) {

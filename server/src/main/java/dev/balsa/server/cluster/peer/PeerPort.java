@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
+import java.util.Optional;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.ConnectionLimit;
@@ -111,7 +112,8 @@ public final class PeerPort implements AutoCloseable {
         };
     streamEnds.add(() -> loop.execute(end));
     return GrpcPorts.listen(addresses, loop, sockets)
-        .protocolNegotiator(new Negotiator(transport, tls))
+        .protocolNegotiator(
+            new Negotiator(transport, tls, inProcess ? Optional.empty() : transport.tls().secret()))
         .directExecutor()
         .maxInboundMessageSize(MAX_MESSAGE_BYTES)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
@@ -180,7 +182,10 @@ public final class PeerPort implements AutoCloseable {
     /** Null without TLS. */
     private final TlsServer tls;
 
-    Negotiator(PeerTransport transport, TlsServer tls) {
+    private final Optional<PeerEncryption> secret;
+
+    Negotiator(PeerTransport transport, TlsServer tls, Optional<PeerEncryption> secret) {
+      this.secret = secret;
       this.transport = transport;
       this.tls = tls;
     }
@@ -192,13 +197,22 @@ public final class PeerPort implements AutoCloseable {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpcHandler) {
-      if (tls == null) {
+      if (tls != null) {
+        return new HandshakeAdmission(handshakes, handshake(tls, grpcHandler));
+      } else if (secret.isEmpty()) {
         return sniffer(grpcHandler);
       }
       return new HandshakeAdmission(
           handshakes,
-          new HandshakeHandler(
-              tls, this::inBackground, (ctx, session, event) -> sniffer(grpcHandler), null, true));
+          new TlsSniffer(
+              secret.get(),
+              () -> handshake(secret.get().server(), grpcHandler),
+              () -> sniffer(grpcHandler)));
+    }
+
+    private HandshakeHandler handshake(TlsServer with, GrpcHttp2ConnectionHandler grpcHandler) {
+      return new HandshakeHandler(
+          with, this::inBackground, (ctx, session, event) -> sniffer(grpcHandler), null, true);
     }
 
     private PeerSniffer sniffer(GrpcHttp2ConnectionHandler grpcHandler) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
+import java.util.Optional;
 import dev.balsa.server.platform.tls.TlsClient;
 import dev.balsa.server.platform.tls.TlsServer;
 import java.io.IOException;
@@ -11,11 +12,13 @@ import java.io.IOException;
  * @param client for calls to https addresses; null for the JVM's default trust store
  * @param serverName the name that other members' certificates must contain; empty for their host
  *     name
+ * @param secret for URLs without TLS of their own; empty without a join secret
  */
-public record PeerTls(TlsServer server, TlsClient client, String serverName) {
+public record PeerTls(
+    TlsServer server, TlsClient client, String serverName, Optional<PeerEncryption> secret) {
 
   /** No TLS. */
-  public static final PeerTls NONE = new PeerTls(null, null, "");
+  public static final PeerTls NONE = new PeerTls(null, null, "", Optional.empty());
 
   TlsClient clientOrPlain() throws IOException {
     return client == null ? TlsClient.plain() : client;

@@ -132,6 +132,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   public void serve(Joiner handler, List<String> peerUrls) {
     currentUrls = List.copyOf(peerUrls);
     joiner = handler;
+    tls.secret().ifPresent(encryption -> encryption.requireWhen(handler::requiresTls));
   }
 
   JoinSecret secret() {
@@ -397,6 +398,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
 
   @Override
   public void tick() {
+    tls.secret().ifPresent(PeerEncryption::tick);
     remotes.values().forEach(RemoteMember::tick);
     if (!learned.isEmpty()) {
       learned.values().forEach(RemoteMember::tick);

@@ -40,6 +40,9 @@
  *
  * <p>{@link dev.balsa.api.WireExtension} lists what Balsa adds to etcd's messages.
  *
+ * <p>With a join secret, all of this runs inside TLS ({@link
+ * dev.balsa.server.cluster.peer.PeerEncryption}), and "every caller" is one that has the secret.
+ *
  * <p>HTTP/1.1 clients get etcd's pages there: {@code /members}, {@code /version}.
  *
  * <p>If the leader's process ends, followers need not wait for the election timeout: when the

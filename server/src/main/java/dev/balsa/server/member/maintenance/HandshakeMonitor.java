@@ -28,9 +28,14 @@ final class HandshakeMonitor implements PeriodicTask {
 
   private final MemberParts member;
   private final PeerHandshakes handshakes;
+  private final boolean bySecret;
   private String shown = "";
 
-  HandshakeMonitor(MemberParts member, HandshakeProbe probe) {
+  /**
+   * @param bySecret whether TLS comes from the join secret, and so covers all URLs
+   */
+  HandshakeMonitor(MemberParts member, HandshakeProbe probe, boolean bySecret) {
+    this.bySecret = bySecret;
     this.member = member;
     this.handshakes = new PeerHandshakes(probe);
   }
@@ -60,10 +65,10 @@ final class HandshakeMonitor implements PeriodicTask {
     show(members, handshakes.refused());
   }
 
-  private static boolean usesTls(MemberInfo other) {
+  private boolean usesTls(MemberInfo other) {
     return !other.peerUrls().isEmpty()
         && other.peerUrls().stream()
-            .allMatch(url -> url.startsWith("https:") || url.startsWith("unixs:"));
+            .allMatch(url -> bySecret || url.startsWith("https:") || url.startsWith("unixs:"));
   }
 
   private void show(List<MemberInfo> members, Map<Long, String> refused) {
@@ -80,9 +85,12 @@ final class HandshakeMonitor implements PeriodicTask {
             .map(each -> each.name().isEmpty() ? each.label() : each.name())
             .collect(Collectors.joining(", "));
     String text =
-        ("member %s cannot open a new connection to %s (%s): correct the peer certificates or"
-                + " authorities before you restart any member")
-            .formatted(member.config().name(), names, refused.values().iterator().next());
+        "member %s cannot open a new connection to %s (%s): correct %s before you restart any member"
+            .formatted(
+                member.config().name(),
+                names,
+                refused.values().iterator().next(),
+                bySecret ? "their files" : "the peer certificates or authorities");
     board.alarm(KIND, text);
     if (!names.equals(shown)) {
       LOG.warn(text);

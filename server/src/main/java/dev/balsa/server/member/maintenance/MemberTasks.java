@@ -213,7 +213,11 @@ public final class MemberTasks {
   private void certificates(MonitoredTls tls) {
     tls.certificates()
         .forEach((port, files) -> tasks.every(SECOND, new CertificateMonitor(member, port, files)));
-    tls.peers().ifPresent(probe -> tasks.every(SECOND, new HandshakeMonitor(member, probe)));
+    boolean bySecret = tls.securesPeersBySecret();
+    tls.secret()
+        .ifPresent(secret -> tasks.every(SECOND, new SecretMonitor(member, secret, bySecret)));
+    tls.peers()
+        .ifPresent(probe -> tasks.every(SECOND, new HandshakeMonitor(member, probe, bySecret)));
   }
 
   private void hashes() {

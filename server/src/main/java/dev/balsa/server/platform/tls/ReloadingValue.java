@@ -99,6 +99,11 @@ public final class ReloadingValue<T> {
     return seen.isCurrent(stamp) ? seen.value() : reload(stamp);
   }
 
+  /** The value as of the last {@link #current}, without a look at the files. */
+  T last() {
+    return state.value();
+  }
+
   /** How often the value has been replaced. */
   int reloads() {
     return reloads.get();

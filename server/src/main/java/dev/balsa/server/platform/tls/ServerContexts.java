@@ -56,8 +56,10 @@ final class ServerContexts {
       throws IOException {
     ServerContexts contexts = new ServerContexts(config, self, callers);
     contexts.get(null, true); // reports unusable files before the first connection
-    contexts.warnIfNotValid();
-    contexts.warnIfUnreadable();
+    if (!config.isOfSecret()) {
+      contexts.warnIfNotValid();
+      contexts.warnIfUnreadable();
+    }
     return contexts;
   }
 

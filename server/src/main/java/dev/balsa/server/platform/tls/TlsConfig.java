@@ -10,7 +10,7 @@ import java.util.List;
  * The TLS settings of one of the two ports.
  *
  * @param endpoint {@code client} or {@code peer}, for logs
- * @param server the certificate for accepted connections
+ * @param server the certificate for accepted connections; null if it comes from the join secret
  * @param outgoing the certificate for connections that this member opens
  * @param authorities trusted certificates as PEM; null for the JVM's default trust store
  * @param clientCertAuth whether clients must present a certificate even if no authorities are
@@ -40,6 +40,11 @@ public record TlsConfig(
     boolean selfSigned) {
 
   /**
+   * All programs that can use the certificates of a secret have TLS 1.3, which hides a client's.
+   */
+  static final List<String> SECRET_VERSIONS = List.of("TLSv1.3");
+
+  /**
    * A certificate and its private key.
    *
    * @param certificate PEM, followed by its chain
@@ -65,8 +70,20 @@ public record TlsConfig(
     cipherSuites = List.copyOf(cipherSuites);
   }
 
+  /** The settings of a port that only holders of the join secret may use. */
+  static TlsConfig ofSecret(String endpoint) {
+    List<String> any = List.of();
+    return new TlsConfig(
+        endpoint, null, null, null, false, null, any, any, false, SECRET_VERSIONS, any, false);
+  }
+
+  /** Whether the certificates come from the join secret. */
+  public boolean isOfSecret() {
+    return server == null;
+  }
+
   /** Whether clients must present a certificate; as in etcd, configured authorities imply it. */
   public boolean requiresClientCertificates() {
-    return !selfSigned && (clientCertAuth || authorities != null);
+    return isOfSecret() || (!selfSigned && (clientCertAuth || authorities != null));
   }
 }

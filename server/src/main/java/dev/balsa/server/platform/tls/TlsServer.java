@@ -1,5 +1,7 @@
 package dev.balsa.server.platform.tls;
 
+import java.util.stream.Stream;
+import java.util.function.Supplier;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.TlsLibrary;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
@@ -22,19 +24,16 @@ public final class TlsServer {
 
   private final TlsConfig config;
   private final ReloadingValue<ServerContexts> contexts;
-  private final ReloadingValue<?> own;
-  private final CallerChecks callers;
+  private final Supplier<List<ReloadingValue<?>>> sources;
   private final ClientLibraries libraries = new ClientLibraries();
   private final RejectedConnections rejected;
 
-  private TlsServer(
+  TlsServer(
       TlsConfig config,
-      ReloadingValue<?> own,
-      CallerChecks callers,
-      ReloadingValue<ServerContexts> contexts) {
+      ReloadingValue<ServerContexts> contexts,
+      Supplier<List<ReloadingValue<?>>> sources) {
     this.config = config;
-    this.own = own;
-    this.callers = callers;
+    this.sources = sources;
     this.contexts = contexts;
     this.rejected = new RejectedConnections(config.endpoint());
   }
@@ -56,12 +55,14 @@ public final class TlsServer {
     CallerChecks callers = new CallerChecks(config);
     return new TlsServer(
         config,
-        own,
-        callers,
         ReloadingValue.derived(
             port,
             List.of(own, callers.authorities()),
-            () -> ServerContexts.of(config, own.current(), callers)));
+            () -> ServerContexts.of(config, own.current(), callers)),
+        () -> {
+          callers.revocations().current();
+          return List.of(own, callers.authorities(), callers.revocations());
+        });
   }
 
   /** The settings of the operator. */
@@ -80,12 +81,11 @@ public final class TlsServer {
 
   /** The values from files. Loads the revocation lists, for which {@link #validity} has no use. */
   List<ReloadingValue<?>> files() {
-    callers.revocations().current();
-    return List.of(own, callers.authorities(), callers.revocations(), contexts);
+    return Stream.concat(sources.get().stream(), Stream.of(contexts)).toList();
   }
 
   /** The log of rejected connections. */
-  RejectedConnections rejected() {
+  public RejectedConnections rejected() {
     return rejected;
   }
 

@@ -14,7 +14,8 @@ public enum ClusterFeature {
   LEASE_CHECKPOINTS(2, "leases that keep their remaining time when the leader changes"),
   EXACTLY_ONCE_WRITES(3, "exactly-once writes for the Java client"),
   KEPT_VALUES_LIMIT(3, "an exact limit for the values that a transaction keeps"),
-  STORED_TOKENS(3, "simple tokens that survive a restart");
+  STORED_TOKENS(3, "simple tokens that survive a restart"),
+  SECRET_TLS(4, "the refusal of unencrypted connections between members that have a join secret");
 
   private final int format;
   private final String description;

@@ -19,7 +19,7 @@ public final class ClusterFormat {
   public static final int FIRST = 1;
 
   /** The newest format that this release supports. */
-  public static final int LATEST = 3;
+  public static final int LATEST = 4;
 
   /** The record in {@code meta}, as decimal text; the first format has none. */
   public static final String RECORD = "balsaClusterFormat";

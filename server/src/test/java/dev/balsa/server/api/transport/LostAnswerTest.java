@@ -114,7 +114,7 @@ class LostAnswerTest {
     PortRules rules =
         new PortRules(
             true,
-            true,
+            any -> true,
             null,
             null,
             new Connections(null, Accounts.ofHeap(1L << 30)),

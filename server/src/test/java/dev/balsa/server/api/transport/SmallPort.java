@@ -34,7 +34,7 @@ final class SmallPort {
     PortRules rules =
         new PortRules(
             true,
-            true,
+            any -> true,
             null,
             http,
             connections,

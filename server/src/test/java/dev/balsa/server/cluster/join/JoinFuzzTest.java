@@ -47,6 +47,7 @@ class JoinFuzzTest {
           JoinSecret.NONE,
           false,
           false,
+          false,
           Path.of("/data"),
           WAL);
 

@@ -39,6 +39,7 @@ class SurveyTest {
           JoinSecret.NONE,
           false,
           false,
+          false,
           Path.of("/data"),
           Path.of("/data/member/wal"));
 

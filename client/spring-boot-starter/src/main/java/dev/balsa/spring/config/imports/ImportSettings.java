@@ -48,6 +48,7 @@ record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
           "cluster-name",
           "voters",
           "join-secret",
+          "join-secret-value",
           "encryption-key",
           "tls",
           "flags");
@@ -72,7 +73,7 @@ record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
     if (properties.bind(TEST_SERVER, Bindable.of(BalsaConnectionDetails.class)).isBound()) {
       values.put(TEST_SERVER, List.of("set"));
     } else {
-      names.add(ENDPOINTS);
+      names.addAll(List.of(ENDPOINTS, name("balsa.secret-file"), name("balsa.secret")));
       names.addAll(ENABLING); // by name, because a variable has no dashes
       names.addAll(below(MEMBER, properties));
       names.removeAll(READ_LATER);

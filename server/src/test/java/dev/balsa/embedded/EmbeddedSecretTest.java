@@ -1,0 +1,68 @@
+package dev.balsa.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
+import dev.balsa.client.Tls;
+import dev.balsa.programs.Eventually;
+import dev.balsa.programs.Ports;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The join secret opens an embedded member's client port, and nothing else does. */
+class EmbeddedSecretTest {
+
+  private static final String SECRET = "0123456789abcdef".repeat(4);
+
+  private final int[] ports = Ports.free(2);
+  private final Said log = new Said();
+
+  @TempDir private Path directory;
+
+  private EmbeddedBalsa.Builder instance(int index) {
+    return EmbeddedBalsa.builder()
+        .join("127.0.0.1:" + ports[0])
+        .voters(1)
+        .port(ports[index])
+        .joinSecretValue(SECRET)
+        .log(log)
+        .directory(directory.resolve("app-" + index));
+  }
+
+  @Test
+  void anInstanceWhoseMemberIsDownUsesTheOthers() {
+    try (EmbeddedBalsa first = instance(0).start();
+        EmbeddedBalsa second = instance(1).start()) {
+      second.client().kv().put("key", "before").await();
+      Eventually.until(
+          "the other's client URL", () -> !second.member(0).lifecycle().otherMembers().isEmpty());
+      second.member(0).stop();
+
+      second.client().kv().put("key", "after").await();
+      assertEquals("after", first.client().kv().get("key").await().orElseThrow().valueText());
+      assertFalse(log.lines().toString().contains(SECRET));
+    }
+  }
+
+  @Test
+  void aRootPasswordThatTheClusterIgnoresOpensNoPort() {
+    instance(0).start().close();
+    try (EmbeddedBalsa balsa = instance(0).flag("root-password", "ignored").start()) {
+      String endpoint = balsa.endpoints().get(0);
+      assertTrue(endpoint.startsWith("https://"), endpoint);
+      BalsaClient.Builder plain = BalsaClient.builder().endpoints(endpoint.replace("https", "http"));
+
+      try (BalsaClient without = plain.copy().requestTimeout(Duration.ofMillis(500)).build();
+          BalsaClient with = plain.copy().tls(Tls.secret(SECRET)).build()) {
+        assertEquals(2, with.kv().put("key", "value").await().revision());
+        assertThrows(BalsaException.class, without.kv().get("key")::await);
+      }
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package dev.balsa.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
+import dev.balsa.client.Tls;
+import dev.balsa.client.tls.KeyPairFiles;
+import dev.balsa.client.tls.OwnKeys;
+import dev.balsa.client.tls.SecretAuthority;
+import dev.balsa.client.tls.SecretAuthority.Role;
+import dev.balsa.client.tls.SecretTrust;
+import dev.balsa.client.tls.SharedSecrets;
+import dev.balsa.programs.Eventually;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import javax.net.SocketFactory;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.Test;
+
+/**
+ * One secret authenticates and encrypts both ports, and is added and replaced without an outage.
+ */
+class OneSecretTest extends ServerCluster {
+
+  private static final String OLD = "0123456789abcdef".repeat(4);
+  private static final String NEW = "fedcba9876543210".repeat(4);
+
+  private Path write(String name, String... secrets) throws IOException {
+    return Files.write(directory.resolve(name + ".secret"), List.of(secrets));
+  }
+
+  /** Starts a member whose client port has only TLS, as the default one has on a network. */
+  private void startWithSecret(String name, int slot, String secret) throws IOException {
+    String url = clientUrl(slot).replace("http:", "https:");
+    start(
+        name,
+        slot,
+        "--balsa-join-secret-file=" + write(name, secret),
+        "--listen-client-urls=" + url,
+        "--advertise-client-urls=" + url);
+  }
+
+  private void startPair() throws IOException {
+    flags.addAll(List.of(joinList(0, 1), "--balsa-voters=2"));
+    startWithSecret("a", 0, OLD);
+    startWithSecret("b", 1, OLD);
+    List.of("a", "b").forEach(this::server);
+  }
+
+  private BalsaClient.Builder client(int slot, Tls tls) {
+    return BalsaClient.builder().endpoints(clientUrl(slot)).tls(tls);
+  }
+
+  private void assertServes(int slot, Tls tls) {
+    try (BalsaClient client = client(slot, tls).requestTimeout(Duration.ofMinutes(1)).build()) {
+      client.kv().put("key", "value").await();
+      assertEquals("value", client.kv().get("key").await().orElseThrow().value().toString());
+    }
+  }
+
+  /** Returns the certificate of a secret and a role, for a caller that accepts the members. */
+  private static SocketFactory holder(String secret, Role role) throws GeneralSecurityException {
+    KeyPairFiles own =
+        new SecretAuthority(secret.getBytes(StandardCharsets.UTF_8), role)
+            .issue(SecretAuthority.newKey(), List.of());
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(
+        new KeyManager[] {new OwnKeys(() -> own)},
+        new TrustManager[] {new SecretTrust(SharedSecrets.of(OLD + "\n" + NEW), Role.MEMBER)},
+        null);
+    return context.getSocketFactory();
+  }
+
+  private static boolean answers(SocketFactory caller, int port) {
+    try (Socket socket = caller.createSocket(InetAddress.getLoopbackAddress(), port)) {
+      String request = "GET /version HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      byte[] status = socket.getInputStream().readNBytes(12);
+      return new String(status, StandardCharsets.UTF_8).equals("HTTP/1.1 200");
+    } catch (IOException refused) {
+      return false;
+    }
+  }
+
+  private int clientPort(int slot) {
+    return URI.create(clientUrl(slot)).getPort();
+  }
+
+  private String notices(String name) {
+    var status = new CompletableFuture<String>();
+    server(name).memberApi().membership().queryClusterStatus(it -> status.complete(it.toString()));
+    return status.join();
+  }
+
+  @Test
+  void eachPortServesOnlyItsOwnRoleOfTheSecretWhateverTheClockSays() throws Exception {
+    clockShift = Duration.ofDays(-40 * 365);
+    startPair();
+    assertServes(1, Tls.secret(OLD));
+
+    assertTrue(answers(holder(OLD, Role.MEMBER), peerPort(0)));
+    assertTrue(answers(holder(OLD, Role.CLIENT), clientPort(0)));
+    assertFalse(answers(holder(OLD, Role.CLIENT), peerPort(0)));
+    for (int port : List.of(peerPort(0), clientPort(0))) {
+      assertFalse(answers(SocketFactory.getDefault(), port));
+      assertFalse(answers(holder(NEW, Role.MEMBER), port));
+      assertFalse(answers(holder(NEW, Role.CLIENT), port));
+    }
+    try (BalsaClient other =
+        client(0, Tls.secret(NEW)).requestTimeout(Duration.ofMillis(300)).build()) {
+      Eventually.contains(
+          "another join secret",
+          () -> assertThrows(BalsaException.class, () -> other.kv().get("key").await()).toString());
+    }
+  }
+
+  @Test
+  void aSecretIsReplacedWithoutARestartAndASkippedStepRaisesTheAlarm() throws Exception {
+    startPair();
+    write("a", NEW, OLD);
+    Eventually.contains("the join secrets differ", () -> notices("a"));
+    assertServes(1, Tls.secret(OLD));
+
+    write("b", OLD, NEW);
+    Eventually.value("the alarm ends", () -> notices("a"), all -> !all.contains("differ"));
+    Tls both = Tls.secretFile(write("client", OLD, NEW));
+    assertServes(0, both);
+    assertServes(1, both);
+
+    write("b", NEW, OLD);
+    write("a", NEW);
+    write("b", NEW);
+    write("client", NEW);
+    assertServes(0, both);
+    assertFalse(answers(holder(OLD, Role.MEMBER), peerPort(0)));
+    assertFalse(answers(holder(OLD, Role.CLIENT), clientPort(1)));
+
+    write("a", "too short");
+    Eventually.contains("cannot load its join secret", () -> notices("a"));
+    assertServes(0, Tls.secret(NEW));
+  }
+
+  @Test
+  void anOpenClusterGetsASecretOneMemberAtATimeAndThenRefusesPlainPeers() throws Exception {
+    flags.addAll(List.of(joinList(0, 1), "--balsa-voters=2"));
+    start("a", 0);
+    start("b", 1);
+    put("a", "before");
+
+    kill("a");
+    startWithSecret("a", 0, OLD);
+    put("b", "between");
+    Eventually.contains("also serves callers without the join secret", () -> notices("a"));
+
+    kill("b");
+    startWithSecret("b", 1, OLD);
+    server("b");
+    for (int slot : List.of(0, 1)) {
+      Eventually.until("refusal", () -> !answers(SocketFactory.getDefault(), peerPort(slot)));
+      assertServes(slot, Tls.secret(OLD));
+    }
+  }
+
+  @Test
+  void aStaleAddressLeadsAMemberWithASecretIntoNoOpenCluster() throws Exception {
+    flags.addAll(List.of(joinList(0), "--balsa-voters=1"));
+    start("orders", 0);
+    put("orders", "password");
+
+    start("billing", 1, "--balsa-join-secret=" + OLD);
+    awaitReason("billing", "only members without a join secret answer");
+    assertEquals(1, cluster("orders").members().size());
+
+    kill("billing");
+    start("billing", 1, "--balsa-join-secret=" + OLD, "--balsa-insecure");
+    assertEquals("password", get("billing"));
+  }
+}
