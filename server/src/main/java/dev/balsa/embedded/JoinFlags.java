@@ -1,5 +1,8 @@
 package dev.balsa.embedded;
 
+import java.util.List;
+import dev.balsa.server.config.UrlList;
+import dev.balsa.server.bootstrap.ExposureCheck;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.server.bootstrap.JoinDefaults;
 import dev.balsa.server.config.BalsaConfig;
@@ -44,6 +47,10 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
     }
     all.putAll(flags);
     BalsaConfig derived = derive(all);
+    ExposureCheck.requireProtection(
+        derived,
+        "call joinSecret(file), or set balsa.embedded.join-secret in Spring. To leave the cluster"
+            + " open, call insecure(), or set balsa.embedded.insecure=true");
     URI peer = derived.listenPeerUrls().get(0);
     all.put("name", derived.name());
     all.put(EmbeddedSettings.LISTEN_PEER_URLS, peer.toString());
@@ -62,7 +69,7 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
       int chosen = forClients == 0 ? FreePorts.choose(1).get(0) : forClients;
       all.put(
           EmbeddedSettings.LISTEN_CLIENT_URLS,
-          derived.listenClientUrls().stream()
+          clientUrls(derived).stream()
               .filter(url -> !onlySecret || url.equals(derived.listenClientUrls().get(0)))
               .map(
                   url ->
@@ -91,6 +98,16 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
     all.put("balsa-auto-disarm", "true");
     all.putAll(flags);
     return all;
+  }
+
+  /** The application has asked for a port, or it is protected; so it is not only on loopback. */
+  private static List<URI> clientUrls(BalsaConfig derived) {
+    List<URI> urls = derived.listenClientUrls();
+    URI peer = derived.listenPeerUrls().get(0);
+    return UrlList.isLoopback(UrlList.hostOf(urls.get(0)))
+            && !UrlList.isLoopback(UrlList.hostOf(peer))
+        ? List.of(URI.create("http://" + peer.getAuthority()), urls.get(0))
+        : urls;
   }
 
   /** Returns the name and the addresses that a standalone member would have. May query DNS. */

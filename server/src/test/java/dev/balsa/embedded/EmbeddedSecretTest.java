@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import dev.balsa.server.config.ConfigException;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Tls;
@@ -51,12 +53,26 @@ class EmbeddedSecretTest {
   }
 
   @Test
+  void aMemberOnANetworkIsRefusedWithoutASecretBeforeItHasFiles() {
+    EmbeddedBalsa.Builder open =
+        EmbeddedBalsa.builder()
+            .join("127.0.0.1:" + ports[0])
+            .directory(directory.resolve("app-0"))
+            .flag("initial-advertise-peer-urls", "http://127.0.0.1:" + ports[0])
+            .flag("listen-peer-urls", "http://0.0.0.0:" + ports[0]);
+    String message = assertThrows(ConfigException.class, open::startAsync).getMessage();
+    assertTrue(message.contains("balsa.embedded.join-secret"), message);
+    assertFalse(Files.exists(directory.resolve("app-0")));
+  }
+
+  @Test
   void aRootPasswordThatTheClusterIgnoresOpensNoPort() {
     instance(0).start().close();
     try (EmbeddedBalsa balsa = instance(0).flag("root-password", "ignored").start()) {
       String endpoint = balsa.endpoints().get(0);
       assertTrue(endpoint.startsWith("https://"), endpoint);
-      BalsaClient.Builder plain = BalsaClient.builder().endpoints(endpoint.replace("https", "http"));
+      BalsaClient.Builder plain =
+          BalsaClient.builder().endpoints(endpoint.replace("https", "http"));
 
       try (BalsaClient without = plain.copy().requestTimeout(Duration.ofMillis(500)).build();
           BalsaClient with = plain.copy().tls(Tls.secret(SECRET)).build()) {

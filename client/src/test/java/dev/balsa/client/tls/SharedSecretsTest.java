@@ -80,7 +80,13 @@ class SharedSecretsTest {
 
   @Test
   void shortSecretsPlaceholdersAndLaterCommentsAreRefusedWithoutBeingQuoted() {
-    for (String text : List.of("", "hunter2", "${hunter2_join_secret}", OLD + "\nhunter2", OLD + "\n# hunter2 is the next")) {
+    for (String text :
+        List.of(
+            "",
+            "hunter2",
+            "${hunter2_join_secret}",
+            OLD + "\nhunter2",
+            OLD + "\n# hunter2 is the next")) {
       String message =
           assertThrows(IllegalArgumentException.class, () -> SharedSecrets.of(text)).getMessage();
       assertFalse(message.contains("hunter2") || message.contains(OLD), message);

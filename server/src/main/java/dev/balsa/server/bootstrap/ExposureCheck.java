@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.HttpSettings;
@@ -13,12 +14,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Warns of ports through which anyone on the network can read and write all data. */
-final class ExposureCheck {
+/** Refuses, or warns of, ports through which anyone on the network can read and write all data. */
+public final class ExposureCheck {
 
   private static final Log LOG = Log.of(ExposureCheck.class);
 
   private ExposureCheck() {}
+
+  /**
+   * Refuses a member with {@code --balsa-join} that anyone could join, unless that is asked for.
+   *
+   * @param config with the URLs that {@link JoinDefaults} derives
+   * @param remedy what to set, in the terms of the caller's user
+   * @throws ConfigException if the member must not start
+   */
+  public static void requireProtection(BalsaConfig config, String remedy) {
+    if (JoinSettings.hasSecret(config) || config.get(JoinSettings.INSECURE)) {
+      return;
+    }
+    boolean checksCertificates =
+        !config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()
+            && !config.get(PeerTlsSettings.PEER_TRUSTED_CA_FILE).isEmpty();
+    String open = open(config.listenPeerUrls(), checksCertificates);
+    if (!open.isEmpty()) {
+      throw new ConfigException(
+          "anyone who can reach %s could join the cluster, and read and change all data. Run openssl rand -hex 32 > secret, copy that file to each machine, and %s"
+              .formatted(open, remedy));
+    }
+  }
 
   /**
    * @param hasUsers whether authentication is enabled
@@ -45,14 +68,16 @@ final class ExposureCheck {
     }
   }
 
+  private static String open(List<URI> urls, boolean checksCertificates) {
+    return urls.stream()
+        .filter(url -> !SocketFiles.isSocketUrl(url) && !UrlList.isLoopback(UrlList.hostOf(url)))
+        .filter(url -> !(checksCertificates && UrlList.isSecure(url)))
+        .map(URI::toString)
+        .collect(Collectors.joining(","));
+  }
+
   private static void warn(String port, List<URI> urls, boolean checksCertificates, String remedy) {
-    String open =
-        urls.stream()
-            .filter(
-                url -> !SocketFiles.isSocketUrl(url) && !UrlList.isLoopback(UrlList.hostOf(url)))
-            .filter(url -> !(checksCertificates && UrlList.isSecure(url)))
-            .map(URI::toString)
-            .collect(Collectors.joining(","));
+    String open = open(urls, checksCertificates);
     if (!open.isEmpty()) {
       LOG.warn(
           "anyone who can reach the " + port + " port can read and change all data; " + remedy,

@@ -200,8 +200,12 @@ public final class JoinDefaults {
       return List.of(url(scheme, bindHost, port));
     }
     URI local = url(scheme, "127.0.0.1", port);
-    if (JoinSettings.securesClients(given) && !given.get(JoinSettings.INSECURE)) {
-      return List.of(url("https", bindHost, port), local);
+    if (!tls && !given.get(JoinSettings.INSECURE)) {
+      if (JoinSettings.hasSecret(given)) {
+        return List.of(url("https", bindHost, port), local);
+      } else if (JoinSettings.usesTls(given)) {
+        return List.of(local); // certificates for members keep no client out
+      }
     }
     URI remote = url(scheme, bindHost, port);
     return UrlList.isWildcard(bindHost) ? List.of(remote) : List.of(remote, local);

@@ -59,6 +59,10 @@ final class JoinSetup implements AutoCloseable {
     this.address = new AddressConfirmation(given, new SystemNetwork());
     this.waitingFor = address::reason;
     this.config = address.config();
+    ExposureCheck.requireProtection(
+        config,
+        "start each member with --balsa-join %s --balsa-join-secret-file secret. To leave the cluster open, set --balsa-insecure"
+            .formatted(given.get(JoinSettings.JOIN)));
     this.platform = platform;
     this.failure = failure;
     this.secret = SecretSetup.open(config);

@@ -3,6 +3,13 @@ package dev.balsa.server.bootstrap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.api.transport.Listener;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
@@ -70,5 +77,55 @@ class JoinDefaultsTest {
         "[http://0.0.0.0:80] [http://m.test:80] [http://0.0.0.0:2379] [http://m.test:2379]",
         urls(config));
     assertEquals("m", config.name());
+  }
+
+  private static BalsaConfig onANetwork(String scheme, String... more) throws IOException {
+    List<String> flags = new ArrayList<>(List.of(more));
+    flags.add("--balsa-join=all.test");
+    flags.add("--initial-advertise-peer-urls=" + scheme + "://m.test:80");
+    return derive(flags.toArray(String[]::new));
+  }
+
+  @Test
+  void otherMachinesReachTheDefaultClientPortOnlyWithTheSecret() throws IOException {
+    BalsaConfig secured = onANetwork("http", "--balsa-join-secret-file=secret");
+    assertEquals(
+        "[http://0.0.0.0:80] [http://m.test:80] [https://0.0.0.0:2379, http://127.0.0.1:2379] [https://m.test:2379]",
+        urls(secured));
+    assertEquals(
+        List.of(new Listener(new InetSocketAddress("0.0.0.0", 2379), false, true, true)),
+        ListenAddresses.forClients(secured));
+
+    BalsaConfig changing =
+        onANetwork("http", "--balsa-join-secret-file=secret", "--balsa-insecure");
+    assertEquals("[http://0.0.0.0:2379]", changing.listenClientUrls().toString());
+    BalsaConfig certified = onANetwork("https", "--peer-cert-file=a", "--peer-key-file=b");
+    assertEquals("[http://127.0.0.1:2379]", certified.listenClientUrls().toString());
+  }
+
+  @Test
+  void aPeerPortOnANetworkNeedsASecretCheckedCertificatesOrARequest() throws IOException {
+    for (BalsaConfig open :
+        List.of(
+            onANetwork("http"),
+            onANetwork("http", "--root-password=secret"),
+            onANetwork("https", "--peer-auto-tls"),
+            onANetwork("https", "--peer-cert-file=a", "--peer-key-file=b"),
+            onANetwork(
+                "http", "--peer-cert-file=a", "--peer-key-file=b", "--peer-trusted-ca-file=c"))) {
+      String message =
+          assertThrows(ConfigException.class, () -> ExposureCheck.requireProtection(open, ""))
+              .getMessage();
+      assertTrue(message.contains("openssl rand -hex 32 > secret"), message);
+    }
+    for (BalsaConfig allowed :
+        List.of(
+            onANetwork("http", "--balsa-join-secret-file=secret"),
+            onANetwork("http", "--balsa-insecure"),
+            onANetwork("http", "--listen-peer-urls=http://127.0.0.1:80"),
+            onANetwork(
+                "https", "--peer-cert-file=a", "--peer-key-file=b", "--peer-trusted-ca-file=c"))) {
+      assertDoesNotThrow(() -> ExposureCheck.requireProtection(allowed, ""));
+    }
   }
 }

@@ -85,8 +85,7 @@ public record JoinConfig(
     return open ? Admission.UNPROTECTED : "";
   }
 
-  /** Whether the peer port accepts only callers with a certificate of a given authority. */
-  public static boolean checksCertificates(BalsaConfig config) {
+  private static boolean checksCertificates(BalsaConfig config) {
     return config.listenPeerUrls().stream().allMatch(UrlList::isSecure)
         && !config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()
         && !config.get(PeerTlsSettings.PEER_TRUSTED_CA_FILE).isEmpty();
