@@ -6,8 +6,8 @@
 name: m1
 data-dir: /var/lib/balsa
 
-# The client URLs. To serve other machines, listen on http://0.0.0.0:2379, advertise a name or address that they can reach, and
-# enable TLS and authentication.
+# The client URLs. To serve other machines, listen on https://0.0.0.0:2379,http://127.0.0.1:2379, advertise an https URL that they
+# can reach, and set balsa-join-secret-file or certificates.
 listen-client-urls: http://127.0.0.1:2379
 advertise-client-urls: http://127.0.0.1:2379
 

@@ -1,5 +1,7 @@
-# Three members on one machine, after `mvn -q -DskipTests package`: docker compose -f tools/deploy/docker-compose.yml up
-# Clients: etcdctl --endpoints 127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379 endpoint status -w table
+# Three members on one machine, after `mvn -q -DskipTests package`:
+#   openssl rand -hex 32 > secret
+#   JOIN_SECRET=$(cat secret) docker compose -f tools/deploy/docker-compose.yml up
+#   balsactl --secret-file secret --endpoints 127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379 endpoint status -w table
 name: balsa
 
 x-member: &member
@@ -15,7 +17,9 @@ x-member: &member
 
 x-variables: &variables
   ETCD_DATA_DIR: /var/lib/balsa
-  ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
+  # Members and clients need the secret. Only commands inside a container do without it.
+  ETCD_BALSA_JOIN_SECRET: ${JOIN_SECRET:?set it to the output of openssl rand -hex 32}
+  ETCD_LISTEN_CLIENT_URLS: https://0.0.0.0:2379,http://127.0.0.1:2379
   ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
   # The members manage their membership: one whose volume is deleted joins anew, and further ones need no change here.
   ETCD_BALSA_JOIN: m1,m2,m3
@@ -34,7 +38,7 @@ services:
     environment:
       <<: *variables
       ETCD_NAME: m1
-      ETCD_ADVERTISE_CLIENT_URLS: http://m1:2379
+      ETCD_ADVERTISE_CLIENT_URLS: https://m1:2379
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://m1:2380
     ports: ["127.0.0.1:2379:2379"]
     volumes: ["m1:/var/lib/balsa", "backups:/backups"]
@@ -44,7 +48,7 @@ services:
     environment:
       <<: *variables
       ETCD_NAME: m2
-      ETCD_ADVERTISE_CLIENT_URLS: http://m2:2379
+      ETCD_ADVERTISE_CLIENT_URLS: https://m2:2379
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://m2:2380
     ports: ["127.0.0.1:22379:2379"]
     volumes: ["m2:/var/lib/balsa", "backups:/backups"]
@@ -54,7 +58,7 @@ services:
     environment:
       <<: *variables
       ETCD_NAME: m3
-      ETCD_ADVERTISE_CLIENT_URLS: http://m3:2379
+      ETCD_ADVERTISE_CLIENT_URLS: https://m3:2379
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://m3:2380
     ports: ["127.0.0.1:32379:2379"]
     volumes: ["m3:/var/lib/balsa", "backups:/backups"]

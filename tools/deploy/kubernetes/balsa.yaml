@@ -1,4 +1,6 @@
-# A self-managing cluster without TLS and users: kubectl apply -f tools/deploy/kubernetes/balsa.yaml
+# A self-managing cluster whose members and clients share a secret:
+#   kubectl create secret generic balsa-join --from-literal=join-secret=$(openssl rand -hex 32)
+#   kubectl apply -f tools/deploy/kubernetes/balsa.yaml
 # Generated from the Helm chart by tools/deploy/kubernetes/generate; see server/docs/kubernetes.md.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -86,7 +88,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "balsa"
     app.kubernetes.io/instance: "balsa"
-  annotations: {pod-checksum: "95f1f88fb60ab361e295999c4d21c5951d692c71a4a7ec523e7ad898b26f8831"}
+  annotations: {pod-checksum: "b935226a49623f56702fd7d94161c69f02850c8a1298c4c6029ce562a6f09f06"}
 spec:
   serviceName: balsa-peers
   replicas: 3
@@ -146,15 +148,16 @@ spec:
             - name: ETCD_BALSA_ZONE
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
-            - {name: ETCD_ADVERTISE_CLIENT_URLS, value: "http://$(POD_NAME).balsa-peers.$(POD_NAMESPACE).svc.cluster.local:2379"}
+            - {name: ETCD_ADVERTISE_CLIENT_URLS, value: "https://$(POD_NAME).balsa-peers.$(POD_NAMESPACE).svc.cluster.local:2379"}
             - {name: ETCD_AUTO_COMPACTION_MODE, value: "periodic"}
             - {name: ETCD_AUTO_COMPACTION_RETENTION, value: "48h"}
             - {name: ETCD_BALSA_JOIN, value: "balsa-peers"}
+            - {name: ETCD_BALSA_JOIN_SECRET_FILE, value: "/etc/balsa/join/join-secret"}
             - {name: ETCD_BALSA_OBSERVER_TIMEOUT, value: "10m"}
             - {name: ETCD_DATA_DIR, value: "/var/lib/balsa/data"}
             - {name: ETCD_INITIAL_ADVERTISE_PEER_URLS, value: "http://$(POD_NAME).balsa-peers:2380"}
             - {name: ETCD_INITIAL_CLUSTER_TOKEN, value: "balsa"}
-            - {name: ETCD_LISTEN_CLIENT_URLS, value: "http://0.0.0.0:2379"}
+            - {name: ETCD_LISTEN_CLIENT_URLS, value: "https://0.0.0.0:2379,http://127.0.0.1:2379"}
             - {name: ETCD_LISTEN_METRICS_URLS, value: "http://0.0.0.0:2381"}
             - {name: ETCD_LISTEN_PEER_URLS, value: "http://0.0.0.0:2380"}
             - {name: ETCD_LOG_LEVEL, value: "info"}
@@ -196,8 +199,11 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/balsa}
             - {name: tmp, mountPath: /tmp}
+            - {name: join, mountPath: /etc/balsa/join, readOnly: true}
       volumes:
         - {name: tmp, emptyDir: {}}
+        # 288 is the mode 0440.
+        - {name: join, secret: {secretName: "balsa-join", defaultMode: 288}}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -29,6 +29,8 @@ clusterDomain: cluster.local
 commonLabels: {}
 
 auth:
+  # Serves members and clients that have no join secret, as while you add one. Any pod can then read and change all data.
+  insecure: false
   rbac:
     # Creates the user root and enables authentication when the cluster is founded. Change the password later with balsactl.
     create: true
@@ -54,7 +56,8 @@ auth:
     certFilename: tls.crt
     certKeyFilename: tls.key
     caFilename: ca.crt
-    # Without TLS, new members prove with a shared secret that they belong to the cluster.
+    # Without certificates, a shared secret authenticates members and encrypts their traffic. Without rbac and certificates for
+    # clients, those need the secret, too.
     joinSecret:
       enabled: true
       # With the key join-secret. Default: a random one.

@@ -41,6 +41,16 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- ternary "https" "http" .secureTransport -}}
 {{- end -}}
 
+{{/* Not empty if the join secret protects the client port, because neither users nor certificates do. */}}
+{{- define "balsa.clientsNeedSecret" -}}
+{{- $auth := .Values.auth -}}
+{{- if and $auth.peer.joinSecret.enabled (not (or $auth.peer.secureTransport $auth.client.secureTransport $auth.rbac.create $auth.insecure)) }}true{{ end -}}
+{{- end -}}
+
+{{- define "balsa.clientScheme" -}}
+{{- if include "balsa.clientsNeedSecret" . }}https{{ else }}{{ include "balsa.scheme" .Values.auth.client }}{{ end -}}
+{{- end -}}
+
 {{/* The name of the Secret with the certificate; takes (list $ "client") or (list $ "peer"). */}}
 {{- define "balsa.tlsSecret" -}}
 {{- $root := first . -}}

@@ -7,15 +7,16 @@
 {{- $qualified := printf "%s.$(POD_NAMESPACE).svc.%s" (include "balsa.headless" .) $values.clusterDomain -}}
 {{- /* Certificates need the full name. Without them, peer URLs are those that the plain manifest has always had. */ -}}
 {{- $peers := ternary $qualified (include "balsa.headless" .) $peer.secureTransport -}}
+{{- $bySecret := include "balsa.clientsNeedSecret" . -}}
 ETCD_NAME: $(POD_NAME)
 ETCD_DATA_DIR: /var/lib/balsa/data
 ETCD_BALSA_JOIN: {{ $peers | quote }}
 ETCD_BALSA_OBSERVER_TIMEOUT: {{ $values.observerTimeout | quote }}
 ETCD_INITIAL_CLUSTER_TOKEN: {{ $values.initialClusterToken | default (printf "$(POD_NAMESPACE)/%s" (include "balsa.name" .)) | quote }}
-ETCD_LISTEN_CLIENT_URLS: {{ include "balsa.scheme" $client }}://0.0.0.0:2379
+ETCD_LISTEN_CLIENT_URLS: {{ include "balsa.clientScheme" . }}://0.0.0.0:2379{{ if $bySecret }},http://127.0.0.1:2379{{ end }}
 ETCD_LISTEN_PEER_URLS: {{ include "balsa.scheme" $peer }}://0.0.0.0:2380
 ETCD_LISTEN_METRICS_URLS: http://0.0.0.0:2381
-ETCD_ADVERTISE_CLIENT_URLS: {{ include "balsa.scheme" $client }}://$(POD_NAME).{{ $qualified }}:2379
+ETCD_ADVERTISE_CLIENT_URLS: {{ include "balsa.clientScheme" . }}://$(POD_NAME).{{ $qualified }}:2379
 ETCD_INITIAL_ADVERTISE_PEER_URLS: {{ include "balsa.scheme" $peer }}://$(POD_NAME).{{ $peers }}:2380
 ETCD_AUTO_COMPACTION_MODE: {{ $values.autoCompactionMode | quote }}
 ETCD_AUTO_COMPACTION_RETENTION: {{ include "balsa.text" $values.autoCompactionRetention | quote }}
@@ -28,6 +29,9 @@ ETCD_LOG_LEVEL: {{ $values.logLevel | quote }}
 ETCD_BALSA_LEADER_PRIORITY: {{ join "," $priorities | quote }}
 {{- if not $values.persistence.enabled }}
 ETCD_BALSA_EPHEMERAL: "true"
+{{- end }}
+{{- if $values.auth.insecure }}
+ETCD_BALSA_INSECURE: "true"
 {{- end }}
 {{- if $values.auth.rbac.create }}
 ETCD_ROOT_PASSWORD_FILE: /etc/balsa/root/{{ $values.auth.rbac.existingSecretPasswordKey }}

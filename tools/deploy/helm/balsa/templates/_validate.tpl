@@ -14,6 +14,8 @@
 {{- fail "auth.client.enableAuthentication needs auth.client.secureTransport" -}}
 {{- else if and $values.auth.rbac.create (not $values.auth.peer.secureTransport) (not $values.auth.peer.joinSecret.enabled) -}}
 {{- fail "a cluster with users admits no new member without auth.peer.secureTransport or auth.peer.joinSecret.enabled" -}}
+{{- else if not (or $values.auth.peer.secureTransport $values.auth.peer.joinSecret.enabled $values.auth.insecure) -}}
+{{- fail "any pod could join the cluster: set auth.peer.secureTransport or auth.peer.joinSecret.enabled, or else auth.insecure" -}}
 {{- end -}}
 {{- include "balsa.validateBitnami" . -}}
 {{- include "balsa.validateVariables" . -}}

@@ -28,7 +28,9 @@ const (
 
 func main() {
 	endpoints := flag.String("endpoints", "", "the members' URLs, separated by commas")
-	authorities := flag.String("cacert", "", "the file with the trusted authorities")
+	authorities := flag.String("cacert", "", "the file with the trusted authorities; none for no TLS")
+	certificate := flag.String("cert", "", "the file with the client's certificate")
+	certificateKey := flag.String("cert-key", "", "the file with its key")
 	user := flag.String("user", "", "NAME:PASSWORD")
 	key := flag.String("key", "", "the key to write")
 	flag.Parse()
@@ -36,7 +38,7 @@ func main() {
 	name, password, _ := strings.Cut(*user, ":")
 	client := must(clientv3.New(clientv3.Config{
 		Endpoints: strings.Split(*endpoints, ","), Username: name, Password: password,
-		TLS: trusting(*authorities), DialTimeout: timeout, Logger: zap.NewNop(),
+		TLS: tlsConfig(*authorities, *certificate, *certificateKey), DialTimeout: timeout, Logger: zap.NewNop(),
 	}))
 	go func() {
 		must(io.Copy(io.Discard, os.Stdin))
@@ -65,12 +67,19 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func trusting(file string) *tls.Config {
+func tlsConfig(file, certificate, key string) *tls.Config {
+	if file == "" {
+		return nil
+	}
 	authorities := x509.NewCertPool()
 	if !authorities.AppendCertsFromPEM(must(os.ReadFile(file))) {
 		log.Fatal("ended: no certificate in ", file)
 	}
-	return &tls.Config{RootCAs: authorities}
+	config := &tls.Config{RootCAs: authorities}
+	if certificate != "" {
+		config.Certificates = []tls.Certificate{must(tls.LoadX509KeyPair(certificate, key))}
+	}
+	return config
 }
 
 func renew(client *clientv3.Client) {

@@ -43,6 +43,7 @@ public enum Program {
   SH("dash"),
   STRACE("strace"),
   SYSTEMD_ANALYZE("systemd"),
+  TCPDUMP("tcpdump"),
   TSC("node-typescript"),
   UNSHARE("util-linux");
 

@@ -307,6 +307,7 @@ class ChartTest {
     "backup.uri=s3://b,uri",
     "backup.url=/backups,backup",
     "backup.restore=true,needs backups",
+    "'auth.rbac.create=false,auth.peer.secureTransport=false,auth.peer.joinSecret.enabled=false',auth.insecure",
     "auth.client.enableAuthentication=true,needs auth.client.secureTransport"
   })
   void aMistakeIsRefused(String values, String expected) throws Exception {

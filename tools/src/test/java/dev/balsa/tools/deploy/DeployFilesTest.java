@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.config.UrlList;
+import java.net.URI;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
@@ -337,6 +339,19 @@ class DeployFilesTest {
         "Debian package", CommandLine.parse(service, Map.of()).config(),
         "Compose", CommandLine.parse(List.of(), compose).config(),
         "Kubernetes", new Manifest(objects).commandLine("balsa-0").config());
+  }
+
+  @Test
+  void everyInstallationServesOtherMachinesOnlyWithASecret() throws IOException {
+    installations()
+        .forEach(
+            (name, config) -> {
+              assertFalse(config.get(JoinSettings.INSECURE), name);
+              for (URI url : config.listenClientUrls()) {
+                boolean needsSecret = JoinSettings.hasSecret(config) && UrlList.isSecure(url);
+                assertTrue(needsSecret || UrlList.isLoopback(url.getHost()), name + ": " + url);
+              }
+            });
   }
 
   @Test

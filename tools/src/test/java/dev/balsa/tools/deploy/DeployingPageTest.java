@@ -51,6 +51,7 @@ class DeployingPageTest {
           "name",
           "image",
           "args",
+          "env",
           "volumeMounts",
           "startupProbe",
           "livenessProbe",
@@ -197,6 +198,7 @@ class DeployingPageTest {
                 "dev.balsa.tools.balsactl.BalsaCtl",
                 "--endpoints",
                 pod.address() + ":2379",
+                "--secret=" + Node.SECRET,
                 "--dial-timeout=60s",
                 "--command-timeout=60s");
     command.addAll(List.of(arguments));

@@ -51,6 +51,9 @@ final class Node implements AutoCloseable {
 
   private static final int HOSTS_BYTES = 1024;
 
+  /** The value of every variable that comes from a Secret. */
+  static final String SECRET = "0123456789abcdef".repeat(4);
+
   record Pod(
       String name, String address, Map<String, Object> spec, Process process, OutputLines log) {
 
@@ -123,6 +126,9 @@ final class Node implements AutoCloseable {
     command.addAll(ChildJvm.quick().commandWithoutClass("-jar", jar));
     ((List<?>) container.get("args")).forEach(argument -> command.add((String) argument));
     ProcessBuilder builder = inside(command);
+    for (Object variable : (List<?>) container.get("env")) {
+      builder.environment().put(text(variable, "name"), SECRET);
+    }
     // By these variables of the kubelet, Spring Boot knows that it should serve the probes.
     builder
         .environment()

@@ -94,6 +94,8 @@ final class ApplicationSite implements AutoCloseable {
   void start(int number) throws IOException {
     Machine machine = site.machine(number);
     Map<String, String> own = new TreeMap<>(settings.getOrDefault(number, settings.get(1)));
+    // All machines share one address here, so each needs its own port in place of a wildcard's.
+    own.replaceAll((key, value) -> value.replace("//0.0.0.0:", "//10.0.0." + number + ":"));
     own.replaceAll(
         (key, value) ->
             key.endsWith(".port") ? port(machine, "127.0.0.1:" + value) : machine.translate(value));

@@ -3,6 +3,7 @@ package dev.balsa.tools.manual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.ArrayList;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Lease;
@@ -31,14 +32,34 @@ final class ClientLoad implements AutoCloseable {
   private static final int ROUNDS = 10;
 
   private final String endpoints;
-  private final Path authorities;
   private final Path goProgram;
   private final List<String> problems = new CopyOnWriteArrayList<>();
   private final Progress javaProgress = new Progress("Java");
   private final Progress goProgress = new Progress("Go");
+  private Security security;
   private String login;
   private JavaClient java;
   private GoClient go;
+
+  /** The TLS settings of the Java client, and the same as flags of the Go client. */
+  record Security(Tls java, List<String> go) {
+
+    static final Security NONE = new Security(Tls.system(), List.of());
+
+    static Security trusting(Path authorities) {
+      return new Security(Tls.trusting(authorities), List.of("-cacert=" + authorities));
+    }
+
+    /** The Go client gets the files of {@code balsautl certificates}. */
+    static Security ofSecret(Path secret, Path certificates) {
+      return new Security(
+          Tls.secretFile(secret),
+          List.of(
+              "-cacert=" + certificates.resolve("ca.pem"),
+              "-cert=" + certificates.resolve("client.pem"),
+              "-cert-key=" + certificates.resolve("client.key")));
+    }
+  }
 
   /** Counts the lines of the protocol in {@code load/main.go}. */
   private final class Progress {
@@ -78,12 +99,12 @@ final class ClientLoad implements AutoCloseable {
   /**
    * Starts both clients.
    *
-   * @param login {@code NAME:PASSWORD} of a user who may write below {@code app/}
+   * @param login {@code NAME:PASSWORD} of a user who may write below {@code app/}; empty for none
    */
-  ClientLoad(Path goProgram, String endpoints, Path authorities, String login) throws IOException {
+  ClientLoad(Path goProgram, String endpoints, Security security, String login) throws IOException {
     this.goProgram = goProgram;
     this.endpoints = endpoints;
-    this.authorities = authorities;
+    this.security = security;
     this.login = login;
     go = new GoClient();
     java = new JavaClient();
@@ -117,6 +138,12 @@ final class ClientLoad implements AutoCloseable {
     goProgress.awaitMore();
   }
 
+  /** Restarts one client after the other with other TLS settings. */
+  void restartWith(Security newSecurity) throws IOException {
+    security = newSecurity;
+    restartAs(login);
+  }
+
   /** Restarts one client after the other with another login. */
   void restartAs(String newLogin) throws IOException {
     login = newLogin;
@@ -143,15 +170,11 @@ final class ClientLoad implements AutoCloseable {
     private final Thread reader;
 
     GoClient() throws IOException {
-      process =
-          new ProcessBuilder(
-                  goProgram.toString(),
-                  "-endpoints=" + endpoints,
-                  "-cacert=" + authorities,
-                  "-user=" + login,
-                  "-key=app/go")
-              .redirectErrorStream(true)
-              .start();
+      List<String> command =
+          new ArrayList<>(
+              List.of(goProgram.toString(), "-endpoints=" + endpoints, "-user=" + login, "-key=app/go"));
+      command.addAll(security.go());
+      process = new ProcessBuilder(command).redirectErrorStream(true).start();
       reader = new OutputLines(1).follow(process, goProgress::report, () -> {});
     }
 
@@ -168,13 +191,9 @@ final class ClientLoad implements AutoCloseable {
 
     JavaClient() {
       String[] user = login.split(":", 2);
-      client =
-          BalsaClient.builder()
-              .endpoints(endpoints.split(",", -1))
-              .tls(Tls.trusting(authorities))
-              .user(user[0], user[1])
-              .requestTimeout(TIMEOUT)
-              .build();
+      BalsaClient.Builder builder =
+          BalsaClient.builder().endpoints(endpoints.split(",", -1)).tls(security.java()).requestTimeout(TIMEOUT);
+      client = (login.isEmpty() ? builder : builder.user(user[0], user[1])).build();
       thread.start();
     }
 

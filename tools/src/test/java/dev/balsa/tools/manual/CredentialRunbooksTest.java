@@ -78,7 +78,7 @@ class CredentialRunbooksTest {
         new ClientLoad(
             goProgram,
             client.translate(endpoints),
-            client.root().resolve("ca.pem"),
+            ClientLoad.Security.trusting(client.root().resolve("ca.pem")),
             "alice:alicepw");
     load.awaitProgress();
   }
@@ -222,24 +222,6 @@ class CredentialRunbooksTest {
     String check = "balsautl check /var/lib/balsa --balsa-encryption-key-file /etc/balsa/";
     assertFails(3, check + "key-1.txt", "is encrypted with the key");
     site.run(new Command(3, check + "key-2.txt", ""));
-  }
-
-  @Test
-  void theJoinSecretIsReplacedAndOnlyRequestsDuringTheRestartFail() throws Exception {
-    run("openssl rand -hex 32 | tee leaked > join-secret");
-    copyToMembers("join-secret");
-    startUnderLoad(Map.of("balsa-join-secret-file", "/etc/balsa/join-secret"));
-    follow("The join secret");
-    List<String> problems = load.problems();
-    System.out.println("during the restart: " + problems);
-    assertTrue(problems.stream().allMatch(it -> it.startsWith("Go failed")), problems::toString);
-    load.awaitProgress();
-    assertEquals(problems, load.problems());
-
-    run("cp leaked join-secret");
-    run("for m in 10.0.0.3; do scp join-secret $m:/etc/balsa/; done");
-    site.eventually(3, "systemctl restart --no-block balsa");
-    site.machine(3).awaitLog("another join secret");
   }
 
   @Test

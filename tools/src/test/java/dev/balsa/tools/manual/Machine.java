@@ -39,6 +39,7 @@ final class Machine implements AutoCloseable {
   private final Map<String, String> variables = new HashMap<>();
   private Map<String, String> savedSettings;
   private String lastStarted = "";
+  private Path program = BALSA;
 
   /** Creates a machine below a directory whose {@code backups} all machines share. */
   Machine(int number, Path site, LoopbackAddresses addresses) throws IOException {
@@ -99,6 +100,11 @@ final class Machine implements AutoCloseable {
     variables.put(name, translate(value));
   }
 
+  /** Installs the release of a built checkout, for the next start. */
+  void install(Path checkout) {
+    program = checkout.resolve("server/bin/balsa");
+  }
+
   boolean has(String key) {
     return settings.containsKey(key);
   }
@@ -131,7 +137,7 @@ final class Machine implements AutoCloseable {
 
   private void start(String name, List<String> command) throws IOException {
     List<String> words = new ArrayList<>(command);
-    words.set(0, words.get(0).equals("balsa") ? BALSA.toString() : words.get(0));
+    words.set(0, words.get(0).equals("balsa") ? program.toString() : words.get(0));
     ProcessBuilder builder =
         new ProcessBuilder(words).directory(root.toFile()).redirectErrorStream(true);
     // A server must find neither the developer's credentials for S3, nor those of a cloud.

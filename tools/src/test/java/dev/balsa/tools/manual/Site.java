@@ -239,7 +239,7 @@ final class Site implements AutoCloseable {
         return balsactl(machine, arguments);
       }
       case "balsautl" -> {
-        return balsautl(arguments);
+        return balsautl(arguments.stream().map(word -> located(machine, word)).toList());
       }
       case "balsa" -> {
         assertEquals("&", last, line);
@@ -283,13 +283,15 @@ final class Site implements AutoCloseable {
         typed.addAll(List.of("--cacert", "ca.pem"));
       }
     }
-    for (String argument : typed) {
-      // This JVM has another working directory than the machine's shell.
-      boolean file = argument.matches("\\w+\\.(pem|key)");
-      all.add(file ? machine.root().resolve(argument).toString() : argument);
-    }
+    typed.forEach(argument -> all.add(located(machine, argument)));
     return BalsaCtlRun.run(
         newPassword.getBytes(StandardCharsets.UTF_8), all.toArray(String[]::new));
+  }
+
+  /** This JVM has another working directory than the machine's shell. */
+  private static String located(Machine machine, String argument) {
+    boolean file = argument.matches("\\w+\\.(pem|key)|\\w+-secret|certs");
+    return file ? machine.root().resolve(argument).toString() : argument;
   }
 
   private static Output balsautl(List<String> arguments) {
