@@ -1,5 +1,6 @@
 balsa.embedded:
   join: 127.0.0.1:7001, 127.0.0.1:7002, 127.0.0.1:7003
+  join-secret-value: ${JOIN_SECRET:}
   port: 7001
   directory: data
 spring.config.import: "balsa:settings/"

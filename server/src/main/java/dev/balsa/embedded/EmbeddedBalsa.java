@@ -19,7 +19,11 @@ import java.util.function.Consumer;
  *
  * <pre>{@code
  * try (EmbeddedBalsa balsa =
- *     EmbeddedBalsa.builder().directory(Path.of("data")).join("app-0,app-1,app-2").start()) {
+ *     EmbeddedBalsa.builder()
+ *         .directory(Path.of("data"))
+ *         .join("app-0,app-1,app-2")
+ *         .joinSecret(Path.of("secret"))
+ *         .start()) {
  *   balsa.client().kv().put("greeting", "hello").await();
  * }
  * }</pre>

@@ -15,7 +15,10 @@ public final class Main {
 
   private Main() {}
 
-  /** Takes the addresses of the instances, this one's port, and its directory. */
+  /**
+   * Takes the addresses of the instances, this one's port, and its directory. Other addresses than
+   * loopback need the variable JOIN_SECRET.
+   */
   public static void main(String[] args) {
     if (args.length != 3) {
       System.err.println("usage: scheduler HOST:PORT,... PORT DIRECTORY");
@@ -27,6 +30,7 @@ public final class Main {
     try (EmbeddedBalsa balsa =
             EmbeddedBalsa.builder()
                 .join(args[0])
+                .joinSecretValue(System.getenv().getOrDefault("JOIN_SECRET", ""))
                 .port(Integer.parseInt(args[1]))
                 .directory(Path.of(args[2]))
                 .start();

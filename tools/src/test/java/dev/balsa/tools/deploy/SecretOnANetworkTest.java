@@ -46,7 +46,8 @@ class SecretOnANetworkTest {
 
   private static String run(Path directory) throws Exception {
     String script;
-    try (InputStream in = SecretOnANetworkTest.class.getResourceAsStream("secret-on-a-network.sh")) {
+    try (InputStream in =
+        SecretOnANetworkTest.class.getResourceAsStream("secret-on-a-network.sh")) {
       script = new String(in.readAllBytes(), UTF_8);
     }
     Path output = directory.resolve("output");
@@ -91,7 +92,8 @@ class SecretOnANetworkTest {
                 "captured values: 0",
                 "leaked secrets: 0"));
     for (String caller : List.of("plain", "no certificate", "foreign certificate")) {
-      expected.addAll(List.of("2379, " + caller + ": refused.*", "2380, " + caller + ": refused.*"));
+      expected.addAll(
+          List.of("2379, " + caller + ": refused.*", "2380, " + caller + ": refused.*"));
     }
     for (String line : expected) {
       assertTrue(output.lines().anyMatch(each -> each.matches(line)), line + " in\n" + output);

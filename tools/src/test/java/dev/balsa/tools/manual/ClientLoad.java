@@ -172,7 +172,11 @@ final class ClientLoad implements AutoCloseable {
     GoClient() throws IOException {
       List<String> command =
           new ArrayList<>(
-              List.of(goProgram.toString(), "-endpoints=" + endpoints, "-user=" + login, "-key=app/go"));
+              List.of(
+                  goProgram.toString(),
+                  "-endpoints=" + endpoints,
+                  "-user=" + login,
+                  "-key=app/go"));
       command.addAll(security.go());
       process = new ProcessBuilder(command).redirectErrorStream(true).start();
       reader = new OutputLines(1).follow(process, goProgress::report, () -> {});
@@ -192,7 +196,10 @@ final class ClientLoad implements AutoCloseable {
     JavaClient() {
       String[] user = login.split(":", 2);
       BalsaClient.Builder builder =
-          BalsaClient.builder().endpoints(endpoints.split(",", -1)).tls(security.java()).requestTimeout(TIMEOUT);
+          BalsaClient.builder()
+              .endpoints(endpoints.split(",", -1))
+              .tls(security.java())
+              .requestTimeout(TIMEOUT);
       client = (login.isEmpty() ? builder : builder.user(user[0], user[1])).build();
       thread.start();
     }
