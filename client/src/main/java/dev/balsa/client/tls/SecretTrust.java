@@ -35,7 +35,11 @@ public final class SecretTrust extends Distrust {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    checkServerTrusted(chain, authType);
+    try {
+      checkServerTrusted(chain, authType);
+    } catch (CertificateException e) {
+      throw CertificateAlerts.with(e);
+    }
   }
 
   @Override

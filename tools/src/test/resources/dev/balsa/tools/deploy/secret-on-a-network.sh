@@ -22,7 +22,7 @@ for m in 1 2 3; do
 done
 
 await() { # words file
-  until grep -q "$1" "$2"; do sleep 0.2; done
+  until grep -qs "$1" "$2"; do sleep 0.2; done
 }
 try() { # label command...
   label=$1
@@ -52,7 +52,7 @@ try "etcdctl" etcdctl $patient --endpoints https://10.0.0.2:2379 $certificates g
 try "loopback" ip netns exec m3 etcdctl $patient --endpoints 127.0.0.1:2379 get greeting
 try "probe" ip netns exec m3 curl -fsS http://127.0.0.1:2379/readyz
 
-try "no secret" etcdctl $quick --endpoints 10.0.0.1:2379 get greeting
+try "no secret" etcdctl $quick --endpoints 10.0.0.1:2379 get "" --from-key
 try "another secret" balsactl $quick --endpoints 10.0.0.1:2379 --secret-file other get greeting
 foreign=$(balsautl certificates --secret-file other foreign)
 try "client port, own certificate" curl -fsS $certificates https://10.0.0.1:2379/version

@@ -129,7 +129,7 @@ public final class TlsServer {
 
   /** Records a failed handshake, for the same purpose. */
   void failed(SocketAddress from, TlsLibrary used, Throwable failure) {
-    if (config.requiresClientCertificates()) {
+    if (config.requiresClientCertificates() && !config.isOfSecret()) {
       libraries.failed(from, used, failure);
     }
   }
