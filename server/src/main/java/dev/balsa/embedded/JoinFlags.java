@@ -138,8 +138,8 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
 
   /**
    * Other instances use the client port when their own member is down. It stays closed if it would
-   * let in callers whom the peer port keeps out. A root password does not count, because an
-   * existing cluster ignores it.
+   * let in callers whom the peer port keeps out. A root password does not count, because
+   * authentication can be off in spite of it.
    */
   private int defaultClientPort(BalsaConfig derived) {
     URI peer = derived.listenPeerUrls().get(0);

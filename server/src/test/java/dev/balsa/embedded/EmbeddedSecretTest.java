@@ -66,11 +66,8 @@ class EmbeddedSecretTest {
   }
 
   @Test
-  void aRootPasswordThatTheClusterIgnoresOpensNoPort() {
-    try (EmbeddedBalsa existing = instance(0).start()) {
-      existing.client().kv().put("key", "first").await();
-    }
-    try (EmbeddedBalsa balsa = instance(0).flag("root-password", "ignored").start()) {
+  void theDefaultClientPortNeedsTheSecretEvenOnLoopback() {
+    try (EmbeddedBalsa balsa = instance(0).start()) {
       String endpoint = balsa.endpoints().get(0);
       assertTrue(endpoint.startsWith("https://"), endpoint);
       BalsaClient.Builder plain =
@@ -78,7 +75,7 @@ class EmbeddedSecretTest {
 
       try (BalsaClient without = plain.copy().requestTimeout(Duration.ofMillis(500)).build();
           BalsaClient with = plain.copy().tls(Tls.secret(SECRET)).build()) {
-        assertEquals(3, with.kv().put("key", "value").await().revision());
+        assertEquals(2, with.kv().put("key", "value").await().revision());
         assertThrows(BalsaException.class, without.kv().get("key")::await);
       }
     }

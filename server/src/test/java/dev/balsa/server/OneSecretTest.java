@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Tls;
@@ -130,6 +131,7 @@ class OneSecretTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void aSecretIsReplacedWithoutARestartAndASkippedStepRaisesTheAlarm() throws Exception {
     startPair();
     write("a", NEW, OLD);
@@ -156,6 +158,7 @@ class OneSecretTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void anOpenClusterGetsASecretOneMemberAtATimeAndThenRefusesPlainPeers() throws Exception {
     flags.addAll(List.of(joinList(0, 1), "--balsa-voters=2"));
     start("a", 0);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,9 +134,10 @@ class SecretRunbooksTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "balsa.previous", matches = ".+")
   void thePreviousReleaseIsUpgradedAndCanComeBackUntilTheUpgradeIsFinished() throws Exception {
-    Path previous = Path.of(System.getProperty("balsa.previous"));
+    String checkout = System.getProperty("balsa.previous", "");
+    assumeFalse(checkout.isEmpty(), "needs -Dbalsa.previous=CHECKOUT");
+    Path previous = Path.of(checkout);
     giveSecret();
     for (int number : MEMBERS) {
       site.machine(number).install(previous);
