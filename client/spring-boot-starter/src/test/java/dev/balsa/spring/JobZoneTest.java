@@ -151,6 +151,15 @@ class JobZoneTest {
   }
 
   @Test
+  void aTimeThatDaylightSavingTimeSkipsInTheOldZoneStillRuns() {
+    int march24 = 83 * 24; // in Berlin, the next night has no 2:00
+    advanceTo(march24 + 12);
+    runUntil(march24 + 13, "Europe/Berlin", 2);
+    runUntil(march24 + 52, "UTC", 2);
+    assertEquals(List.of("25 02", "26 02"), runs);
+  }
+
+  @Test
   void aChangedHourStillAppliesFromItsDeploymentOn() {
     advanceTo(0);
     runUntil(3, "UTC");
