@@ -153,9 +153,11 @@ final class Calls {
     }
     if (request.safety() == RetrySafety.READ) {
       reply.readsOnly();
-    } else if (!(request.message() instanceof LeaseGrantRequest)) { // of no use to a closed client
+    } else {
       reply.logIfIgnored(ignoredFailures, request.message());
-      pendingWrites.add(reply);
+      if (!(request.message() instanceof LeaseGrantRequest)) { // of no use to a closed client
+        pendingWrites.add(reply);
+      }
     }
     boolean accepted = false;
     try {

@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.DeleteRangeRequest;
+import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RequestOp;
@@ -107,6 +108,8 @@ final class ReplyUse {
       return "the deletion of " + Bytes.from(delete.getKey());
     } else if (write instanceof TxnRequest txn) {
       return "the transaction on " + Bytes.from(firstKey(txn));
+    } else if (write instanceof LeaseGrantRequest) {
+      return "the grant of a lease";
     } else if (write instanceof LeaseRevokeRequest revoke) {
       return "the revocation of the lease " + Long.toHexString(revoke.getID());
     } else if (write instanceof Bytes key) {

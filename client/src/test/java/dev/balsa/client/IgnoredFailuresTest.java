@@ -147,6 +147,14 @@ class IgnoredFailuresTest {
   }
 
   @Test
+  void aFailedGrantIsLoggedBecauseTheWritesThatDependOnItAreLost() {
+    var unused = client.leases().grant(TTL).thenCompose(lease -> lease.put("stock/1", "v"));
+    cluster.time.pass(LONG_MILLIS);
+    assertEquals(1, log.size(), log::toString);
+    assertTrue(log.get(0).startsWith("the grant of a lease failed"), log::toString);
+  }
+
+  @Test
   void manyFailuresShareALine() {
     for (int i = 0; i < 500; i++) {
       var unused = client.kv().put("k" + i, "v");
