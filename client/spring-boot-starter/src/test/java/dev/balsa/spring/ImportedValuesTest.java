@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.balsa.client.Bytes;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.config.ConfigurationChanged;
 import dev.balsa.spring.config.StoreConfigAutoConfiguration;
 import dev.balsa.spring.scheduling.BalsaScheduled;
 import dev.balsa.spring.scheduling.JobsAutoConfiguration;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,10 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.validation.Errors;
@@ -88,6 +93,23 @@ public class ImportedValuesTest {
     @Value("${retries:3}")
     int retries;
 
+    @Value("#{${factor:1} * 2}")
+    int factor;
+
+    @Bean
+    Object limits(@Value("${limits:0}") String json) throws IOException {
+      return new ObjectMapper().readTree(json);
+    }
+
+    @Bean
+    String database(Environment environment) {
+      String url = environment.getProperty("database", "");
+      if (!url.isEmpty()) {
+        throw new IllegalStateException("no driver accepts " + url);
+      }
+      return url;
+    }
+
     @BalsaScheduled(name = "nightly", cron = "${nightly:-}")
     void nightly() {}
 
@@ -107,7 +129,7 @@ public class ImportedValuesTest {
     balsa.close();
   }
 
-  private ConfigurableApplicationContext run() {
+  private ConfigurableApplicationContext run(String... arguments) {
     BalsaConnectionDetails connection = balsa::clientBuilder;
     return new SpringApplicationBuilder(App.class)
         .web(WebApplicationType.NONE)
@@ -116,9 +138,9 @@ public class ImportedValuesTest {
         .properties(Map.of(BalsaConnectionDetails.EARLY_PROPERTY, connection))
         .properties(
             "spring.main.banner-mode=off",
-            "logging.level.root=error",
+            "logging.level.root=warn",
             "spring.config.import=balsa:config/")
-        .run();
+        .run(arguments);
   }
 
   private void put(String name, String value) {
@@ -173,6 +195,11 @@ public class ImportedValuesTest {
     "pool/size, hunter2, pool.size",
     "login/token, hunter2, login.token",
     "retries, hunter2, retries",
+    "factor, hunter2, factor",
+    "hourly, 0 0 hunter2 * * *, hourly",
+    "limits, '{\"token\": hunter2}', Unrecognized token",
+    "database, jdbc:${missing.host}?password=hunter2, missing.host",
+    "database, jdbc:shop?password=hunter2, no driver accepts",
     "nightly, 0 0 hunter2 * * *, ${nightly:-}"
   })
   void aFailedStartIsReportedWithoutTheValue(String key, String value, String named) {
@@ -180,5 +207,20 @@ public class ImportedValuesTest {
     String log = LocalInstances.printedBy(() -> assertThrows(RuntimeException.class, this::run));
     assertFalse(log.contains(SECRET), log);
     assertTrue(log.contains(named), log);
+  }
+
+  @Test
+  void aFailureThatQuotesNoStoredValueIsReportedInFull() {
+    put("unrelated", SECRET);
+    put("switch", "no");
+    put("greeting", "our driver is on the way");
+    String log =
+        LocalInstances.printedBy(
+            () -> assertThrows(RuntimeException.class, () -> run("--database=jdbc:local")));
+    assertTrue(log.contains("IllegalStateException: no driver accepts jdbc:local"), log);
+    assertTrue(log.contains("the start has failed: "), log);
+    assertTrue(
+        System.getLogger(AnnotationConfigApplicationContext.class.getName())
+            .isLoggable(System.Logger.Level.WARNING));
   }
 }

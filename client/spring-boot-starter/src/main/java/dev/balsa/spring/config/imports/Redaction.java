@@ -14,8 +14,8 @@ import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
 
 /**
- * Says why a value was rejected without quoting it, because a stored value may be a secret. Masking
- * it in a message would miss the parts that parsers quote. For the starter's own packages.
+ * Says why a value was rejected without quoting it, because a stored value may be a secret. For the
+ * starter's own packages.
  */
 public final class Redaction {
 
@@ -30,7 +30,17 @@ public final class Redaction {
               + "|Required key '[^']*' not found|^cannot parse the value of key .*"
               + "|^invalid @Balsa\\w+ on .*: a stored value is not valid");
 
+  private static final Pattern PARSERS =
+      Pattern.compile(
+          "jackson|gson|yaml|(SAX|text\\.|Time|JSON)(Parse|Exception)|URISyntax|MalformedURL|\\.spel\\.");
+
   private Redaction() {}
+
+  /** Whether an exception is of a type with which parsers reject their input. */
+  public static boolean isOfParser(Throwable cause) {
+    return cause instanceof IllegalArgumentException
+        || PARSERS.matcher(cause.getClass().getName()).find();
+  }
 
   /** Returns the names in a failure, the type of its root cause, and the code that threw that. */
   public static String reason(Throwable failure) {

@@ -17,7 +17,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.validation.FieldError;
 
-/** Explains a start that failed because Spring could not bind or convert a stored value. */
+/** Explains a failed start in place of a report that would quote a stored value. */
 @Order(Ordered.HIGHEST_PRECEDENCE) // Spring Boot's would print the value
 record StoredValueAnalyzer(Environment environment) implements FailureAnalyzer {
 
@@ -39,7 +39,7 @@ record StoredValueAnalyzer(Environment environment) implements FailureAnalyzer {
             .map(Map.Entry::getKey)
             .collect(Collectors.joining(", "));
     if (names.isEmpty()) {
-      return null;
+      return QuotedValues.in(failure, sources).analysis();
     }
     String violations =
         Redaction.causes(failure)
@@ -52,8 +52,12 @@ record StoredValueAnalyzer(Environment environment) implements FailureAnalyzer {
                         + (it instanceof FieldError field ? field.getField() + ": " : "")
                         + Redaction.reason(it))
             .collect(Collectors.joining());
+    return analysis(Redaction.reason(failure) + violations, names, failure);
+  }
+
+  static FailureAnalysis analysis(String description, String names, Throwable failure) {
     return new FailureAnalysis(
-        Redaction.reason(failure) + violations,
+        description,
         "Check the stored value of " + names + ". It is not shown, because it may be a secret",
         new RedactedException(failure));
   }
