@@ -5,6 +5,10 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Ports;
 import dev.balsa.spring.scheduling.BalsaScheduled;
 import java.io.IOException;
+import java.io.StringReader;
+import java.util.NoSuchElementException;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.xml.sax.InputSource;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -373,6 +377,21 @@ final class FailingBeans {
     @Bean
     String workers(@Value("${threads}") String json) throws IOException {
       return new ObjectMapper().readValue(json, Map.class).toString();
+    }
+  }
+
+  static class AsXml {
+    @Bean
+    String workers(@Value("${size}") String xml) throws Exception {
+      var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
+      return parser.parse(new InputSource(new StringReader(xml))).toString();
+    }
+  }
+
+  static class UnknownChoice {
+    @Bean
+    String workers(@Value("${size}") String size) {
+      throw new NoSuchElementException("no pool is '" + size + "'");
     }
   }
 

@@ -90,6 +90,8 @@ public class StoredCauseTest {
         waits(FailingBeans.UnquotedFromProvider.class),
         waits(FailingBeans.OwnExceptionWithValue.class),
         waits(FailingBeans.ThroughJackson2.class),
+        waits(FailingBeans.AsXml.class),
+        waits(FailingBeans.UnknownChoice.class),
         exits(FailingBeans.DatabaseDown.class),
         exits(FailingBeans.OtherCondition.class, FailingBeans.Feature.class)
             .storing(PROFILE + "\nshop.gift-wrap=true"));

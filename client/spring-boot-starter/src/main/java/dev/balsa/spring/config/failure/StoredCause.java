@@ -38,9 +38,8 @@ record StoredCause(
     List<StorePropertySource> sources, ReadRecorder reads, ApplicationFailedEvent start) {
 
   /** The exceptions of a check, unlike those of a driver or client whose service is down. */
-  private static final String CHECKS = "(java.(lang|time)|org.springframework.(beans|boot|core)).*";
-
-  private static final String PARSERS = ".*(jackson|gson|yaml|text.Parse|URISyntax|MalformedURL).*";
+  private static final String CHECKS =
+      "(java.(lang|time|util.[A-Z])|jakarta.validation|org.springframework.(beans|boot|core)).*";
 
   <T> Stream<T> causes(Class<T> type) {
     return Redaction.causes(start.getException()).filter(type::isInstance).map(type::cast);
@@ -61,7 +60,7 @@ record StoredCause(
   private boolean isOwn(Throwable cause) {
     return start.getSpringApplication().getAllSources().stream()
         .map(source -> source.toString().replaceFirst("(?:class )?((\\w+\\.){0,2}).*", "$1"))
-        .anyMatch(cause.getClass().getName()::startsWith);
+        .anyMatch(own -> cause.getClass().getName().matches(own.isEmpty() ? "[^.]*" : own + ".*"));
   }
 
   private static boolean mayLackProperty(Throwable cause) {
@@ -126,8 +125,7 @@ record StoredCause(
   }
 
   private static boolean rejectsInput(Throwable cause) {
-    return cause instanceof IllegalArgumentException
-        || cause.getClass().getName().matches(PARSERS)
+    return Redaction.isOfParser(cause)
         || (cause instanceof BeansException && cause.getCause() == null);
   }
 
