@@ -40,6 +40,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityState;
 import org.springframework.boot.availability.LivenessState;
@@ -49,6 +50,7 @@ import org.springframework.boot.context.config.ConfigDataLocationNotFoundExcepti
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -87,6 +89,17 @@ public class OptionalStoreTest {
 
     @Autowired
     void setWorkers(@Value("${workers:1}") int workers) {}
+
+    @Bean
+    String region() {
+      return environment.getProperty("region", "north");
+    }
+
+    @Bean
+    @ConditionalOnProperty("audit")
+    String auditor() {
+      return "auditor";
+    }
 
     @EventListener
     void hear(ConfigurationChanged event) {
@@ -169,7 +182,7 @@ public class OptionalStoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"pool/size", "retries", "batch", "workers"})
+  @ValueSource(strings = {"pool/size", "retries", "batch", "workers", "region", "audit"})
   void anInstanceThatCannotTakeAStoredValueAsksForARestart(String key, EmbeddedBalsa balsa) {
     balsa.client().kv().put("config/" + key, "8").await();
     Refusals refusals = new Refusals();

@@ -27,7 +27,7 @@ final class KeptDefaults {
   private final ConfigurableApplicationContext context;
   private final BeanRebinder beans;
 
-  /** What each {@code @Value} resolved to at the start, by its text. */
+  /** What each {@code @Value} and each lookup by name resolved to at the start, by its text. */
   private volatile Map<String, String> injected = Map.of();
 
   private final CompletableFuture<Set<String>> atFirstRead = new CompletableFuture<>();
@@ -42,7 +42,10 @@ final class KeptDefaults {
   /** Call it when the beans exist, before they follow the imports that the start could not read. */
   void beforeFollowing(List<StorePropertySource> late) {
     if (!late.isEmpty()) {
-      Stream<String> texts = new ValueCheck(context.getBeanFactory()).texts();
+      Stream<String> lookups =
+          late.stream().flatMap(StorePropertySource::missedByCode).map(name -> "${" + name + "}");
+      Stream<String> texts =
+          Stream.concat(new ValueCheck(context.getBeanFactory()).texts(), lookups).distinct();
       injected = texts.collect(Collectors.toUnmodifiableMap(text -> text, this::resolve));
     }
   }

@@ -19,6 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.util.PropertyPlaceholderHelper;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
@@ -53,6 +55,9 @@ public final class StorePropertySource extends EnumerablePropertySource<BalsaCli
    * the beans follow changes, or it would seem that the beans had got the stored values.
    */
   private final Set<ConfigurationPropertyName> missed = ConcurrentHashMap.newKeySet();
+
+  /** Those of them that code has asked for by name, as a condition or a factory method does. */
+  private final Set<String> missedByCode = ConcurrentHashMap.newKeySet();
 
   private volatile boolean followed;
 
@@ -299,10 +304,25 @@ public final class StorePropertySource extends EnumerablePropertySource<BalsaCli
         missed.add(canonical);
       }
       if (missed.contains(canonical)) {
+        if (StackWalker.getInstance()
+            .walk(frames -> frames.noneMatch(StorePropertySource::binds))) {
+          missedByCode.add(name);
+        }
         return null;
       }
     }
     return current.values().get(name);
+  }
+
+  /** What Spring binds or puts in place of a placeholder can be checked at the beans. */
+  private static boolean binds(StackWalker.StackFrame frame) {
+    return frame.getClassName().equals(Binder.class.getName())
+        || frame.getClassName().equals(PropertyPlaceholderHelper.class.getName());
+  }
+
+  /** Returns the names that code has looked up while the start could not read the store. */
+  public Stream<String> missedByCode() {
+    return missedByCode.stream();
   }
 
   @Override
