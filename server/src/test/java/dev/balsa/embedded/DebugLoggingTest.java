@@ -3,6 +3,8 @@ package dev.balsa.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
@@ -12,6 +14,8 @@ import dev.balsa.server.api.services.Calls;
 import dev.balsa.server.platform.logging.LogTap;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +73,8 @@ class DebugLoggingTest {
   }
 
   @Test
-  void membersThatJoinOverPortsLogNoFrames(@TempDir Path directory) {
+  void membersThatJoinWithASecretLogNoFrames(@TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
     int[] ports = Ports.free(2);
     try (EmbeddedBalsa first = joining(ports, 0, directory);
         EmbeddedBalsa second = joining(ports, 1, directory)) {
@@ -113,9 +118,21 @@ class DebugLoggingTest {
         .join("127.0.0.1:" + ports[0], "127.0.0.1:" + ports[1])
         .port(ports[index])
         .voters(ports.length)
+        .joinSecret(directory.resolve("secret"))
         .startTimeout(Duration.ofMinutes(1))
         .directory(directory.resolve("m" + index))
         .startAsync();
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "the client needs epoll for Unix sockets")
+  void aConnectionThroughAUnixSocketLogsNoFrames(@TempDir Path directory) {
+    String socket = "unix://" + directory.resolve("s");
+    try (EmbeddedBalsa balsa = withPassword().flag("listen-client-urls", socket).start()) {
+      logInAndWrite(socket);
+      assertEquals(EmbeddedState.RUNNING, balsa.state());
+    }
+    assertEquals(List.of(), loggedFrames());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.balsa.client.engine.transport;
 
+import dev.balsa.api.FrameLogs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.balsa.api.GrpcVersions;
 import dev.balsa.api.NettyDefaults;
@@ -135,7 +136,7 @@ public final class ChannelBuilder implements AutoCloseable {
     // A path cannot be the host name in a certificate. gRPC sets SO_KEEPALIVE, which only TCP has.
     return eventLoops()
         .configureDomainSocket(NettyChannelBuilder.forAddress(socket, credentials))
-        .channelType(EpollDomainSocketChannel.class)
+        .channelFactory(() -> FrameLogs.silenceOutgoing(new EpollDomainSocketChannel()))
         .overrideAuthority(SOCKET_AUTHORITY)
         .withOption(ChannelOption.SO_KEEPALIVE, null);
   }

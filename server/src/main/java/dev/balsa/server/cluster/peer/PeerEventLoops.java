@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
+import dev.balsa.api.FrameLogs;
 import dev.balsa.api.GrpcThreads;
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
@@ -193,7 +194,7 @@ public final class PeerEventLoops implements AutoCloseable {
         .withOption(ChannelOption.SO_KEEPALIVE, null)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
         .eventLoopGroup(inProcess)
-        .channelType(LocalChannel.class)
+        .channelFactory(() -> FrameLogs.silenceOutgoing(new LocalChannel()))
         .directExecutor()
         .proxyDetector(address -> null)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
