@@ -471,6 +471,15 @@ public final class EmbeddedBalsa implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Makes messages name the properties of Balsa's Spring Boot starter instead of this builder's
+     * methods. The starter calls this.
+     */
+    public Builder namesSpringProperties() {
+      draft.names = SettingNames.SPRING;
+      return this;
+    }
+
     /** Enables {@link EmbeddedBalsa#faults()}; only for members on the heap. */
     public Builder breakable() {
       draft.breakable = true;

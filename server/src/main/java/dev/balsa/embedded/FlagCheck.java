@@ -110,7 +110,7 @@ final class FlagCheck {
 
   private static boolean needsPort(String flag, String value, EmbeddedSettings settings) {
     return EXTRA_PORT_FLAGS.contains(flag)
-        || (flag.equals("balsa-console") && !value.equals("off") && !settings.joins());
+        || (flag.equals("balsa-console") && !value.matches("(?i)off|false") && !settings.joins());
   }
 
   /** Checks that the flags leave {@code tls()} a port of each kind to protect. */

@@ -48,9 +48,7 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
     all.putAll(flags);
     BalsaConfig derived = derive(all);
     ExposureCheck.requireProtection(
-        derived,
-        "call joinSecret(file), or set balsa.embedded.join-secret in Spring. To leave the cluster"
-            + " open, call insecure(), or set balsa.embedded.insecure=true");
+        derived, "set joinSecret(file). To leave the cluster open, set --balsa-insecure");
     URI peer = derived.listenPeerUrls().get(0);
     all.put("name", derived.name());
     all.put(EmbeddedSettings.LISTEN_PEER_URLS, peer.toString());

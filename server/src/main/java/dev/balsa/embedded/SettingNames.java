@@ -43,6 +43,8 @@ enum SettingNames {
           new Named("balsa-leader-priority", "leaderPriority", "balsa.embedded.leader-priority"),
           new Named("balsa-finish-upgrade", "finishUpgrade", "balsa.embedded.finish-upgrade"),
           new Named("balsa-join-secret-file", "joinSecret", "balsa.embedded.join-secret"),
+          new Named("balsa-join-secret", "joinSecretValue", "balsa.embedded.join-secret-value"),
+          new Named("balsa-insecure", "insecure", "balsa.embedded.insecure"),
           new Named("balsa-encryption-key-file", "encryptionKey", "balsa.embedded.encryption-key"));
 
   /** A command of a tool up to the end of its clause. Its options stay as they are. */
@@ -53,7 +55,7 @@ enum SettingNames {
   private static final String FLAG =
       "(?<![^\\s(=])--([a-z][a-z0-9-]*)(?:=(\\S+?)(?=[,;:.)]?(?:\\s|$)))?";
 
-  private static final String METHOD = "(?<![\\w.])(\\w+)\\((?:path)?\\)";
+  private static final String METHOD = "(?<![\\w.])(\\w+)\\((?:path|file)?\\)";
 
   private static final Pattern NAMES = Pattern.compile(String.join("|", COMMAND, FLAG, METHOD));
 
@@ -97,7 +99,7 @@ enum SettingNames {
           + value.map(text -> "=" + text).orElse("");
     }
     return named
-        .map(own -> own.method() + "(" + value.orElse("") + ")")
+        .map(own -> own.method() + "(" + (given == null ? "" : given) + ")")
         .orElse(
             "flag(\"%s\", %s)"
                 .formatted(setting.name(), value.map(text -> '"' + text + '"').orElse("...")));

@@ -36,8 +36,7 @@ final class VolumeCheck {
                       "{0}",
                       ("%s is on %s, but the cluster expects it to outlast this instance, and loses"
                               + " its majority if you scale down. Mount a persistent volume there,"
-                              + " or use temporaryDirectory() instead of directory() (Spring Boot:"
-                              + " balsa.embedded.temporary-directory)")
+                              + " or use temporaryDirectory() instead of directory()")
                           .formatted(directory, kind)));
     } catch (IOException e) {
       log.log(System.Logger.Level.DEBUG, "cannot find the volume of " + directory, e);

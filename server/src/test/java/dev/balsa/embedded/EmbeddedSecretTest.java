@@ -61,7 +61,7 @@ class EmbeddedSecretTest {
             .flag("initial-advertise-peer-urls", "http://127.0.0.1:" + ports[0])
             .flag("listen-peer-urls", "http://0.0.0.0:" + ports[0]);
     String message = assertThrows(ConfigException.class, open::startAsync).getMessage();
-    assertTrue(message.contains("balsa.embedded.join-secret"), message);
+    assertTrue(message.contains("joinSecret(file)") && message.contains("insecure()"), message);
     assertFalse(Files.exists(directory.resolve("app-0")));
   }
 

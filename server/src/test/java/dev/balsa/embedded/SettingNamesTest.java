@@ -83,6 +83,7 @@ class SettingNamesTest {
           ignoring --balsa-voters=5: it has 3  | ignoring voters(5): it has 3      | ignoring balsa.embedded.voters=5: it has 3
           set --cors=https://a.test, or not    | set flag("cors", "https://a.test"), or not | set balsa.embedded.flags.cors=https://a.test, or not
           no secret (--balsa-join-secret-file) | no secret (joinSecret())          | no secret (balsa.embedded.join-secret)
+          set joinSecret(file) or --balsa-insecure | set joinSecret(file) or insecure() | set balsa.embedded.join-secret or balsa.embedded.insecure=true
           set port() or directory(path)        | set port() or directory(path)     | set balsa.embedded.port or balsa.embedded.directory
           run balsactl x --name a, or set --name | run balsactl x --name a, or set name() | run balsactl x --name a, or set balsa.embedded.name
           """)

@@ -99,13 +99,23 @@ public class EmbeddedMemberTest {
   }
 
   @Test
+  @Timeout(120)
+  void theMembersStatusNamesPropertiesAndNoFlags() {
+    try (var app = run(data(), "--balsa.embedded.flags.quota-backend-bytes=1")) {
+      Eventually.contains(
+          "raise balsa.embedded.flags.quota-backend-bytes",
+          () -> app.getBean(EmbeddedBalsa.class).member(0).monitor().status().toString());
+    }
+  }
+
+  @Test
   void theLeaderPriorityReachesTheMember() {
     RuntimeException refusal =
         assertThrows(
             RuntimeException.class, () -> run(data(), "--balsa.embedded.leader-priority=high"));
     StringWriter trace = new StringWriter();
     refusal.printStackTrace(new PrintWriter(trace));
-    assertTrue(trace.toString().contains("leaderPriority()"), trace::toString);
+    assertTrue(trace.toString().contains("for balsa.embedded.leader-priority"), trace::toString);
     assertTrue(trace.toString().contains("a number from 0 to 1000"), trace::toString);
   }
 

@@ -17,14 +17,8 @@ final class MemberFactory {
   private MemberFactory() {}
 
   static EmbeddedBalsa start(EmbeddedProperties properties, Binder binder, Optional<EarlyLog> log) {
-    if (!properties.hasStorage(binder)) {
-      throw new IllegalArgumentException(
-          "balsa.embedded.join needs a place for the data: set balsa.embedded.directory for lasting"
-              + " storage, which outlasts the instance, or balsa.embedded.temporary-directory for"
-              + " temporary storage, with which all data are lost once all instances have stopped");
-    }
     BackupChoice.require(properties, binder);
-    EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder();
+    EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder().namesSpringProperties();
     if (properties.joins()) {
       builder.join(properties.join().toArray(String[]::new));
       log.ifPresent(builder::log); // only such a member waits for others
