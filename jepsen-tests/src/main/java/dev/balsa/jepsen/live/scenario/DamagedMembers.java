@@ -72,8 +72,8 @@ final class DamagedMembers {
     awaitWitnesses();
     heal("hashes differ", run.randomFollower(), true, DamagedMembers::forgeFirstRevision);
     damageWithoutALeader();
-    damageTwo();
     run.endLoad();
+    damageTwo();
     raiseAlarm();
   }
 
@@ -153,18 +153,26 @@ final class DamagedMembers {
     run.awaitWrites(250);
   }
 
-  /** The leader survives, because it has every acknowledged write. */
+  /**
+   * The leader survives, because it has every acknowledged write. Runs without the load, because
+   * the checkers do not expect a jump of the revision.
+   */
   private void damageTwo() throws IOException, InterruptedException {
     int survivor = run.awaitLeader();
     List<Integer> victims = run.others(survivor);
     long formerId = members.idOf(victims.get(0));
+    var contents = run.admin.contents(survivor, run.admin.revision(survivor, true));
     run.fault("two of three damaged", "members " + victims);
     requireKept(victims, "the best survivor is " + cluster.name(survivor));
     cluster.process(survivor).kill();
     cluster.process(survivor).launch("--force-new-cluster");
     members.admit(List.copyOf(run.members));
     awaitRebuilt(victims.get(0), formerId);
-    run.awaitWrites(WRITERS);
+    for (int member : run.members) {
+      if (!run.admin.contents(member, run.admin.revision(member, true)).equals(contents)) {
+        throw new AssertionError("member " + member + " lacks the survivor's data");
+      }
+    }
   }
 
   /** Damages logs, and checks that their members say why they wait, and keep them. */
