@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * for (String endpoint : client.endpoints()) {
  *   show(client.maintenance().status(endpoint).await());
  * }
- * Path backup = Files.createTempFile(directory, "backup", ".db"); // only its owner can read it
+ * Path backup = Files.createTempFile(Path.of("backups"), "balsa", ".db"); // private to its owner
  * try (OutputStream file = Files.newOutputStream(backup)) {
  *   long bytes = client.maintenance().snapshot(file).await();
  * }
