@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * archive instead of reading the jars.
  *
  * <p>The process is a normal server, started by {@link ServerMain}. Beside it, three members form a
- * cluster over TLS, and two more a self-managing one. Classes that this run does not use are slow
+ * cluster over TLS, and two more a self-managing one with a secret. Classes that this run does not use are slow
  * to load when a server first needs them.
  */
 final class ArchiveTraining {
@@ -112,6 +112,7 @@ final class ArchiveTraining {
 
   /** Two members agree on a founder, and the other one joins it. */
   private static List<BalsaServer> foundAndJoin(Path dir) throws IOException {
+    String secret = "the secret of the training run in " + dir;
     List<String> peers = freePorts(2).stream().map(port -> "127.0.0.1:" + port).toList();
     List<CompletableFuture<BalsaServer>> starts = new ArrayList<>();
     for (int i = 0; i < peers.size(); i++) {
@@ -119,6 +120,7 @@ final class ArchiveTraining {
           CommandLine.parse(
                   List.of(
                       "--balsa-join=" + String.join(",", peers),
+                      "--balsa-join-secret=" + secret,
                       "--balsa-voters=1",
                       "--data-dir=" + dir.resolve("j" + i),
                       "--listen-client-urls=http://127.0.0.1:0",
