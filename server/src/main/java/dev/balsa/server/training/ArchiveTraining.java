@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
  * archive instead of reading the jars.
  *
  * <p>The process is a normal server, started by {@link ServerMain}. Beside it, three members form a
- * cluster over TLS, and two more a self-managing one with a secret. Classes that this run does not use are slow
- * to load when a server first needs them.
+ * cluster over TLS, and two more a self-managing one with a secret. Classes that this run does not
+ * use are slow to load when a server first needs them.
  */
 final class ArchiveTraining {
 
