@@ -253,6 +253,8 @@ class RestoreAtFoundingTest extends ServerCluster {
     start("a", 0);
     assertEquals("after the first restore", get("a"));
     assertTrue(revision("a") > revision);
+    long nextSecondMicros = (Instant.now().getEpochSecond() + 1) * 1_000_000;
+    assertTrue(revision("a") < nextSecondMicros, "a later restore by hand has to begin above it");
   }
 
   /** Restores the backups of a running cluster of one beside it, and writes to the copy. */

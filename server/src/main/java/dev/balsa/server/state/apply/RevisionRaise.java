@@ -31,6 +31,8 @@ public record RevisionRaise(long index, long from) {
   /** What is added to a revision where the clock is of no use. */
   public static final long MARGIN = 1_000_000_000L;
 
+  private static final long MICROS_PER_SECOND = 1_000_000;
+
   /** A clock before 1987 was never set. */
   private static final long MIN_MICROS = 1L << 49;
 
@@ -44,6 +46,14 @@ public record RevisionRaise(long index, long from) {
   public static long target(long revision, long wallMicros) {
     boolean usable = wallMicros > Math.max(revision, MIN_MICROS) && wallMicros < MAX_MICROS;
     return usable ? wallMicros : revision + MARGIN;
+  }
+
+  /**
+   * Where members that are restored separately begin, without a clock. A revision that is a time
+   * already gains only a second: it has to stay behind the clock, which orders the restores.
+   */
+  public static long beforeJump(long revision) {
+    return revision + (revision > MIN_MICROS ? MICROS_PER_SECOND : MARGIN);
   }
 
   /** Whether the data of a log entry are the command. */

@@ -204,12 +204,11 @@ public final class NewestState {
   }
 
   /**
-   * Whatever the clock says, the revision goes a margin beyond the start of every recorded restore,
-   * also of one that was lost before its first backup.
+   * Whatever the clock says, the revision goes beyond the start of every recorded restore, also
+   * of one that was lost before its first backup.
    */
   private long raised(long revision, long wallMicros) {
-    long highest = Math.max(revision, descent.highestFirstRevision());
-    return Math.max(highest + RevisionRaise.MARGIN, RevisionRaise.target(highest, wallMicros));
+    return RevisionRaise.target(Math.max(revision, descent.highestFirstRevision()), wallMicros);
   }
 
   /** Records beside the backups that the restored cluster descends from all those found there. */

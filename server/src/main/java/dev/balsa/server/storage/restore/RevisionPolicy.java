@@ -28,7 +28,7 @@ public record RevisionPolicy(LongUnaryOperator target, boolean raisedAtStart) {
    */
   public static RevisionPolicy raise(int members, long wallMicros, long issued) {
     return members > 1
-        ? new RevisionPolicy(revision -> revision + RevisionRaise.MARGIN, true)
+        ? new RevisionPolicy(RevisionRaise::beforeJump, true)
         : new RevisionPolicy(
             revision -> RevisionRaise.target(Math.max(revision, issued), wallMicros), false);
   }
