@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,6 +55,7 @@ final class HistoryGuard implements MessageGuard {
   private final RaftCore core;
   private final LongSupplier random;
   private final PeerLink peers;
+  private final Predicate<Message> maySend;
   private final SnapshotGate snapshots;
   private final long headStartTicks;
   private long leaderlessTicks;
@@ -78,6 +80,7 @@ final class HistoryGuard implements MessageGuard {
       RaftCore core,
       RestoredState log,
       PeerLink peers,
+      Predicate<Message> maySend,
       SnapshotGate snapshots,
       LongSupplier random,
       int electionTicks) {
@@ -86,6 +89,7 @@ final class HistoryGuard implements MessageGuard {
     this.id = id;
     this.core = core;
     this.peers = peers;
+    this.maySend = maySend;
     this.random = random;
     committedAt(log.snapshot().index(), log.snapshot().term());
     for (Entry entry : log.entries()) {
@@ -101,7 +105,10 @@ final class HistoryGuard implements MessageGuard {
     return RaftExtensions.historyIdIn(fromLeader) != HistoryId.UNKNOWN;
   }
 
-  /** Returns outgoing messages with this member's ID, and the mark for {@link SnapshotGate}. */
+  /**
+   * Returns the messages that may be sent, with this member's ID, and the mark for {@link
+   * SnapshotGate}.
+   */
   @Override
   public List<Message> stamp(List<Message> messages) {
     if (messages.isEmpty()) {
@@ -109,7 +116,9 @@ final class HistoryGuard implements MessageGuard {
     }
     List<Message> stamped = new ArrayList<>(messages.size());
     for (Message each : messages) {
-      stamped.add(stamp(each));
+      if (maySend.test(each)) {
+        stamped.add(stamp(each));
+      }
     }
     return stamped;
   }

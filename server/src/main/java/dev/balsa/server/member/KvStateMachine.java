@@ -163,6 +163,7 @@ final class KvStateMachine
     long copyLimit = store.copiedIndexBytes() + MAX_COPIED_BYTES;
     AuthSnapshot users = state.auth().snapshot();
     RevisionRaise raise = state.cluster().lastRaise();
+    long compacted = store.scheduledCompactRevision();
     while (count < batch.size()
         && state.cluster().lastRaise().equals(raise)
         && state.auth().snapshot() == users
@@ -182,7 +183,8 @@ final class KvStateMachine
     applier.endBatch();
     store.publishBatch(last.index(), last.term());
     publishEvents();
-    if (!state.cluster().lastRaise().equals(raise)) {
+    if (!state.cluster().lastRaise().equals(raise)
+        && store.scheduledCompactRevision() != compacted) {
       watchers.restored();
       LOG.info("raised the revision, and compacted the history", "revision", store.revision());
     }

@@ -321,6 +321,7 @@ public final class Member implements AutoCloseable {
                 core,
                 restored,
                 peers,
+                restoredRevision::maySend,
                 damage.snapshots(),
                 random,
                 config.node().electionTicks()));

@@ -8,7 +8,11 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.command.FormatProto.RaiseRevision;
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.Message;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Proposes the {@link RevisionRaise} of a cluster whose members were restored separately. A member
@@ -27,7 +31,13 @@ public final class RestoredRevision implements PeriodicTask {
   private final Clock clock;
   private final long dueAt;
 
+  /** The members that have reported that they can apply the command. */
+  private final Set<Long> capable = ConcurrentHashMap.newKeySet();
+
   private volatile boolean givenUp;
+
+  /** Whether a message was dropped since the members were last asked. */
+  private volatile boolean dropped;
 
   /** Since when there is a leader; null while there is none. Node agent only. */
   private Long ledSinceNanos;
@@ -43,6 +53,27 @@ public final class RestoredRevision implements PeriodicTask {
   /** Whether the revision is still the one that the restore has left. */
   public boolean isPending() {
     return !givenUp && cluster.state().store().view().revision() == dueAt;
+  }
+
+  /** Whether the other members have to be asked for their release. */
+  public boolean isNeeded() {
+    return dropped || isPending();
+  }
+
+  /**
+   * Whether a message may be sent. A member that connects after the proposal may run an earlier
+   * release, and would stop at the command. Raft repeats the entry, or later sends a snapshot.
+   */
+  boolean maySend(Message message) {
+    if (dueAt != 0 && !capable.contains(message.to())) {
+      for (Entry entry : message.entries()) {
+        if (RevisionRaise.isCommand(entry.data())) {
+          dropped = true;
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   @Override
@@ -62,7 +93,18 @@ public final class RestoredRevision implements PeriodicTask {
   }
 
   private void decide(TaskRun run, Map<Long, StatusResponse> responses, boolean proposes) {
-    if (!responses.values().stream().allMatch(each -> ReleaseReport.of(each).getRaisesRevision())) {
+    dropped = false;
+    responses.forEach(
+        (id, status) -> {
+          if (ReleaseReport.of(status).getRaisesRevision()) {
+            capable.add(id);
+          } else {
+            capable.remove(id);
+          }
+        });
+    if (!isPending()) {
+      return;
+    } else if (!capable.containsAll(responses.keySet())) {
       givenUp = true;
       LOG.warn(
           "a member runs an earlier release, so the restored revision is not raised again; if this"

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.member.maintenance.MemberTasks;
 import dev.balsa.server.platform.env.ManualEnvironment;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -83,6 +86,17 @@ final class SimulatedMember {
 
   boolean isReady() {
     return member.ready().isDone();
+  }
+
+  /** Leaves the note of a restore in the store of a member that has not started yet. */
+  void markRestored() {
+    MemoryBackend backend = new MemoryBackend();
+    Store restored = Store.open(backend, StoreConfig.DEFAULT);
+    restored.beginBatch();
+    RevisionRaise.markDue(restored);
+    restored.commitBatch(0, 0);
+    restored.flush();
+    home = new MemoryStoreLocation(backend.crashed());
   }
 
   /** Starts the member; the caller takes the turns. */

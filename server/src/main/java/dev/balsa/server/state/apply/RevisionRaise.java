@@ -20,7 +20,8 @@ import java.nio.charset.StandardCharsets;
  * cases, a command in the log carries the time. Earlier releases do not know that command, so a
  * member that lacks it gets a snapshot instead.
  *
- * @param index of the command's log entry; 0 for none
+ * @param index of the last such command, even one without effect, which stops those releases, too;
+ *     0 for none
  * @param from the last revision before the jump
  */
 public record RevisionRaise(long index, long from) {
@@ -94,11 +95,11 @@ public record RevisionRaise(long index, long from) {
   /** Applies the command of a later entry, and returns the last jump after it. */
   RevisionRaise apply(Store store, long entryIndex, RaiseRevision command) {
     long revision = store.revision();
-    if (command.getOnlyAt() != 0 && command.getOnlyAt() != revision) {
-      return this;
+    boolean acts = command.getOnlyAt() == 0 || command.getOnlyAt() == revision;
+    if (acts) {
+      store.raiseRevision(target(revision, command.getWallMicros()));
     }
-    store.raiseRevision(target(revision, command.getWallMicros()));
-    long last = command.getRepeated() && index != 0 ? from : revision;
+    long last = (command.getRepeated() || !acts) && index != 0 ? from : revision;
     byte[] record = ByteBuffer.allocate(2 * Long.BYTES).putLong(entryIndex).putLong(last).array();
     store.putAux(Space.META, LAST, record);
     return new RevisionRaise(entryIndex, last);

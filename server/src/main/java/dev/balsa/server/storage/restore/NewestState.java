@@ -204,8 +204,8 @@ public final class NewestState {
   }
 
   /**
-   * Whatever the clock says, the revision goes beyond the start of every recorded restore, also
-   * of one that was lost before its first backup.
+   * Whatever the clock says, the revision goes beyond the start of every recorded restore, also of
+   * one that was lost before its first backup.
    */
   private long raised(long revision, long wallMicros) {
     return RevisionRaise.target(Math.max(revision, descent.highestFirstRevision()), wallMicros);

@@ -38,7 +38,7 @@ class RevisionRaiseTest {
       store.beginBatch();
       RaiseRevision proposal = RaiseRevision.newBuilder().setWallMicros(NOW).setOnlyAt(1).build();
       RevisionRaise first = RevisionRaise.NONE.apply(store, 5, proposal);
-      assertEquals(new RevisionRaise(5, 1), first.apply(store, 6, proposal));
+      assertEquals(new RevisionRaise(6, 1), first.apply(store, 6, proposal));
       assertEquals(NOW, store.revision());
 
       first.apply(store, 7, RaiseRevision.newBuilder().setRepeated(true).build());

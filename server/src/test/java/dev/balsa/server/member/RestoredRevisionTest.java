@@ -1,0 +1,74 @@
+package dev.balsa.server.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.raft.Message;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.RevisionRaise;
+import dev.balsa.server.state.command.FormatProto.RaiseRevision;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An earlier release stops at the command that raises the revision, so it must never get it. */
+class RestoredRevisionTest {
+
+  private static final int LATE = 2;
+
+  private static SimulatedCluster twoOfThreeRestored(long seed) throws Exception {
+    SimulatedCluster cluster = new SimulatedCluster(seed, 3);
+    for (int i = 0; i < cluster.size(); i++) {
+      cluster.machine(i).markRestored();
+    }
+    cluster.network.olderReleases.add(cluster.ids.get(LATE));
+    cluster.boot(0);
+    cluster.boot(1);
+    return cluster;
+  }
+
+  private static boolean hasCommand(Message message) {
+    return message.entries().stream().anyMatch(entry -> RevisionRaise.isCommand(entry.data()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void anEarlierReleaseThatConnectsBeforeTheCommitGetsASnapshot(long seed) throws Exception {
+    SimulatedCluster cluster = twoOfThreeRestored(seed);
+    List<Long> receivers = new ArrayList<>();
+    cluster.network.lost = message -> hasCommand(message) && receivers.add(message.to());
+    cluster.turnUntil(() -> !receivers.isEmpty(), "the proposal");
+
+    cluster.boot(LATE);
+    cluster.pass(500_000_000);
+
+    assertFalse(receivers.contains(cluster.ids.get(LATE)));
+    cluster.network.lost = message -> false;
+    cluster.agree();
+    assertTrue(cluster.machine(LATE).store.view().compactRevision() > RevisionRaise.MARGIN);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aSecondProposalWithoutEffectIsWithheldToo(long seed) throws Exception {
+    SimulatedCluster cluster = twoOfThreeRestored(seed);
+    cluster.turnUntil(
+        () -> cluster.machine(0).isReady() && cluster.machine(1).isReady(), "the jump");
+    long revision = cluster.machine(0).store.view().revision();
+    List<Long> receivers = new ArrayList<>();
+    cluster.network.lost = message -> hasCommand(message) && !receivers.add(message.to());
+    RevisionRaise first = cluster.machine(0).member.lastRaise();
+    byte[] again = RaiseRevision.newBuilder().setOnlyAt(1).build().toByteArray();
+
+    cluster.replica(0).writes().propose(CommandKind.RAISE_REVISION, again, outcome -> {});
+    cluster.pass(2_000_000_000);
+    cluster.boot(LATE);
+    cluster.agree();
+
+    assertTrue(cluster.machine(0).member.lastRaise().index() > first.index());
+    assertFalse(receivers.contains(cluster.ids.get(LATE)));
+    assertEquals(revision, cluster.machine(LATE).store.view().revision());
+  }
+}
