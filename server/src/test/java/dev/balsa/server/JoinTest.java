@@ -179,7 +179,7 @@ class JoinTest extends ServerCluster {
     put("a", "kept");
     for (int slot = 0; slot < 3; slot++) {
       server(names.get(slot)).close();
-      start(names.get(slot), slot, advertised(slot), joinList(0, 1, 2), secret);
+      start(names.get(slot), slot, advertised(slot), joinList(0, 1, 2), secret, "--balsa-insecure");
       assertEquals("kept", get(names.get(slot)));
     }
     start("d", 3, joinList(0, 1, 2), secret);

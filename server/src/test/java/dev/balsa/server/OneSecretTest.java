@@ -26,6 +26,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
+import dev.balsa.server.platform.logging.LogTap;
 import java.util.concurrent.CompletableFuture;
 import javax.net.SocketFactory;
 import javax.net.ssl.KeyManager;
@@ -166,17 +168,68 @@ class OneSecretTest extends ServerCluster {
     put("a", "before");
 
     kill("a");
-    startWithSecret("a", 0, OLD);
+    start("a", 0, "--balsa-join-secret=" + OLD, "--balsa-insecure");
     put("b", "between");
     Eventually.contains("also serves callers without the join secret", () -> notices("a"));
 
     kill("b");
     startWithSecret("b", 1, OLD);
     server("b");
+    kill("a");
+    startWithSecret("a", 0, OLD);
+    server("a");
     for (int slot : List.of(0, 1)) {
       Eventually.until("refusal", () -> !answers(SocketFactory.getDefault(), peerPort(slot)));
       assertServes(slot, Tls.secret(OLD));
     }
+  }
+
+  /** A restored member has no such file, either. */
+  @Test
+  void aMemberWithoutItsJoinFileIsClosedWhileItWaitsForTheOthers() throws Exception {
+    startPair();
+    assertServes(0, Tls.secret(OLD));
+    server("a").close();
+    kill("b");
+    try (Stream<Path> files = Files.walk(directory.resolve("a"))) {
+      Files.delete(files.filter(file -> file.endsWith("join")).findAny().orElseThrow());
+    }
+
+    startWithSecret("a", 0, OLD);
+    SocketFactory member = holder(OLD, Role.MEMBER);
+    Eventually.until("the peer port", () -> answers(member, peerPort(0)));
+    Eventually.until("refusal", () -> !answers(SocketFactory.getDefault(), peerPort(0)));
+  }
+
+  @Test
+  void aSecretAlsoClosesThePeerPortOfFixedMembers() throws Exception {
+    flags.clear();
+    flags.add("--initial-cluster=a=%s,b=%s".formatted(peerUrl(0), peerUrl(1)));
+    flags.add("--balsa-join-secret=" + OLD);
+    start("a", 0, "--initial-advertise-peer-urls=" + peerUrl(0));
+    start("b", 1, "--initial-advertise-peer-urls=" + peerUrl(1));
+    put("a", "replicated");
+    Eventually.until("refusal", () -> !answers(SocketFactory.getDefault(), peerPort(0)));
+    assertEquals("replicated", get("b"));
+  }
+
+  @Test
+  void aMemberWithASecretFollowsNoMemberWithoutOne() throws Exception {
+    flags.addAll(List.of(joinList(0, 1), "--balsa-voters=2"));
+    start("a", 0);
+    start("b", 1);
+    put("a", "before");
+
+    kill("a");
+    try (LogTap log = new LogTap("dev.balsa.server")) {
+      start("a", 0, "--balsa-join-secret=" + OLD);
+      Eventually.contains("it has no join secret", log.lines::toString);
+    }
+    awaitReason("a", "");
+
+    kill("a");
+    start("a", 0, "--balsa-join-secret=" + OLD, "--balsa-insecure");
+    assertEquals("before", get("a"));
   }
 
   @Test

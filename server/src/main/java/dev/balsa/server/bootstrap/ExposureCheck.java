@@ -58,7 +58,7 @@ public final class ExposureCheck {
           "enable authentication, or require certificates with --trusted-ca-file");
     }
     boolean joins = JoinSettings.isOn(config);
-    if (hasPeerPort && (!joins || !JoinSettings.hasSecret(config))) {
+    if (hasPeerPort && !JoinSettings.hasSecret(config)) {
       warn(
           "peer",
           config.listenPeerUrls(),

@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.platform.tls.SecretTls;
 import java.util.Optional;
 import dev.balsa.raft.node.CloseSteps;
@@ -70,7 +71,7 @@ final class PeerPortOpener implements AutoCloseable {
     this.transport =
         new PeerTransport(
             metrics.network, environment, timing, this::openThen, tls, config.apiVersion());
-    transport.prove(SecretSetup.proofs(secret));
+    transport.prove(SecretSetup.proofs(secret), JoinConfig.isClosed(config));
     List<String> urls = config.initialAdvertisePeerUrls().stream().map(URI::toString).toList();
     this.etcd = new EtcdLink(environment, timing, tls, urls, transport::loops);
     this.electionTicks = node.electionTicks();
@@ -102,6 +103,9 @@ final class PeerPortOpener implements AutoCloseable {
           self.etcdMode().release(),
           "reported-version",
           self.version());
+      if (JoinConfig.isClosed(config)) {
+        LOG.warn("the join secret protects the peer port only once the move from etcd is finished");
+      }
       switchToEtcdProtocol();
       etcd.join(self, joined);
       return new SwitchingLink(

@@ -85,6 +85,25 @@ public record JoinConfig(
     return open ? Admission.UNPROTECTED : "";
   }
 
+  /**
+   * Whether only holders of the secret may use the peer port, whatever the member's files say: they
+   * may be restored ones, or wait for a voter that never returns.
+   */
+  public static boolean isClosed(BalsaConfig config) {
+    return isClosed(
+        JoinSettings.hasSecret(config),
+        config.get(JoinSettings.INSECURE),
+        checksCertificates(config));
+  }
+
+  boolean isClosed() {
+    return isClosed(secret.isSet(), insecure, peerCertificates);
+  }
+
+  private static boolean isClosed(boolean hasSecret, boolean insecure, boolean certificates) {
+    return hasSecret && !insecure && !certificates;
+  }
+
   private static boolean checksCertificates(BalsaConfig config) {
     return config.listenPeerUrls().stream().allMatch(UrlList::isSecure)
         && !config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()

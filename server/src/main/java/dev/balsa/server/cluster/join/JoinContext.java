@@ -113,7 +113,7 @@ record JoinContext(
   boolean trusts(JoinSecret.Proof proof) {
     return switch (proof) {
       case VALID, NOT_NEEDED -> true;
-      case MISSING -> !file.content().getRequiresProof();
+      case MISSING -> !config.isClosed() && !file.content().getRequiresProof();
       case WRONG -> false;
     };
   }

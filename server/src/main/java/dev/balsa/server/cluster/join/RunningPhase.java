@@ -262,9 +262,7 @@ final class RunningPhase implements Phase {
     }
   }
 
-  /**
-   * A secret is introduced by a rolling restart, so it cannot be required from the first moment.
-   */
+  /** A secret is introduced by a rolling restart, with --balsa-insecure or certificates. */
   private void requireProofsOnceAllGiveThem() throws IOException {
     Stored stored = context.file().content();
     if (!stored.getRequiresProof()
@@ -298,8 +296,8 @@ final class RunningPhase implements Phase {
     String open = "member " + config.name() + " also serves callers without the join secret: ";
     if (config.insecure()) {
       cluster.health().notice(OPEN, open + "remove --balsa-insecure once all have it");
-    } else if (!context.file().content().getRequiresProof()) {
-      cluster.health().alarm(OPEN, open + "give it to all voters");
+    } else if (cluster.etcdMode().isOn()) {
+      cluster.health().alarm(OPEN, open + "finish the move from etcd");
     } else {
       cluster.health().clear(OPEN);
     }

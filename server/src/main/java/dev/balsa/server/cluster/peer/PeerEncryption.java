@@ -66,6 +66,11 @@ public final class PeerEncryption {
     return true;
   }
 
+  /** Whether every connection has TLS. Earlier ones without it stay open until the next tick. */
+  boolean coversAll() {
+    return isRequired() && plain.isEmpty();
+  }
+
   /** Closes the connections without TLS once it is required. */
   void tick() {
     if (!plain.isEmpty() && isRequired()) {

@@ -1,7 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
 import dev.balsa.server.cluster.join.JoinSecret;
-import dev.balsa.server.cluster.join.Joiner;
 import dev.balsa.server.member.HistoryId;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.platform.logging.Log;
@@ -61,6 +60,9 @@ record PeerHandshake(
   /** Trailer of a rejection: the caller was removed from the cluster. */
   static final Metadata.Key<String> REMOVED_KEY = key("balsa-removed");
 
+  /** Follows the reason for refusing a member that lacks the secret. */
+  static final String WHILE_ADDING = "; to add a secret by a rolling restart, set --balsa-insecure";
+
   private static final Metadata.Key<String> PROCESS_KEY = key("balsa-process");
   private static final Metadata.Key<String> HISTORY_KEY = key("balsa-history");
   private static final Metadata.Key<String> PROOF_KEY = key("balsa-proof");
@@ -95,7 +97,8 @@ record PeerHandshake(
     byte[] bytes = proof.matches("|[0-9a-f]{64}") ? HexFormat.of().parseHex(proof) : new byte[1];
     return switch (secret.check(PROOF_PURPOSE, signedPart(urls), bytes)) {
       case VALID, NOT_NEEDED -> null;
-      case MISSING -> required ? "it has no join secret (--balsa-join-secret-file)" : null;
+      case MISSING ->
+          required ? "it has no join secret (--balsa-join-secret-file)" + WHILE_ADDING : null;
       case WRONG -> "it has another join secret (--balsa-join-secret-file)";
     };
   }
@@ -257,9 +260,8 @@ record PeerHandshake(
           transport.outdated().refused(host, handshake.from(), rejection);
         }
       }
-      Joiner joiner = transport.joiner();
-      if (rejection == null && joiner != null && !isProvenByTls(joiner)) {
-        rejection = handshake.proofError(transport.secret(), joiner.requiresProof());
+      if (rejection == null) {
+        rejection = transport.proofError(handshake);
       }
       if (rejection == null && handshake.hasOtherHistory(host) && isQuery(call)) {
         // Messages pass: they are checked one by one, and the caller learns of the mismatch.
@@ -288,11 +290,6 @@ record PeerHandshake(
       }
       return Contexts.interceptCall(
           Context.current().withValue(CALLER, handshake), call, headers, next);
-    }
-
-    /** A connection outlasts a change of the secret, as it does that of a certificate. */
-    private boolean isProvenByTls(Joiner joiner) {
-      return joiner.requiresTls() && transport.tls().server() == null;
     }
 
     private static boolean isMessageStream(ServerCall<?, ?> call) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
+import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.node.Agent;
@@ -60,6 +61,9 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   private volatile PeerHost host;
 
   private volatile JoinSecret secret = JoinSecret.NONE;
+
+  /** Whether callers need the secret even if the cluster does not require it yet. */
+  private volatile boolean secretOnly;
 
   /** Null without {@code --balsa-join}. */
   private volatile Joiner joiner;
@@ -123,20 +127,37 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     return this;
   }
 
-  /** Proves this secret in all calls to other members. */
-  public void prove(JoinSecret joinSecret) {
+  /**
+   * Proves this secret in all calls to other members.
+   *
+   * @param required whether their calls must prove it from now on
+   */
+  public void prove(JoinSecret joinSecret, boolean required) {
     secret = joinSecret;
+    secretOnly = required;
+    tls.secret().ifPresent(encryption -> encryption.requireWhen(this::requiresTls));
+  }
+
+  private boolean requiresTls() {
+    return (joiner != null && joiner.requiresTls())
+        || (secretOnly && host != null && host.cluster().has(ClusterFeature.SECRET_TLS));
+  }
+
+  /** Why a caller has not proved the secret although it must; null if all is well. */
+  String proofError(PeerHandshake caller) {
+    boolean required = secretOnly || (joiner != null && joiner.requiresProof());
+    // A connection outlasts a change of the secret, as it does that of a certificate.
+    boolean provenByTls =
+        tls.server() == null && tls.secret().filter(PeerEncryption::coversAll).isPresent();
+    return provenByTls || (joiner == null && !required)
+        ? null
+        : caller.proofError(secret, required);
   }
 
   /** Passes join calls to a joiner, and tells other members where this one is now. */
   public void serve(Joiner handler, List<String> peerUrls) {
     currentUrls = List.copyOf(peerUrls);
     joiner = handler;
-    tls.secret().ifPresent(encryption -> encryption.requireWhen(handler::requiresTls));
-  }
-
-  JoinSecret secret() {
-    return secret;
   }
 
   Joiner joiner() {

@@ -62,7 +62,10 @@ final class TlsSniffer extends ByteToMessageDecoder {
       ctx.pipeline().remove(this);
     } else {
       in.skipBytes(in.readableBytes());
-      encryption.server().rejected().log(ctx, "it has no join secret, or runs release 0.1.0");
+      encryption
+          .server()
+          .rejected()
+          .log(ctx, "it has no join secret, or runs release 0.1.0" + PeerHandshake.WHILE_ADDING);
       ctx.close();
     }
   }
