@@ -400,7 +400,9 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * @param endpoints client URLs of the cluster, such as {@code http://10.0.0.1:2379}
      */
     public Builder observerOf(String... endpoints) {
-      return observerOf(BalsaClient.builder().endpoints(endpoints));
+      BalsaClient.Builder cluster = BalsaClient.builder().endpoints(endpoints);
+      draft.observed = Optional.of(flags -> EmbeddedTls.withSecretOf(flags, cluster));
+      return this;
     }
 
     /**
@@ -412,7 +414,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
      *     settings
      */
     public Builder observerOf(BalsaClient.Builder cluster) {
-      draft.observed = Optional.of(cluster.copy());
+      BalsaClient.Builder copy = cluster.copy();
+      draft.observed = Optional.of(flags -> copy);
       return this;
     }
 

@@ -1,5 +1,7 @@
 package dev.balsa.embedded;
 
+import java.util.Map;
+import dev.balsa.client.BalsaClient;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.client.Tls;
 import dev.balsa.client.pem.PemFile;
@@ -48,10 +50,7 @@ final class EmbeddedTls {
    */
   static Tls forOtherMembers(BalsaConfig config) {
     if (JoinSettings.securesClients(config)) {
-      String value = config.get(JoinSettings.SECRET);
-      return value.isEmpty()
-          ? Tls.secretFile(Path.of(config.get(JoinSettings.SECRET_FILE)))
-          : Tls.secret(value);
+      return ofSecret(config.get(JoinSettings.SECRET), config.get(JoinSettings.SECRET_FILE));
     }
     String authority = config.get(ClientTlsSettings.TRUSTED_CA_FILE);
     return authority.isEmpty()
@@ -60,6 +59,19 @@ final class EmbeddedTls {
             .identity(
                 file(config, ClientTlsSettings.CERT_FILE, "cert.pem"),
                 file(config, ClientTlsSettings.KEY_FILE, "key.pem"));
+  }
+
+  /** Returns a copy of the builder that uses the join secret in these flags, if they have one. */
+  static BalsaClient.Builder withSecretOf(Map<String, String> flags, BalsaClient.Builder client) {
+    String value = flags.getOrDefault(JoinSettings.SECRET.name(), "");
+    String file = flags.getOrDefault(JoinSettings.SECRET_FILE.name(), "");
+    return value.isEmpty() && file.isEmpty()
+        ? client.copy()
+        : client.copy().tls(ofSecret(value, file));
+  }
+
+  private static Tls ofSecret(String value, String file) {
+    return value.isEmpty() ? Tls.secretFile(Path.of(file)) : Tls.secret(value);
   }
 
   /** Returns the configured file, or else the one that the member generated. */

@@ -22,8 +22,6 @@ final class FlagCheck {
       List.of(
           "balsa-voters",
           "balsa-voter-timeout",
-          "balsa-join-secret-file",
-          "balsa-join-secret",
           "balsa-bootstrap",
           "balsa-ephemeral",
           "balsa-founders");
@@ -97,7 +95,8 @@ final class FlagCheck {
                 throw refused(
                     flag,
                     "has no effect with observerOf(), which joins the cluster at its endpoints");
-              } else if (!settings.joins() && JOIN_FLAGS.contains(flag)) {
+              } else if ((!settings.joins() && JOIN_FLAGS.contains(flag))
+                  || (!settings.usesPeerPorts() && flag.startsWith("balsa-join-secret"))) {
                 throw refused(flag, "has no effect on a member that does not join(addresses)");
               } else if (PROCESS_ONLY_FLAGS.contains(flag)) {
                 System.getLogger(EmbeddedBalsa.class.getName())

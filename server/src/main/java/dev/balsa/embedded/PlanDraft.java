@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import java.util.function.Function;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.bootstrap.LibraryCheck;
 import dev.balsa.server.config.JoinSettings;
@@ -18,7 +19,10 @@ import java.util.function.UnaryOperator;
 final class PlanDraft {
 
   int size = 1;
-  Optional<BalsaClient.Builder> observed = Optional.empty();
+
+  /** The connection to the observed cluster, which may depend on the flags. */
+  Optional<Function<Map<String, String>, BalsaClient.Builder>> observed = Optional.empty();
+
   Optional<Path> directory = Optional.empty();
   Optional<Path> temporaryDirectory = Optional.empty();
   List<Integer> loopbackPorts = List.of();
@@ -100,7 +104,7 @@ final class PlanDraft {
       return ClusterAssembler.of(
           new EmbeddedSettings(
               size,
-              observed.map(ObservedCluster::new),
+              observed.map(connection -> new ObservedCluster(connection.apply(flags))),
               home,
               files,
               ports,

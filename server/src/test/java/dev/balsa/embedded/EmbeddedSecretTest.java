@@ -53,6 +53,20 @@ class EmbeddedSecretTest {
   }
 
   @Test
+  void anObserverWithTheSecretGetsTheData() {
+    try (EmbeddedBalsa cluster = instance(0).start()) {
+      cluster.client().kv().put("key", "value").await();
+      try (EmbeddedBalsa replica =
+          EmbeddedBalsa.builder()
+              .observerOf(cluster.endpoints().get(0))
+              .joinSecretValue(SECRET)
+              .start()) {
+        assertEquals("value", replica.client().kv().get("key").await().orElseThrow().valueText());
+      }
+    }
+  }
+
+  @Test
   void aMemberOnANetworkIsRefusedWithoutASecretBeforeItHasFiles() {
     EmbeddedBalsa.Builder open =
         EmbeddedBalsa.builder()
