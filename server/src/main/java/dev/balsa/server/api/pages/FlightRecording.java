@@ -1,5 +1,6 @@
 package dev.balsa.server.api.pages;
 
+import java.util.List;
 import dev.balsa.server.platform.logging.Log;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,15 @@ final class FlightRecording {
   private static final Log LOG = Log.of(FlightRecording.class);
   private static final int MAX_SECONDS = 600;
   private static final long MAX_BYTES = 64L << 20;
+
+  /** Events with variables and command lines, which may hold the join secret or a password. */
+  private static final List<String> WITH_SECRETS =
+      List.of(
+          "jdk.InitialEnvironmentVariable",
+          "jdk.InitialSystemProperty",
+          "jdk.JVMInformation",
+          "jdk.SystemProcess",
+          "jdk.ProcessStart");
 
   private final AtomicBoolean inFlight = new AtomicBoolean();
 
@@ -59,6 +69,7 @@ final class FlightRecording {
   private void start(int seconds, Consumer<PageResponse> reply) throws IOException, ParseException {
     Recording recording = new Recording(Configuration.getConfiguration("profile"));
     recording.setName("pprof");
+    WITH_SECRETS.forEach(recording::disable);
     recording.setToDisk(true);
     recording.setMaxSize(MAX_BYTES);
     recording.setDuration(Duration.ofSeconds(seconds));

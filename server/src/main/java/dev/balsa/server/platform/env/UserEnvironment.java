@@ -13,11 +13,20 @@ public final class UserEnvironment {
    */
   private static final String PREFIX = "balsa.caller.";
 
+  private static final String JOIN_SECRET =
+      "ETCD_BALSA_JOIN_SECRET|BALSA_EMBEDDED_JOIN_?SECRET_?VALUE";
+
   private UserEnvironment() {}
 
   /** Makes a command that the user configured run in the user's own environment. */
   public static ProcessBuilder restore(ProcessBuilder command) {
     return restore(command, System.getProperties());
+  }
+
+  /** Like {@link #restore}, for a member's command, which has no use for the join secret. */
+  public static ProcessBuilder withoutJoinSecret(ProcessBuilder command) {
+    command.environment().keySet().removeIf(name -> name.matches(JOIN_SECRET));
+    return restore(command);
   }
 
   static ProcessBuilder restore(ProcessBuilder command, Properties properties) {

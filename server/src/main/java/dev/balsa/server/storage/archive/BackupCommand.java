@@ -82,7 +82,7 @@ public final class BackupCommand implements BackupUploader.FileUploader, AutoClo
     Path output = Files.createTempFile("balsa-backup-command", ".log");
     try {
       Process process =
-          UserEnvironment.restore(new ProcessBuilder(argumentsFor(file)))
+          UserEnvironment.withoutJoinSecret(new ProcessBuilder(argumentsFor(file)))
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start();

@@ -96,7 +96,7 @@ final class KeyCommand implements KeyWrapper {
     line.add(action);
     String name = arguments.get(0) + " " + action;
     try {
-      Process process = UserEnvironment.restore(new ProcessBuilder(line)).start();
+      Process process = UserEnvironment.withoutJoinSecret(new ProcessBuilder(line)).start();
       try {
         return exchange(process, name, input);
       } finally {

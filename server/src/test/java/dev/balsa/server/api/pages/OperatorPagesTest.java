@@ -1,5 +1,6 @@
 package dev.balsa.server.api.pages;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -110,6 +111,9 @@ class OperatorPagesTest {
       assertEquals(200, profile.statusCode());
       byte[] magic = {'F', 'L', 'R', 0};
       assertArrayEquals(magic, Arrays.copyOf(profile.body(), magic.length));
+      String recorded = new String(profile.body(), StandardCharsets.ISO_8859_1);
+      assertFalse(recorded.contains(System.getenv("PATH")), "variables may hold the join secret");
+      assertFalse(recorded.contains(System.getProperty("sun.java.command")), "and so may flags");
       assertEquals(400, get(url, "/debug/pprof/profile?seconds=0", "").statusCode());
       assertEquals(400, get(url, "/debug/pprof/profile?seconds=ever", "").statusCode());
       assertEquals(404, get(url, "/debug/pprof/symbol", "").statusCode());

@@ -9,6 +9,17 @@ import org.junit.jupiter.api.Test;
 class UserEnvironmentTest {
 
   @Test
+  void aCommandOfAMemberDoesNotGetTheJoinSecret() {
+    ProcessBuilder command = new ProcessBuilder("true");
+    command.environment().clear();
+    command.environment().put("ETCD_BALSA_JOIN_SECRET", "hidden");
+    command.environment().put("BALSA_EMBEDDED_JOIN_SECRET_VALUE", "hidden");
+    command.environment().put("HOME", "/home/own");
+    assertEquals(
+        Map.of("HOME", "/home/own"), UserEnvironment.withoutJoinSecret(command).environment());
+  }
+
+  @Test
   void aCommandOfTheUserGetsTheVariablesAsTheyWereBeforeTheLauncher() {
     ProcessBuilder command = new ProcessBuilder("true");
     command.environment().clear();
