@@ -1,5 +1,6 @@
 package dev.balsa.client.tls;
 
+import java.io.File;
 import dev.balsa.client.pem.FileErrors;
 import dev.balsa.client.pem.TextFiles;
 import java.io.IOException;
@@ -36,7 +37,9 @@ public final class SharedSecrets {
     try {
       content = Files.readAllBytes(file);
     } catch (IOException e) {
-      throw new IOException(FileErrors.say(file, e), e);
+      throw mayBeOne(file.toString())
+          ? new IOException("there is no such file, and its name looks like the secret itself")
+          : new IOException(FileErrors.say(file, e), e);
     }
     try {
       return of(content, file.toString());
@@ -46,14 +49,24 @@ public final class SharedSecrets {
   }
 
   /**
+   * Whether a user may have given the secret in place of its file, so that it must not be shown.
+   */
+  public static boolean mayBeOne(String fileName) {
+    return fileName.strip().matches("\\p{XDigit}{32,}");
+  }
+
+  /**
    * Takes the text that a file would have.
    *
-   * @throws IllegalArgumentException if a secret is too short, or is a placeholder
+   * @throws IllegalArgumentException if a secret is too short, a placeholder or the name of a file
    */
   public static SharedSecrets of(String text) {
     // Spring and Kubernetes leave a placeholder as it is if its variable is not set.
     if (text.lines().anyMatch(line -> line.strip().matches("\\$[{(].*[})]"))) {
       throw new IllegalArgumentException("the secret is a placeholder whose variable is not set");
+    } else if (new File(text.strip()).isFile()) {
+      throw new IllegalArgumentException(
+          "the secret is the name of a file: use the setting that takes a file");
     }
     return of(text.getBytes(StandardCharsets.UTF_8), "the secret");
   }
@@ -61,7 +74,12 @@ public final class SharedSecrets {
   private static SharedSecrets of(byte[] content, String source) {
     Optional<String> text = TextFiles.decode(content);
     List<String> lines =
-        text.orElse("").lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+        text.orElse("")
+            .replace("\ufeff", "") // of files that were joined
+            .lines()
+            .map(String::strip)
+            .filter(line -> !line.isEmpty())
+            .toList();
     boolean isList = lines.size() > 1 && !isOneSecret(lines);
     if (isList && lines.stream().anyMatch(line -> line.startsWith("#") || line.startsWith("---"))) {
       throw new IllegalArgumentException(

@@ -68,6 +68,28 @@ class SharedSecretsTest {
   }
 
   @Test
+  void filesWithAByteOrderMarkCanBeJoined(@TempDir Path directory) throws IOException {
+    String text = "\ufeff" + OLD + "\r\n\ufeff" + NEW + "\r\n";
+    Path file = Files.writeString(directory.resolve("secret"), text);
+    assertEquals(List.of(OLD, NEW), lines(SharedSecrets.read(file)));
+  }
+
+  @Test
+  void theNameOfTheFileIsNoSecret(@TempDir Path directory) throws IOException {
+    String name = Files.writeString(directory.resolve("join-secret"), OLD).toString();
+    assertThrows(IllegalArgumentException.class, () -> SharedSecrets.of(name));
+  }
+
+  @Test
+  void aSecretInPlaceOfItsFileIsNotQuoted() {
+    for (Throwable e = assertThrows(IOException.class, () -> SharedSecrets.read(Path.of(OLD)));
+        e != null;
+        e = e.getCause()) {
+      assertFalse(e.toString().contains(OLD), e.toString());
+    }
+  }
+
+  @Test
   void noLineOfAKeyFileOrOfWrappedTextIsASecretByItself() {
     for (String text :
         List.of(

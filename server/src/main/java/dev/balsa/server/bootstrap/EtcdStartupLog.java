@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BackupSettings;
@@ -62,6 +63,9 @@ public final class EtcdStartupLog {
       return config.quotaBytes(); // 0 stands for the default
     }
     Object value = config.get(setting);
+    if (setting == JoinSettings.SECRET_FILE && SharedSecrets.mayBeOne(String.valueOf(value))) {
+      return "...";
+    }
     if (COMMANDS.contains(setting)) {
       List<String> words = BackupCommand.split(String.valueOf(value));
       return words.size() > 1 ? words.get(0) + " ..." : value;

@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.config.JoinSettings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,6 +35,15 @@ class EtcdStartupLogTest {
             .build();
     String said = said(() -> EtcdStartupLog.settings(config));
     assertTrue(said.contains("vault.sh") && !said.matches("(?s).*token-[123].*"), said);
+  }
+
+  @Test
+  void aJoinSecretIsNotLoggedEvenInPlaceOfItsFile() {
+    for (var setting : List.of(JoinSettings.SECRET, JoinSettings.SECRET_FILE)) {
+      BalsaConfig config = BalsaConfig.builder().set(setting, "c0ffee42".repeat(8)).build();
+      String said = said(() -> EtcdStartupLog.settings(config));
+      assertFalse(said.contains("c0ffee42"), said);
+    }
   }
 
   @Test
