@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyWrites {
 
+  /** A large call waits for room after this many writes. */
+  private static final int WRITES_AT_ONCE = 1_000;
+
   // Constants, because the first use of a lambda needs memory.
   private static final BiConsumer<KeyWrites, QueuedWrite<?>> PROCEED = KeyWrites::proceed;
   private static final BiConsumer<KeyWrites, Turn<?>> END_TURN = KeyWrites::endTurn;
@@ -71,44 +74,49 @@ final class KeyWrites {
   }
 
   <T extends @Nullable Object> Reply<T> submit(QueuedWrite<T> write) {
-    submit(List.of(write), true);
+    submit(List.of(write));
     return write.reply;
   }
 
+  /** Queues the writes of one call. After a refusal, it refuses all that remain. */
+  void submit(List<? extends QueuedWrite<?>> writes) {
+    for (int i = 0; i < writes.size(); i += WRITES_AT_ONCE) {
+      RuntimeException refusal = admit(writes.get(i), i == 0);
+      if (refusal != null) {
+        writes.subList(i, writes.size()).forEach(it -> it.reply.completeExceptionally(refusal));
+        return;
+      }
+      enqueue(writes.subList(i, Math.min(writes.size(), i + WRITES_AT_ONCE)));
+    }
+  }
+
   /**
-   * Queues writes, and only then sends any, so that they share transactions.
+   * Returns why a write is refused; null if it has room.
    *
    * @param mayRefuse false for the rest of a call whose first writes have found room
-   * @return false if they were refused
    */
-  boolean submit(List<? extends QueuedWrite<?>> writes, boolean mayRefuse) {
-    QueuedWrite<?> first = writes.get(0);
-    RuntimeException refusal = null;
-    if (computing.contains(Thread.currentThread()) && !(first instanceof Addition)) {
+  private RuntimeException admit(QueuedWrite<?> write, boolean mayRefuse) {
+    if (computing.contains(Thread.currentThread()) && !(write instanceof Addition)) {
       // Two functions could wait for each other.
       String text = "the function of an update must not write to a map, as it does to the key ";
-      refusal = new IllegalStateException(text + first.key());
-    } else if (!awaitRoom(mayRefuse)) {
-      refusal = new RetryLaterException("too many queued requests", null);
+      return new IllegalStateException(text + write.key());
     }
-    if (refusal != null) {
-      for (QueuedWrite<?> each : writes) {
-        each.reply.completeExceptionally(refusal);
-      }
-      return false;
-    }
+    return awaitRoom(mayRefuse) ? null : new RetryLaterException("too many queued requests", null);
+  }
+
+  /** Queues writes, and only then sends any, so that they share transactions. */
+  private void enqueue(List<? extends QueuedWrite<?>> writes) {
     writes.forEach(each -> calls.pendingWrites().add(each.reply));
     try {
       synchronized (this) {
         writes.forEach(core::submitted);
       }
     } finally {
-      Recovery.run(PROCEED, this, first);
+      Recovery.run(PROCEED, this, writes.get(0));
     }
     if (context.isClosed()) {
       clientClosed();
     }
-    return true;
   }
 
   /**

@@ -80,9 +80,6 @@ public final class SharedMap<V> {
     }
   }
 
-  /** A large {@link #putAll} waits for room after this many records. */
-  private static final int PUTS_AT_ONCE = 1_000;
-
   private static final int DELETES_AT_ONCE = 5_000;
 
   private final Calls calls;
@@ -232,11 +229,7 @@ public final class SharedMap<V> {
     List<Plain<Long>> puts = new ArrayList<>(records.size());
     records.forEach((id, value) -> puts.add(put(key(id), value, 0)));
     Reply<Void> all = AllWrites.of(puts, calls);
-    boolean admitted = false;
-    for (int i = 0; i < puts.size(); i += PUTS_AT_ONCE) {
-      admitted |=
-          writes.submit(puts.subList(i, Math.min(puts.size(), i + PUTS_AT_ONCE)), !admitted);
-    }
+    writes.submit(puts);
     return all;
   }
 

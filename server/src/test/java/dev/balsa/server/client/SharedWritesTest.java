@@ -391,6 +391,35 @@ class SharedWritesTest extends OnEachServer {
   }
 
   @Test
+  void aLargePutAllWhoseFirstRecordsAreRefusedStoresNoLaterOnes() {
+    AtomicBoolean timeIsUp = new AtomicBoolean();
+    BalsaClient.Builder builder = builder();
+    new SystemEnvironment() {
+      @Override
+      public void await(CompletableFuture<?> room, long nanos) {
+        if (!timeIsUp.getAndSet(false)) {
+          gate.open();
+          super.await(room, nanos);
+        }
+      }
+    }.applyTo(builder);
+    gated.close();
+    gated = builder.build();
+    map = gated.kv().map("m/", ValueCodec.text());
+    SharedCounter counter = gated.kv().counter("hits");
+    var unused = gate.close();
+    var queued = IntStream.range(0, 8_192).mapToObj(i -> counter.incrementAndGet()).toList();
+
+    timeIsUp.set(true);
+    Reply<Void> all = map.putAll(LargeMapsTest.records("", 1_001, ""));
+    gate.open();
+
+    assertThrows(RetryLaterException.class, all::await);
+    assertEquals(8_192, queued.get(8_191).await());
+    assertEquals(0, map.asMap().size());
+  }
+
+  @Test
   void aCallerThatIsFarAheadWaitsOrIsRefusedAndClosingEndsAllWrites() throws InterruptedException {
     gated.close();
     gated = builder().refuseWhenBusy().executor(Runnable::run).build();
