@@ -92,11 +92,11 @@ final class FollowerCore<V> {
   }
 
   /**
-   * @param hasListeners such a copy commits nothing early if it has readers too, because its
-   *     listeners may read it, and need the old values
+   * @param staysWhole whether readers could not wait for the load, so that nothing is committed
+   *     early
    */
   Step<V> pageRead(
-      GetResult page, NavigableMap<Bytes, V> content, long restores, boolean hasListeners) {
+      GetResult page, NavigableMap<Bytes, V> content, long restores, boolean staysWhole) {
     if (restores != epoch) { // the pages may be from two histories
       return retry(0, null);
     }
@@ -111,7 +111,7 @@ final class FollowerCore<V> {
     }
     compared = page.kvs().get(page.kvs().size() - 1).key();
     stage(page, rest.headMap(compared, true));
-    boolean early = stagedBytes > Pager.PAGE_BYTES && !(hasListeners && form.readable());
+    boolean early = stagedBytes > Pager.PAGE_BYTES && !(staysWhole && form.readable());
     return new Step<>(early ? commit(revision, false) : null, new Read(pager.request()));
   }
 

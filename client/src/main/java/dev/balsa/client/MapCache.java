@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It shows the map as of one revision, usually a few milliseconds ago. While no server can be
  * reached, it keeps its content. It catches up afterwards, and loads the map again if the history
  * was compacted or the cluster restored. If that finds several megabytes of changes, reads wait for
- * it, and throw after the client's request timeout. If it can never be updated again, as when it or
+ * it, and throw after the client's request timeout; with {@link BalsaClient.Builder#executor}, it
+ * holds both the old and the new values instead. If it can never be updated again, as when it or
  * the client is closed or the user may no longer read the map, its methods throw the reason.
  *
  * @param <V> the type of the values

@@ -158,6 +158,14 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
     }
   }
 
+  /**
+   * Listeners may read the copy, and need the old values. And on an executor of the application,
+   * readers that wait could take all threads that the load needs.
+   */
+  private boolean staysWhole() {
+    return !listeners.isEmpty() || (content.isWhole() && context.settings().executor().isPresent());
+  }
+
   private void show(Commit<V> commit) {
     unfinished = commit;
     content.apply(commit);
@@ -215,7 +223,7 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
     private void pageRead(GetResult page, Throwable failure) {
       if (failure == null) {
-        handle(() -> core.pageRead(page, content.keys(), context.epoch(), !listeners.isEmpty()));
+        handle(() -> core.pageRead(page, content.keys(), context.epoch(), staysWhole()));
       } else {
         onEnd(Failures.toException(failure));
       }

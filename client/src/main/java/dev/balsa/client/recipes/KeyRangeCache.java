@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A read waits for the first load, and throws if that takes longer than the client's request
  * timeout. So it does for a later load that finds several megabytes of changes, unless the cache
- * has listeners: it then needs memory for both the old and the new values.
+ * has listeners or the client has an executor of yours: it then needs memory for both the old and
+ * the new values.
  *
  * <p>When the connection is lost, the cache keeps its content and catches up afterwards. If the
  * history that it needs for that has been compacted, or the cluster was restored, it loads the

@@ -1,5 +1,6 @@
 package dev.balsa.server.client;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -33,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -202,6 +205,31 @@ class LargeMapsTest extends OnEachServer {
           "the read", () -> read.isDone() || reader.getState() == Thread.State.TIMED_WAITING);
       resumed.complete("new");
       assertEquals(Collections.nCopies(31, "new"), List.copyOf(read.get().values()));
+    }
+  }
+
+  @Test
+  void aTaskOnTheClientsOnlyThreadReadsTheOldRecordsDuringALargeReload() throws Exception {
+    map.putAll(records("", 30, "old")).await();
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    CompletableFuture<Void> reloading = new CompletableFuture<>();
+    ValueCodec<String> noting =
+        ValueCodec.ofText(
+            text -> text, text -> !text.equals("old") && reloading.complete(null) ? "new" : text);
+    try (Relay relay = new Relay(server.clientPort());
+        BalsaClient far = clientAt(relay.endpoint()).executor(thread).build();
+        MapCache<String> cache = far.kv().map("m/", noting).cache().await()) {
+      var betweenPages = reloading.thenApplyAsync(begun -> cache.snapshot(), thread);
+      relay.cut();
+      map.putAll(records("", 30, "x".repeat(300_000))).await();
+      long last = map.put("z", "last").await();
+      client.kv().compact(last).await();
+      relay.restore();
+      assertEquals(records("", 30, "old"), betweenPages.get(TIMEOUT.toSeconds(), SECONDS));
+      cache.awaitRevision(last).await();
+      assertEquals(31, cache.snapshot().size());
+    } finally {
+      thread.shutdownNow();
     }
   }
 
