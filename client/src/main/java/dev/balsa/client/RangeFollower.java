@@ -135,6 +135,9 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
   @Override
   public void listen(Listener<Bytes, V> listener) {
+    if (content.hasEnded() && revision() > 0) { // before the first load, ready() tells the reason
+      var unused = read(throwsTheReason -> null);
+    }
     onChange(change -> listener.changed(change.key(), change.before(), change.after()));
   }
 

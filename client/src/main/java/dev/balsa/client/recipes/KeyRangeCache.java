@@ -121,7 +121,7 @@ public final class KeyRangeCache implements AutoCloseable {
 
   /**
    * Adds a listener. It is first called for every existing key, as if it had just been created, and
-   * then for every change.
+   * then for every change. Throws like {@link #get} if the cache has loaded and ended.
    */
   public void listen(Listener listener) {
     copy.listen(

@@ -52,6 +52,14 @@ class FirstReadsTest {
   }
 
   @Test
+  void aCacheThatHasEndedRefusesAListenerInsteadOfReportingNoKeys(EmbeddedBalsa balsa) {
+    balsa.client().kv().put("config/limit", "5").await();
+    KeyRangeCache cache = KeyRangeCache.follow(balsa.client(), KeyRange.prefix("config/"));
+    cache.ready().toCompletableFuture().join().close();
+    assertThrows(IllegalStateException.class, () -> cache.listen((key, before, after) -> {}));
+  }
+
+  @Test
   void aBalancerWaitsForItsEndpoints(EmbeddedBalsa balsa) throws Exception {
     ServiceEndpoint shop = ServiceEndpoint.at("a:1");
     var registered = new Discovery(balsa.client()).register("shop", shop, Duration.ofMinutes(1));
