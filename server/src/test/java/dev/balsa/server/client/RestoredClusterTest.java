@@ -161,6 +161,27 @@ class RestoredClusterTest {
     assertEquals(Map.of("limit", "saved again"), cache.snapshot());
   }
 
+  @Test
+  void theListenerOfAMapGetsEachRecordThatDiffersOnceAndThenFollows() throws Exception {
+    SharedMap<String> config = connect().kv().map("config/", ValueCodec.text());
+    EmbeddedBalsa restored = fromBackup();
+    config.put("mode", "lost").await();
+    restored.client().kv().put("config/mode", "of the same revision").await();
+    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    closeLater(config.listen((id, now) -> heard.add(id + "=" + now.orElse(null))))
+        .started()
+        .await();
+    config.put("new", "lost").await();
+    assertEquals("new=lost", next(heard));
+
+    switchTo(restored.member(0));
+
+    assertEquals("new=null", next(heard));
+    assertEquals("mode=of the same revision", next(heard));
+    config.put("limit", "later").await();
+    assertEquals("limit=later", next(heard));
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {10, 2_000})
   void anUpdateOfAMapLosesNoWriteThatHasTheRevisionOfTheValueThatItHasRead(int addedBytes) {
