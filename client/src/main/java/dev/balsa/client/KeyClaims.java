@@ -84,13 +84,7 @@ final class KeyClaims {
     int depth = CallbackExecutor.depthHere();
     chain.step(
         () -> kv.commitWithId(creation(Put.of(key, value), key)),
-        result -> {
-          Runnable completion = () -> chain.complete(result.succeeded());
-          if (!reply.handOver(completion)) {
-            calls.context().execute(depth, reply, completion);
-            reply.leavePending();
-          }
-        },
+        result -> reply.handOver(() -> chain.complete(result.succeeded()), calls.context(), depth),
         failure -> {
           if (failure instanceof InvalidRequestException) { // such as for lack of a write ID
             ifAbsent(chain, key, () -> grant(chain, key, value));

@@ -6,9 +6,11 @@ import dev.balsa.client.QueuedWrite.Plain;
 import dev.balsa.client.QueuedWrite.Update;
 import dev.balsa.client.WriteCore.Batch;
 import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.engine.connection.GrpcCalls;
 import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -284,13 +286,9 @@ final class KeyWrites {
       }
       unwrapped = ops.length == 1 && ops[0] instanceof Txn;
       Context callers = ops.length == 1 ? wanted.get(0).callersContext() : Context.ROOT;
-      Context previous = callers.attach();
-      Reply<TxnResult> reply;
-      try {
-        reply = kv.commitInline(unwrapped ? (Txn) ops[0] : Txn.of(ops), timeouts.left(youngest));
-      } finally {
-        callers.detach(previous);
-      }
+      Txn txn = unwrapped ? (Txn) ops[0] : Txn.of(ops);
+      Duration left = timeouts.left(youngest);
+      Reply<TxnResult> reply = GrpcCalls.within(callers, () -> kv.commitInline(txn, left));
       reply.markAwaited(); // blocked callbacks may wait for any of the parts
       Recovery.whenDone(reply, this::ended, this);
     }

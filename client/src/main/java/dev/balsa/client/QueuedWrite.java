@@ -115,9 +115,8 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCo
   /** Tells the caller the outcome, if there is one. May be repeated. */
   final void deliver() {
     Runnable outcome = completion;
-    if (outcome != null && !reply.handOver(outcome)) {
-      calls.context().execute(depth, reply, outcome);
-      reply.leavePending();
+    if (outcome != null) {
+      reply.handOver(outcome, calls.context(), depth);
     }
   }
 }

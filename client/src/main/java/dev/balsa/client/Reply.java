@@ -202,13 +202,17 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   }
 
   /**
-   * Lets a thread that waits for this reply complete it, which saves waking a callback thread.
+   * Has the executor run the task that completes this reply, or else a thread that waits for it,
+   * which saves waking a callback thread.
    *
-   * @return false if no thread has taken the task
+   * @param depth see {@link ClientContext#execute}
    */
-  boolean handOver(Runnable completion) {
+  void handOver(Runnable completion, ClientContext context, int depth) {
     CompletableFuture<Runnable> waiting = waiter;
-    return waiting != null && waiting.complete(completion);
+    if (waiting == null || !waiting.complete(completion)) {
+      context.execute(depth, this, completion);
+      leavePending();
+    }
   }
 
   /**

@@ -79,8 +79,8 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
       immediateReplies.defer(depth, reply, completion);
     } else if (inline) {
       Deliveries.run(completion);
-    } else if (!reply.handOver(completion)) {
-      context.execute(depth, reply, completion);
+    } else {
+      reply.handOver(completion, context, depth);
     }
     reply.leavePending();
   }

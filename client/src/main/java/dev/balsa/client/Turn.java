@@ -1,7 +1,9 @@
 package dev.balsa.client;
 
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.engine.connection.GrpcCalls;
 import io.grpc.Context;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -134,14 +136,9 @@ abstract class Turn<W extends QueuedWrite<?>>
     if (!isInTime()) {
       return;
     }
-    Context callers = callersContext();
-    Context previous = callers.attach();
-    Reply<GetResult> reply;
-    try {
-      reply = host.kv.readInline(get, host.timeouts.left(last().sinceNanos));
-    } finally {
-      callers.detach(previous);
-    }
+    Duration left = host.timeouts.left(last().sinceNanos);
+    Reply<GetResult> reply =
+        GrpcCalls.within(callersContext(), () -> host.kv.readInline(get, left));
     reply.markAwaited();
     Recovery.whenDone(
         reply,

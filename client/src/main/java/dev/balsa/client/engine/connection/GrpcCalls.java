@@ -60,7 +60,8 @@ public final class GrpcCalls {
     return within(Context.current().withValue(CallerContext.PROBE, true), work);
   }
 
-  private static <T> T within(Context context, Supplier<T> work) {
+  /** Begins work in the gRPC context of the caller that it serves. */
+  public static <T> T within(Context context, Supplier<T> work) {
     Context caller = context.attach();
     try {
       return work.get();
