@@ -63,7 +63,7 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
             && clientPort.isEmpty()
             && !console;
     int forClients = clientPort.orElse(defaultClientPort(derived));
-    if (forClients >= 0 && !loopbackPort) {
+    if (forClients >= 0 && !loopbackPort && !has(EmbeddedSettings.LISTEN_CLIENT_URLS)) {
       int chosen = forClients == 0 ? FreePorts.choose(1).get(0) : forClients;
       all.put(
           EmbeddedSettings.LISTEN_CLIENT_URLS,
