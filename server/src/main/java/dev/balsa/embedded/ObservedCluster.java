@@ -96,7 +96,7 @@ final class ObservedCluster {
       }
       return flags(config.name(), address, others);
     } catch (ClientClosedException e) {
-      throw new StartException(MemberLauncher.CANCELLED + ": it has not joined the cluster yet", e);
+      throw new StartException("the start was cancelled: it has not joined the cluster yet", e);
     } catch (BalsaException e) {
       throw new StartException("cannot join the cluster: " + e.getMessage(), e);
     }

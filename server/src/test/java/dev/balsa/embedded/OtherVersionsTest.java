@@ -107,17 +107,18 @@ class OtherVersionsTest {
         "grpc-(inprocess|services|netty-shaded)",
         "grpc-(inprocess|services|api|context|core|util)"
       })
-  void aTransportThatDoesNotFitTheCoreOfGrpcIsRefusedWithTheRemedy(String ours) throws Exception {
+  void aTransportThatDoesNotFitTheCoreOfGrpcIsRefusedWithTheRemedy(String ours, @TempDir Path data)
+      throws Exception {
     String path = classPathWith(others("oldest"), Pattern.compile(ours));
     try (URLClassLoader loader = new LastingLoader(path)) {
-      String message = refusalOfAJoin(loader);
+      String message = refusalOfAJoin(loader, data);
       assertTrue(message.contains("<artifactId>grpc-bom</artifactId><version>1.62.2<"), message);
       assertTrue(message.contains("enforcedPlatform(\"io.grpc:grpc-bom:1.62.2\")"), message);
     }
   }
 
   @Test
-  void anOldRocksDbIsRefusedBeforeTheMemberJoins() throws Exception {
+  void anOldRocksDbIsRefusedBeforeTheMemberJoins(@TempDir Path data) throws Exception {
     String path = String.join(File.pathSeparator, ownClassPath());
     try (URLClassLoader loader =
         new LastingLoader(path) {
@@ -129,7 +130,7 @@ class OtherVersionsTest {
             return super.findClass(name);
           }
         }) {
-      String message = refusalOfAJoin(loader);
+      String message = refusalOfAJoin(loader, data);
       assertTrue(message.contains("org.rocksdb:rocksdbjni:" + RocksVersion.TESTED), message);
     }
     assertTrue(
@@ -137,11 +138,13 @@ class OtherVersionsTest {
         "the advice names the version of the build");
   }
 
-  private static String refusalOfAJoin(ClassLoader loader) throws ReflectiveOperationException {
+  private static String refusalOfAJoin(ClassLoader loader, Path data)
+      throws ReflectiveOperationException {
     Object builder =
         loader.loadClass(EmbeddedBalsa.class.getName()).getMethod("builder").invoke(null);
     Object addresses = new String[] {"127.0.0.1:" + Ports.free()};
     builder.getClass().getMethod("join", String[].class).invoke(builder, addresses);
+    builder.getClass().getMethod("directory", Path.class).invoke(builder, data);
     Method start = builder.getClass().getMethod("startAsync");
     return assertThrows(InvocationTargetException.class, () -> start.invoke(builder))
         .getCause()
