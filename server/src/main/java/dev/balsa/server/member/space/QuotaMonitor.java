@@ -117,6 +117,7 @@ public final class QuotaMonitor implements PeriodicTask {
     futileAttempts = assumed.isFull() ? futileAttempts : 0;
     if (!assumed.isFull() && !assumed.needsCompaction()) {
       freedCompaction = compacted; // the store has freed enough by itself
+      retryNanos = run.nowNanos(); // and no compaction is awaited any longer
       measured = null;
     } else if (compacted != freedCompaction) {
       freedCompaction = compacted;

@@ -3,6 +3,7 @@ package dev.balsa.server.member.space;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.api.CompactionRequest;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.api.services.Calls;
@@ -71,10 +72,29 @@ class QuotaMonitorTest {
     assertFalse(monitor.makesRoomFor(VALUE_BYTES));
   }
 
+  @Test
+  void aCompactionThatHasMadeRoomDoesNotDelayALaterAlarm() {
+    for (int i = 0; i < 60; i++) {
+      put("rewritten");
+    }
+    pass(1);
+    var compaction = CompactionRequest.newBuilder().setRevision(replica.view().revision());
+    apply(CommandKind.COMPACTION, compaction.build().toByteArray());
+    pass(1);
+    for (int i = 0; replica.storeSizeBytes() < QUOTA_BYTES; i++) {
+      put("current/" + i);
+    }
+    pass(8);
+    assertFalse(monitor.makesRoomFor(VALUE_BYTES));
+  }
+
   private void put(String key) {
+    apply(CommandKind.PUT, Calls.putOf(key, "x".repeat(VALUE_BYTES)).build().toByteArray());
+  }
+
+  private void apply(CommandKind kind, byte[] request) {
     CompletableFuture<Object> applied = new CompletableFuture<>();
-    byte[] request = Calls.putOf(key, "x".repeat(VALUE_BYTES)).build().toByteArray();
-    replica.propose(CommandKind.PUT, request, applied::complete);
+    replica.propose(kind, request, applied::complete);
     applied.join();
   }
 
