@@ -258,17 +258,22 @@ final class ConfigFile {
       // An unknown key may hold anything: files keep their anchors there.
       String text = settings.isKnown(flag) ? text(path, value) : "";
       entries.put(flag, new Entry(text, lineOf(value)));
-      if (value instanceof MappingNode section && value.getAnchor().isEmpty()) {
-        fields(section).forEach((key, inner) -> addIfMisplaced(path, key, inner));
-      }
+      addMisplacedKeys(path, value);
     }
   }
 
   /** One of Balsa's own keys in an unknown section counts as an unknown key, which is refused. */
-  private void addIfMisplaced(String section, String key, Node value) {
-    if (key.startsWith("balsa-")) {
-      entries.put(section + "." + key, new Entry("", lineOf(value)));
+  private void addMisplacedKeys(String path, Node value) {
+    if (value instanceof MappingNode section && value.getAnchor().isEmpty()) {
+      fields(section).forEach((key, inner) -> addIfMisplaced(path + "." + key, inner));
     }
+  }
+
+  private void addIfMisplaced(String path, Node value) {
+    if (value.getAnchor().isEmpty() && OwnSettings.isMistake(path, settings)) {
+      entries.put(path, new Entry("", lineOf(value)));
+    }
+    addMisplacedKeys(path, value);
   }
 
   /** An empty name would be dropped, and a list without names admits every certificate. */

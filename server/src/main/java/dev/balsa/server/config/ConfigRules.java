@@ -41,8 +41,8 @@ final class ConfigRules {
     LogRules.check(config);
     AuditSettings.check(config);
     EncryptionSettings.check(config);
-    OwnSettings.check(config);
     rules.warnings.addAll(TlsRules.check(config));
+    OwnSettings.check(config);
     return List.copyOf(rules.warnings);
   }
 

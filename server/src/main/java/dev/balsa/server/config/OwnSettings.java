@@ -71,9 +71,14 @@ final class OwnSettings {
   /** Returns the flag that an unknown key or variable was probably meant to be, if it is one. */
   static Optional<String> meantBy(String unknown, SettingsReader settings) {
     String flag = dashed(unknown);
-    return PROTECTIVE.matcher(flag).matches() && settings.isKnown("balsa-" + flag)
-        ? Optional.of("balsa-" + flag)
-        : settings.similar(flag).filter(name -> has(settings.find(name)));
+    boolean mayBeOfAScript = unknown.startsWith("ETCD_") && !PROTECTIVE.matcher(flag).matches();
+    if (!mayBeOfAScript && settings.isKnown("balsa-" + flag)) {
+      return Optional.of("balsa-" + flag);
+    }
+    return settings
+        .similar(flag)
+        .or(() -> settings.similar(dashed(unknown.substring(unknown.lastIndexOf('.') + 1))))
+        .filter(name -> has(settings.find(name)));
   }
 
   /** Whether an unknown key or variable is a mistake in one of them. */
@@ -89,10 +94,12 @@ final class OwnSettings {
   /** Refuses a variable such as BALSA_JOIN, unless the setting has got its value in another way. */
   static void checkPrefixes(BalsaConfig config, Map<String, String> variables) {
     for (Setting<?> setting : Settings.all()) {
-      String bare = setting.variable().substring("ETCD_".length());
-      if (bare.startsWith("BALSA_")
-          && !config.isGiven(setting)
-          && !variables.getOrDefault(bare, "").isBlank()) {
+      String bare = setting.variable().replaceFirst("^ETCD_(BALSA_)?", "BALSA_");
+      if (has(setting)
+          && !variables.getOrDefault(bare, "").isBlank()
+          && Settings.all().stream()
+              .filter(config::isGiven)
+              .noneMatch(given -> given.name().matches(setting.name() + "(-file)?"))) {
         throw new ConfigException(
             "unrecognized environment variable %s; did you mean %s?"
                 .formatted(bare, setting.variable()));
@@ -112,9 +119,12 @@ final class OwnSettings {
         && !BackupSettings.requiresEncryption(config)) {
       refuse(config, BackupSettings.RECIPIENT, BackupSettings.DIRECTORY);
     }
-    if (config.get(ClientTlsSettings.CERT_FILE).isEmpty()
-        && !config.get(ClientTlsSettings.AUTO_TLS)) {
+    // Otherwise no client is asked for a certificate, and all are admitted.
+    if (config.get(ClientTlsSettings.CERT_FILE).isEmpty()) {
       refuse(config, ClientTlsSettings.CLIENT_CERT_ALLOWED_CN, ClientTlsSettings.CERT_FILE);
+    } else if (config.get(ClientTlsSettings.TRUSTED_CA_FILE).isEmpty()
+        && !config.get(ClientTlsSettings.CLIENT_CERT_AUTH)) {
+      refuse(config, ClientTlsSettings.CLIENT_CERT_ALLOWED_CN, ClientTlsSettings.TRUSTED_CA_FILE);
     }
   }
 

@@ -42,7 +42,8 @@ class CommasInListsTest {
 
   private static BalsaConfig allowing(Path directory, String side, String names)
       throws IOException {
-    String text = "%s-transport-security: {auto-tls: true, allowed-cn: %s}".formatted(side, names);
+    String tls = "cert-file: a, key-file: b, trusted-ca-file: c";
+    String text = "%s-transport-security: {%s, allowed-cn: %s}".formatted(side, tls, names);
     Path file = Files.writeString(directory.resolve("etcd.yaml"), text);
     return CommandLine.parse(List.of("--config-file=" + file), Map.of()).config();
   }

@@ -72,7 +72,8 @@ class EveryFlagTest {
           "balsa-backup-(?!dir).*", Map.of("balsa-backup-dir", "a"),
           "balsa-audit-(?!log).*", Map.of("balsa-audit-log", "stdout"),
           "balsa-discovery-dns", Map.of("discovery-srv", "a"),
-          "balsa-client-cert-allowed-cn", Map.of("auto-tls", "true"));
+          "balsa-client-cert-allowed-cn",
+              Map.of("cert-file", "a", "key-file", "b", "trusted-ca-file", "c"));
 
   @TempDir Path directory;
 

@@ -88,7 +88,13 @@ class OwnSettingsTest {
         "root-pasword: secret",
         "balsa: {encryption-key-file: key}",
         "peer-transport-security: {balsa-join-secret-file: secret}",
-        "security: {balsa-encryption-key-file: key}"
+        "security: {balsa-encryption-key-file: key}",
+        "security: {storage: {balsa-encryption-key-file: key}}",
+        "encryption: {key-file: key}",
+        "auth: {root-password: secret}",
+        "join: a,b,c",
+        "backup-dir: /backups",
+        "audit_log: stdout"
       })
   void aMisspeltOrMisplacedKeyIsRefused(String line) {
     assertRefused("unrecognized setting", () -> withFile(line, Map.of()));
@@ -110,6 +116,36 @@ class OwnSettingsTest {
   }
 
   @Test
+  void aRootPasswordWithTheWrongPrefixIsRefused() {
+    assertRefused(
+        "BALSA_ROOT_PASSWORD; did you mean ETCD_ROOT_PASSWORD?",
+        () -> CommandLine.parse(List.of(), Map.of("BALSA_ROOT_PASSWORD", "secret")));
+  }
+
+  @Test
+  void aScriptMayKeepASecretInAVariableAndPassItInAFile() {
+    BalsaConfig config =
+        CommandLine.parse(
+                List.of("--balsa-join-secret-file=a", "--root-password-file=b"),
+                Map.of("BALSA_JOIN_SECRET", "secret", "BALSA_ROOT_PASSWORD", "secret"))
+            .config();
+    assertEquals("a", config.get(JoinSettings.SECRET_FILE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cert-file: a, key-file: b",
+        "auto-tls: true",
+        "auto-tls: true, trusted-ca-file: c"
+      })
+  void allowedNamesAreRefusedIfNoClientIsAskedForACertificate(String tls) {
+    assertRefused(
+        "no effect without --",
+        () -> withFile("client-transport-security: {allowed-cn: [a], " + tls + "}", Map.of()));
+  }
+
+  @Test
   void theNamesOfOthersDoNotStopAStart() throws IOException {
     Map<String, String> variables =
         Map.of(
@@ -123,6 +159,8 @@ class OwnSettingsTest {
     String text =
         """
         x-balsa-shared: {a: b}
+        x-secrets: {auth: {root-password: &password a}}
+        labels: {team: a, zone: b}
         shared: &shared {balsa-zone: east}
         <<: *shared
         client-transport-security: {allowed-cn: [a]}
