@@ -138,6 +138,16 @@ class UnknownPropertiesTest {
   }
 
   @Test
+  void aVariableForTheKeyOrTheClusterThatLacksItsSectionStopsTheStart() {
+    variables.put("BALSA_ENCRYPTION_KEY", "a");
+    variables.put("BALSA_JOIN", "a");
+    assertHas(
+        refusal(data()),
+        "BALSA_ENCRYPTION_KEY; did you mean BALSA_EMBEDDED_ENCRYPTION_KEY?",
+        "BALSA_JOIN; did you mean BALSA_EMBEDDED_JOIN?");
+  }
+
+  @Test
   void relaxedNamesAndTheVariablesOfOthersAreAccepted() {
     List.of(
             "BALSA_JAVA_OPTS",

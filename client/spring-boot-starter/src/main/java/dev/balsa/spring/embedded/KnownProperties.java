@@ -102,6 +102,7 @@ final class KnownProperties {
   String advice(ConfigurationPropertyName name, Spelling spelling) {
     ConfigurationPropertyName section = sectionOf(name);
     return resembling(name)
+        .or(() -> resembling(ROOT.append("embedded").append(name.subName(1))))
         .or(() -> types.keySet().stream().filter(each -> last(each).equals(last(name))).findFirst())
         .map(meant -> "; did you mean " + spelling.of(meant) + "?")
         .orElseGet(

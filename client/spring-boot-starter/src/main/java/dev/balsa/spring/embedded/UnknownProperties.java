@@ -41,6 +41,9 @@ public final class UnknownProperties {
   private static final Pattern SERVICE_LINK =
       Pattern.compile(".*_(SERVICE_(HOST|PORT.*)|PORT_\\d+_(TCP|UDP|SCTP).*)");
 
+  /** Without its section, such a variable would leave a member alone, or its data plain. */
+  private static final Pattern OF_THE_MEMBER = Pattern.compile("BALSA_(JOIN|ENCRYPTION_.*)");
+
   private final KnownProperties known = new KnownProperties();
   private final List<IterableConfigurationPropertySource> sources;
 
@@ -137,7 +140,9 @@ public final class UnknownProperties {
         SERVICE_LINK.matcher(variable).matches()
             || (variable.endsWith("_PORT")
                 && property.getValue().toString().matches("(tcp|udp|sctp)://.*"));
-    return (known.isInSection(name) || known.resembling(name).isPresent())
+    return (known.isInSection(name)
+            || known.resembling(name).isPresent()
+            || OF_THE_MEMBER.matcher(variable).matches())
         && !serviceLink
         && !isInPlaceholder(variable);
   }
