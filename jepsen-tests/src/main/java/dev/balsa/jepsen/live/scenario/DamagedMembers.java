@@ -1,5 +1,15 @@
 package dev.balsa.jepsen.live.scenario;
 
+import dev.balsa.jepsen.history.KeyVersion;
+import dev.balsa.jepsen.history.Operation;
+import dev.balsa.jepsen.history.Request;
+import dev.balsa.jepsen.live.client.Journal;
+import dev.balsa.jepsen.live.client.LiveLoad;
+import dev.balsa.jepsen.live.judge.Agreement;
+import dev.balsa.programs.Eventually;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Set;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.AlarmRequest;
 import dev.balsa.api.AlarmType;
@@ -154,23 +164,52 @@ final class DamagedMembers {
   }
 
   /**
-   * The leader survives, because it has every acknowledged write. Runs without the load, because
-   * the checkers do not expect a jump of the revision.
+   * The leader survives, because it has every acknowledged write. The load has a journal of its
+   * own: the search for a linearization would try every order to explain the jump of the revision.
    */
   private void damageTwo() throws IOException, InterruptedException {
     int survivor = run.awaitLeader();
     List<Integer> victims = run.others(survivor);
     long formerId = members.idOf(victims.get(0));
-    var contents = run.admin.contents(survivor, run.admin.revision(survivor, true));
-    run.fault("two of three damaged", "members " + victims);
-    requireKept(victims, "the best survivor is " + cluster.name(survivor));
-    cluster.process(survivor).kill();
-    cluster.process(survivor).launch("--force-new-cluster");
-    members.admit(List.copyOf(run.members));
-    awaitRebuilt(victims.get(0), formerId);
-    for (int member : run.members) {
-      if (!run.admin.contents(member, run.admin.revision(member, true)).equals(contents)) {
-        throw new AssertionError("member " + member + " lacks the survivor's data");
+    List<KeyVersion> expected =
+        new ArrayList<>(run.admin.contents(survivor, run.admin.revision(survivor, true)));
+    Journal journal = new Journal();
+    try (LiveLoad load = new LiveLoad(run.connections, journal, "recovery", run.random.split())) {
+      load.write(WRITERS, List.of(LiveWorkload.PUT), PAUSE_MILLIS);
+      awaitWrites(journal);
+      run.report("two of three damaged: members " + victims);
+      requireKept(victims, "the best survivor is " + cluster.name(survivor));
+      cluster.process(survivor).kill();
+      cluster.process(survivor).launch("--force-new-cluster");
+      members.admit(List.copyOf(run.members));
+      awaitRebuilt(victims.get(0), formerId);
+      awaitWrites(journal);
+    }
+    journal.violations().forEach(run.journal()::violation);
+    for (Operation each : journal.history().operations()) {
+      if (each.request() instanceof Request.Put put && each.reply() != null) {
+        long revision = each.reply().revision();
+        expected.add(new KeyVersion(put.key(), put.value(), revision, revision, 1, 0));
+      }
+    }
+    requireEverywhere(expected);
+  }
+
+  private static void awaitWrites(Journal journal) {
+    long enough = journal.acknowledgedWrites() + WRITERS;
+    Eventually.until("more writes", () -> journal.acknowledgedWrites() >= enough);
+  }
+
+  private void requireEverywhere(List<KeyVersion> expected) throws InterruptedException {
+    List<Integer> all = List.copyOf(run.members);
+    Agreement agreement = new Agreement(run.admin, run.journal());
+    long revision = agreement.awaitQuiescence(all);
+    agreement.compareHashes(all, revision);
+    for (int member : all) {
+      Set<KeyVersion> missing = new HashSet<>(expected);
+      run.admin.contents(member, revision).forEach(missing::remove);
+      if (!missing.isEmpty()) {
+        throw new AssertionError("member " + member + " lacks the acknowledged writes " + missing);
       }
     }
   }
