@@ -47,7 +47,7 @@ class FullHeapTimerTest {
             .start();
     try {
       assertTrue(child.waitFor(1, TimeUnit.MINUTES), "the application hangs");
-      assertEquals(0, child.exitValue(), "the timer has stopped");
+      assertEquals(0, child.exitValue(), "the timer has stopped, or records are broken");
     } finally {
       child.destroyForcibly();
       System.err.print(Files.readString(errors)); // into the test's log
@@ -61,7 +61,12 @@ class FullHeapTimerTest {
     private static final int FAILED_ALLOCATIONS = 40;
 
     private final AtomicInteger runs = new AtomicInteger();
+    private final Position first = new Position(1);
+    private final Position second = new Position(1);
     private Object[] ballast;
+
+    /** The client compares records only after a failure, as when a stream has broken. */
+    private record Position(long revision) {}
 
     private Application() {}
 
@@ -72,9 +77,12 @@ class FullHeapTimerTest {
     private boolean survives() {
       ClientTimer timer = new ClientTimer(ClientEnvironment.system());
       ClientTimer.Alarm unused = timer.every(PERIOD_NANOS, runs::incrementAndGet);
+      Semaphore rehearsed = new Semaphore(0);
+      unused = timer.after(TimeUnit.SECONDS.toNanos(1), rehearsed::release);
+      rehearsed.acquireUninterruptibly();
       boolean started = isRunning();
       fillHeap();
-      return started && isRunning();
+      return started && isRunning() && first.equals(second);
     }
 
     private boolean isRunning() {
@@ -98,7 +106,18 @@ class FullHeapTimerTest {
           failures++;
         }
       }
+      while (ballast != null && !canCompare()) { // memory comes back little by little
+        ballast = (Object[]) ballast[0];
+      }
       ballast = null;
+    }
+
+    private boolean canCompare() {
+      try {
+        return first.equals(second);
+      } catch (OutOfMemoryError | InternalError | LinkageError full) {
+        return false;
+      }
     }
   }
 }

@@ -82,6 +82,15 @@ public final class Recovery {
     repeat(accept(), throwOnce, errors, 0);
   }
 
+  /**
+   * Compares two records. A JVM's first comparison initializes classes of the JDK, and if a full
+   * heap interrupts that, every later one throws.
+   */
+  static void rehearseRecords() {
+    record Sample(Object object, long number) {}
+    boolean unused = new Sample("", 0).equals(new Sample("", 1));
+  }
+
   /** One lambda for all callers, so that the rehearsal links it. */
   private static <T> BiConsumer<Consumer<T>, T> accept() {
     return Consumer::accept;

@@ -81,7 +81,10 @@ public class SystemEnvironment implements ClientEnvironment {
   @Override
   public Scheduler newScheduler() {
     Recovery.rehearse();
-    return new ThreadScheduler(task -> newThread("balsa-client-timer", task));
+    Scheduler timer = new ThreadScheduler(task -> newThread("balsa-client-timer", task));
+    // Later, because it would add about 20 ms to the start of a short command.
+    Runnable unused = timer.after(TimeUnit.SECONDS.toNanos(1), Recovery::rehearseRecords);
+    return timer;
   }
 
   @Override
