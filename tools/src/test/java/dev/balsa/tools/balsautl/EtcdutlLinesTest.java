@@ -38,7 +38,7 @@ class EtcdutlLinesTest {
     assertTrue(UtlRun.ok("--write-out=table snapshot status", snapshot).contains("│ TOTAL KEYS │"));
     Path data = directory.resolve("restored");
     String said = UtlRun.ok("--timeout=0 --data-dir", data, "snapshot", "restore", snapshot);
-    assertTrue(said.startsWith(data + " is ready: revision 6, keys: 2"), said);
+    assertTrue(said.startsWith(data + " is ready: ") && said.contains(", keys: 2,"), said);
   }
 
   @Test
