@@ -43,6 +43,7 @@ class RequestCoverageTest {
           Map.entry("balsactl job resume", "needs an application, and reads only a few keys"),
           Map.entry("balsactl group status", "needs an application, and reads only a few keys"),
           Map.entry("balsactl completion", "sends no request"),
+          Map.entry("balsautl certificates", "sends no request"),
           Map.entry("balsautl completion", "sends no request"),
           Map.entry("balsautl help", "sends no request"),
           Map.entry("balsautl version", "sends no request"),
