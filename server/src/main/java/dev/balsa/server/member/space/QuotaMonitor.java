@@ -117,7 +117,6 @@ public final class QuotaMonitor implements PeriodicTask {
     futileAttempts = assumed.isFull() ? futileAttempts : 0;
     if (!assumed.isFull() && !assumed.needsCompaction()) {
       freedCompaction = compacted; // the store has freed enough by itself
-      retryNanos = run.nowNanos(); // and no compaction is awaited any longer
       measured = null;
     } else if (compacted != freedCompaction) {
       freedCompaction = compacted;
@@ -153,6 +152,8 @@ public final class QuotaMonitor implements PeriodicTask {
       measuredFull = room.isFull();
       if (futileAttempts == 0 && room.needsCompaction()) {
         retryNanos = nowNanos + PATIENCE_NANOS;
+      } else if (futileAttempts == 0 && retryNanos - nowNanos > SECOND) {
+        retryNanos = nowNanos + SECOND; // the awaited compaction is over, or would no longer help
       }
       measured =
           Disk.newBuilder()

@@ -88,6 +88,23 @@ class QuotaMonitorTest {
     assertFalse(monitor.makesRoomFor(VALUE_BYTES));
   }
 
+  @Test
+  void aCompactionThatCanNoLongerMakeRoomIsNotAwaited() {
+    for (int i = 0; i < 5; i++) {
+      put("rewritten");
+    }
+    int keys = 0;
+    while (replica.storeSizeBytes() < QUOTA_BYTES * 88 / 100) {
+      put("current/" + keys++);
+    }
+    pass(1);
+    while (replica.storeSizeBytes() < QUOTA_BYTES) {
+      put("current/" + keys++);
+    }
+    pass(8);
+    assertFalse(monitor.makesRoomFor(VALUE_BYTES));
+  }
+
   private void put(String key) {
     apply(CommandKind.PUT, Calls.putOf(key, "x".repeat(VALUE_BYTES)).build().toByteArray());
   }
