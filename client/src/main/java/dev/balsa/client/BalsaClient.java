@@ -1,13 +1,13 @@
 package dev.balsa.client;
 
 import dev.balsa.api.WellFormedText;
-import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.EnvironmentHolder;
+import dev.balsa.client.env.RangeCopy;
 import io.grpc.ClientInterceptor;
 import java.time.Duration;
 import java.util.Arrays;

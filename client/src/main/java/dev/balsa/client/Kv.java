@@ -1,13 +1,13 @@
 package dev.balsa.client;
 
-import dev.balsa.api.RangeRequest;
-import dev.balsa.api.GrpcError;
-import io.grpc.Status;
 import dev.balsa.api.CompactionRequest;
+import dev.balsa.api.GrpcError;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.RangeRequest;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import dev.balsa.client.engine.call.RetrySafety;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

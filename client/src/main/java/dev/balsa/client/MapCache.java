@@ -1,18 +1,18 @@
 package dev.balsa.client;
 
-import java.time.Duration;
-import java.util.function.BiPredicate;
-import java.util.function.Consumer;
-import dev.balsa.client.env.Recovery;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.engine.threads.CallbackExecutor;
+import dev.balsa.client.env.Recovery;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package dev.balsa.client;
 
-import dev.balsa.api.RangeRequest;
 import com.google.protobuf.UnknownFieldSet;
+import dev.balsa.api.RangeRequest;
 
 /**
  * The position in a read of a whole range, which tells the request for the next page.

@@ -1,8 +1,8 @@
 package dev.balsa.client;
 
-import java.util.List;
 import dev.balsa.api.RangeRequest;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Spliterator;
 import java.util.Spliterators;

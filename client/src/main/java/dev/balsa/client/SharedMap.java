@@ -1,7 +1,6 @@
 package dev.balsa.client;
 
 import dev.balsa.api.ServerError;
-import java.util.function.BiPredicate;
 import dev.balsa.client.QueuedWrite.Change;
 import dev.balsa.client.QueuedWrite.Plain;
 import dev.balsa.client.QueuedWrite.Update;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

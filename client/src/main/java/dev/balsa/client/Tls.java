@@ -1,7 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.tls.SharedSecrets;
-import dev.balsa.client.tls.SecretClient;
 import dev.balsa.client.engine.settings.Credentials;
 import dev.balsa.client.pem.PemFile;
 import dev.balsa.client.tls.Authorities;
@@ -11,6 +9,8 @@ import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OddServers;
 import dev.balsa.client.tls.OutgoingTrust;
 import dev.balsa.client.tls.OwnKeys;
+import dev.balsa.client.tls.SecretClient;
+import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.client.tls.TlsLibrary;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;

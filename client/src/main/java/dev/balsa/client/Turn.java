@@ -1,7 +1,7 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.Recovery;
 import dev.balsa.client.engine.connection.GrpcCalls;
+import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;

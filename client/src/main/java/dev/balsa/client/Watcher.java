@@ -1,7 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RangeCopy;
-import java.util.concurrent.CompletionStage;
 import dev.balsa.api.DirectMemory;
 import dev.balsa.api.Event;
 import dev.balsa.api.WatchCreateRequest;
@@ -9,12 +7,14 @@ import dev.balsa.api.WatchResponse;
 import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.engine.threads.Deliveries;
+import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.Recovery;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

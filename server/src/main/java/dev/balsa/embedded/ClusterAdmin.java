@@ -1,25 +1,25 @@
 package dev.balsa.embedded;
 
-import java.util.Optional;
-import java.util.List;
-import java.nio.channels.Channels;
-import java.io.OutputStream;
-import dev.balsa.server.storage.archive.Recipients;
-import dev.balsa.api.WireExtension;
-import dev.balsa.api.StatusResponse;
-import dev.balsa.api.StatusRequest;
-import dev.balsa.api.MaintenanceGrpc;
 import com.google.protobuf.ByteString;
+import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.StatusRequest;
+import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WireExtension;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
+import dev.balsa.server.storage.archive.Recipients;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * An operator's commands for a cluster that {@code balsactl} cannot reach, because its members have

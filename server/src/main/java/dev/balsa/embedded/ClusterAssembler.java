@@ -1,9 +1,9 @@
 package dev.balsa.embedded;
 
-import dev.balsa.server.config.BackupSettings;
 import dev.balsa.api.GrpcThreads;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.api.calls.MemoryAccount;
+import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.FileDisk;

@@ -1,12 +1,11 @@
 package dev.balsa.embedded;
 
-import java.util.Map;
 import dev.balsa.client.BalsaClient;
-import dev.balsa.server.config.JoinSettings;
 import dev.balsa.client.Tls;
 import dev.balsa.client.pem.PemFile;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.List;
+import java.util.Map;
 
 /**
  * TLS settings for clients in this JVM that connect through the ports: they trust the members'

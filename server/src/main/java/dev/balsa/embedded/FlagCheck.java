@@ -1,10 +1,10 @@
 package dev.balsa.embedded;
 
-import java.util.Locale;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 

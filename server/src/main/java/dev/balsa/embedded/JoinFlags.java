@@ -1,19 +1,19 @@
 package dev.balsa.embedded;
 
-import java.util.List;
-import dev.balsa.server.config.UrlList;
-import dev.balsa.server.bootstrap.ExposureCheck;
 import dev.balsa.client.dns.HostPort;
+import dev.balsa.server.bootstrap.ExposureCheck;
 import dev.balsa.server.bootstrap.JoinDefaults;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.DerivedSettings;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.memory.JvmHeap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package dev.balsa.embedded;
 
-import dev.balsa.server.config.JoinSettings;
 import dev.balsa.api.GrpcThreads;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.logging.Log;
 import java.util.LinkedHashMap;

@@ -1,6 +1,5 @@
 package dev.balsa.embedded;
 
-import java.util.function.Function;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.bootstrap.LibraryCheck;
 import dev.balsa.server.config.JoinSettings;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** The values that an {@link EmbeddedBalsa.Builder} has collected. Not thread-safe. */

@@ -3,20 +3,18 @@ package dev.balsa.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
-import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.api.services.Calls;
 import dev.balsa.server.platform.logging.LogTap;
+import dev.balsa.server.platform.tls.TestAuthority;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +24,8 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application that logs at the level DEBUG gets no values, passwords or tokens in its log. */

@@ -1,12 +1,12 @@
 package dev.balsa.embedded;
 
-import dev.balsa.client.Delete;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Bytes;
+import dev.balsa.client.Delete;
 import dev.balsa.client.Put;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;

@@ -1,6 +1,5 @@
 package dev.balsa.server;
 
-import dev.balsa.server.config.ConfigException;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.server.bootstrap.BackupSetup;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.MemberSettings;

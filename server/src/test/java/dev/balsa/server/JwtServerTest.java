@@ -9,20 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.balsa.api.AuthUserChangePasswordRequest;
 import dev.balsa.api.AuthDisableRequest;
+import dev.balsa.api.AuthUserChangePasswordRequest;
 import dev.balsa.api.AuthUserListRequest;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.CompactionRequest;
+import dev.balsa.api.KVGrpc;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.MemberRemoveRequest;
-import dev.balsa.api.SnapshotRequest;
-import dev.balsa.api.StatusRequest;
-import java.util.List;
-import org.junit.jupiter.api.function.Executable;
-import dev.balsa.api.KVGrpc;
 import dev.balsa.api.Permission;
 import dev.balsa.api.PutRequest;
+import dev.balsa.api.SnapshotRequest;
+import dev.balsa.api.StatusRequest;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.api.services.TestUsers;
@@ -40,7 +38,9 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server with signed tokens: users need not log in again after a restart. */

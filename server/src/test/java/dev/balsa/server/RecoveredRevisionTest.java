@@ -1,10 +1,10 @@
 package dev.balsa.server;
 
-import dev.balsa.programs.Eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.View;
+import dev.balsa.programs.Eventually;
 import dev.balsa.server.platform.logging.LogTap;
 import java.io.IOException;
 import java.util.List;

@@ -3,7 +3,6 @@ package dev.balsa.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.URI;
 import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.client.BalsaClient;
@@ -15,6 +14,7 @@ import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;

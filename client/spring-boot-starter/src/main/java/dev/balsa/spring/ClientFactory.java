@@ -1,10 +1,10 @@
 package dev.balsa.spring;
 
-import java.util.stream.Stream;
-import java.nio.file.Path;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;

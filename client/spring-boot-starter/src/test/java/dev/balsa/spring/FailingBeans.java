@@ -6,9 +6,6 @@ import dev.balsa.programs.Ports;
 import dev.balsa.spring.scheduling.BalsaScheduled;
 import java.io.IOException;
 import java.io.StringReader;
-import java.util.NoSuchElementException;
-import javax.xml.parsers.DocumentBuilderFactory;
-import org.xml.sax.InputSource;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -17,9 +14,11 @@ import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Value;
@@ -40,6 +39,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.messaging.MessagingException;
+import org.xml.sax.InputSource;
 
 /** Configurations whose start fails, for {@link StoredCauseTest}. */
 final class FailingBeans {

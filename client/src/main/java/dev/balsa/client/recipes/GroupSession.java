@@ -1,7 +1,7 @@
 package dev.balsa.client.recipes;
 
-import dev.balsa.client.BalsaException;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.Lease;

@@ -1,11 +1,11 @@
 package dev.balsa.client.recipes;
 
-import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.RangeCopy;
 import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.Optional;

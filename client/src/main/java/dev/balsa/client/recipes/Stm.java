@@ -1,10 +1,10 @@
 package dev.balsa.client.recipes;
 
-import dev.balsa.client.KeyValue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
 import dev.balsa.client.Compare;
+import dev.balsa.client.KeyValue;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.TxnResult;
 import dev.balsa.client.env.ClientEnvironment;

@@ -1,8 +1,8 @@
 package dev.balsa.client.tls;
 
-import java.io.File;
 import dev.balsa.client.pem.FileErrors;
 import dev.balsa.client.pem.TextFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package dev.balsa.server.bootstrap;
 
-import java.util.Optional;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.raft.node.CloseSteps;
@@ -36,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Starts scheduled backups and the log archive, which {@code --balsa-backup-dir} asks for. */
 public final class BackupSetup implements AutoCloseable {

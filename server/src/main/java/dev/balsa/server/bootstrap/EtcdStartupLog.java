@@ -1,13 +1,13 @@
 package dev.balsa.server.bootstrap;
 
 import dev.balsa.client.tls.SharedSecrets;
-import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.DiscoverySettings;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.IgnoredSettings;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.LimitSettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.config.SettingGroup;

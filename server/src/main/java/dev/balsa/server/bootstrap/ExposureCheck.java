@@ -1,8 +1,8 @@
 package dev.balsa.server.bootstrap;
 
-import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
+import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.PeerTlsSettings;

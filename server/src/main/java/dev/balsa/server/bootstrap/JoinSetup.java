@@ -1,7 +1,5 @@
 package dev.balsa.server.bootstrap;
 
-import dev.balsa.server.platform.tls.SecretTls;
-import java.util.Optional;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.cluster.join.Backups;
 import dev.balsa.server.cluster.join.Identity;
@@ -15,8 +13,10 @@ import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.storage.directory.StartPolicy.Action;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;

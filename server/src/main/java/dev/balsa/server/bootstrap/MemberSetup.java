@@ -1,7 +1,5 @@
 package dev.balsa.server.bootstrap;
 
-import dev.balsa.server.platform.tls.SecretTls;
-import java.util.Optional;
 import dev.balsa.server.api.audit.AuditLog;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
@@ -16,6 +14,7 @@ import dev.balsa.server.member.maintenance.MemberTasks;
 import dev.balsa.server.platform.env.SupervisedEnvironment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.platform.tls.TlsServer;
 import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.directory.StartPolicy;
@@ -26,6 +25,7 @@ import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**

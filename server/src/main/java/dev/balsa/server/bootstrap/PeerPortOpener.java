@@ -1,9 +1,7 @@
 package dev.balsa.server.bootstrap;
 
-import dev.balsa.server.cluster.join.JoinConfig;
-import dev.balsa.server.platform.tls.SecretTls;
-import java.util.Optional;
 import dev.balsa.raft.node.CloseSteps;
+import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.cluster.peer.PeerPort;
 import dev.balsa.server.cluster.peer.PeerTiming;
 import dev.balsa.server.cluster.peer.PeerTls;
@@ -20,6 +18,7 @@ import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,6 +26,7 @@ import java.net.SocketAddress;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**

@@ -1,6 +1,5 @@
 package dev.balsa.server.bootstrap;
 
-import dev.balsa.server.config.BackupSettings;
 import dev.balsa.mvcc.backend.Reencryption;
 import dev.balsa.mvcc.backend.Reencryption.Progress;
 import dev.balsa.raft.node.AgentHandle;
@@ -16,6 +15,7 @@ import dev.balsa.server.api.transport.HttpPort;
 import dev.balsa.server.api.transport.ListenSettings;
 import dev.balsa.server.api.transport.Listener;
 import dev.balsa.server.config.AuditSettings;
+import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.GuardSettings;
 import dev.balsa.server.config.HttpSettings;

@@ -1,11 +1,10 @@
 package dev.balsa.server.bootstrap;
 
-import dev.balsa.server.cluster.peer.SecretProbe;
-import dev.balsa.server.cluster.peer.PeerEncryption;
-import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.client.tls.CipherSuites;
+import dev.balsa.server.cluster.peer.PeerEncryption;
 import dev.balsa.server.cluster.peer.PeerTls;
+import dev.balsa.server.cluster.peer.SecretProbe;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.ConfigException;
@@ -22,6 +21,7 @@ import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.tls.PortCertificates;
+import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.platform.tls.SelfSigned;
 import dev.balsa.server.platform.tls.TlsClient;
 import dev.balsa.server.platform.tls.TlsConfig;

@@ -1,8 +1,5 @@
 package dev.balsa.server.member;
 
-import dev.balsa.wal.disk.MarkerFile;
-import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.platform.env.Clock;
 import dev.balsa.mvcc.Store;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
@@ -10,6 +7,8 @@ import dev.balsa.raft.HardState;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.RestoredState;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.ClusterState;
@@ -29,6 +28,7 @@ import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.WalMetadata;
 import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.MarkerFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package dev.balsa.server.member;
 
-import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.mvcc.Event;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
@@ -30,6 +29,7 @@ import dev.balsa.server.state.apply.DeleteMonitor;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.EtcdRelease;
 import dev.balsa.server.state.apply.MembershipApplier;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.storage.store.EtcdSnapshot;
 import dev.balsa.server.storage.store.StoreLocation;

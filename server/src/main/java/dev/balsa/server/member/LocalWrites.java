@@ -1,6 +1,5 @@
 package dev.balsa.server.member;
 
-import java.util.function.BooleanSupplier;
 import dev.balsa.api.WriteId;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
@@ -22,6 +21,7 @@ import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.server.state.command.AutopilotProto.Update;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 

@@ -1,6 +1,5 @@
 package dev.balsa.server.member;
 
-import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.RaftConfig;
@@ -25,6 +24,7 @@ import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.command.FormatProto.Release;
 import dev.balsa.server.state.history.EntryClock;
 import dev.balsa.server.storage.directory.DirectoryEntry;

@@ -1,9 +1,5 @@
 package dev.balsa.server.member;
 
-import dev.balsa.server.state.apply.CommandKind;
-import dev.balsa.server.state.apply.CommandCodec;
-import dev.balsa.server.state.command.FormatProto.RaiseRevision;
-import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
@@ -12,11 +8,15 @@ import dev.balsa.raft.node.Proposal;
 import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.AutopilotRules;
 import dev.balsa.server.state.apply.ClusterSnapshot;
+import dev.balsa.server.state.apply.CommandCodec;
+import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
 import dev.balsa.server.state.apply.MemberRegistry;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.command.AutopilotProto.Change;
+import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import dev.balsa.wal.Recovered;
 import java.io.IOException;
 import java.util.ArrayList;

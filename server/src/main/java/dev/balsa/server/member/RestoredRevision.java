@@ -1,6 +1,8 @@
 package dev.balsa.server.member;
 
 import dev.balsa.api.StatusResponse;
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.Message;
 import dev.balsa.server.member.tasks.PeriodicTask;
 import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.env.Clock;
@@ -8,8 +10,6 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.command.FormatProto.RaiseRevision;
-import dev.balsa.raft.Entry;
-import dev.balsa.raft.Message;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

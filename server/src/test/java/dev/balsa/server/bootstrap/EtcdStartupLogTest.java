@@ -1,6 +1,5 @@
 package dev.balsa.server.bootstrap;
 
-import dev.balsa.server.config.JoinSettings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +8,7 @@ import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.EncryptionSettings;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.platform.logging.LogTap;
 import java.util.List;
 import java.util.Map;

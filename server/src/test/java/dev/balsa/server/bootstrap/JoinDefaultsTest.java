@@ -1,22 +1,22 @@
 package dev.balsa.server.bootstrap;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
-
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import dev.balsa.server.config.ConfigException;
-import dev.balsa.server.api.transport.Listener;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
+
 import dev.balsa.programs.Ports;
+import dev.balsa.server.api.transport.Listener;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
+import dev.balsa.server.config.ConfigException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.server.cluster.join.JoinSecret;
 import dev.balsa.server.cluster.join.JoinConfig;
+import dev.balsa.server.cluster.join.JoinSecret;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package dev.balsa.server.member;
 
-import org.junit.jupiter.api.Test;
-import java.util.Collections;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

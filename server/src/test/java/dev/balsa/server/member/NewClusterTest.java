@@ -1,6 +1,5 @@
 package dev.balsa.server.member;
 
-import dev.balsa.server.state.apply.RevisionRaise;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +12,7 @@ import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.apply.FirstEntries;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.wal.Recovered;
 import java.io.IOException;
 import java.util.ArrayList;

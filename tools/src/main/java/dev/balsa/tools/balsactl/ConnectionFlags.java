@@ -1,13 +1,13 @@
 package dev.balsa.tools.balsactl;
 
-import dev.balsa.client.tls.SharedSecrets;
-import dev.balsa.client.tls.SecretClient;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
 import dev.balsa.client.tls.Authorities;
 import dev.balsa.client.tls.ContextRecipe;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OwnKeys;
+import dev.balsa.client.tls.SecretClient;
+import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.tools.grammar.DurationConverter;
 import dev.balsa.tools.output.FailureText;

@@ -1,6 +1,5 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.storage.restore.RevisionPolicy;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.state.apply.AppliedEntry;
@@ -16,6 +15,7 @@ import dev.balsa.server.storage.archive.UnreadableFileException;
 import dev.balsa.server.storage.restore.BackupFile;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
+import dev.balsa.server.storage.restore.RevisionPolicy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,5 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.storage.restore.RevisionPolicy;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.directory.MemberFiles;
@@ -8,6 +7,7 @@ import dev.balsa.server.storage.restore.BackupFile;
 import dev.balsa.server.storage.restore.BoltBackend;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
+import dev.balsa.server.storage.restore.RevisionPolicy;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.server.storage.store.EtcdStub;
 import dev.balsa.tools.output.Program;

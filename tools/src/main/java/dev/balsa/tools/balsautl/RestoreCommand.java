@@ -1,20 +1,20 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.storage.archive.Identities;
-import dev.balsa.server.storage.archive.BackupName;
-import dev.balsa.server.storage.archive.ArchiveDirectory;
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
-import dev.balsa.server.storage.restore.RevisionPolicy;
 import dev.balsa.server.state.history.Moment;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
+import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
+import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.restore.BackupFile;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
+import dev.balsa.server.storage.restore.RevisionPolicy;
 import dev.balsa.tools.output.Program;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

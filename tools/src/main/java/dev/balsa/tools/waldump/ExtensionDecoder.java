@@ -1,6 +1,5 @@
 package dev.balsa.tools.waldump;
 
-import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import static java.util.Map.entry;
 
 import com.google.protobuf.ByteString;
@@ -12,6 +11,7 @@ import com.google.protobuf.Parser;
 import dev.balsa.api.WireExtension;
 import dev.balsa.server.state.command.AutopilotProto.Update;
 import dev.balsa.server.state.command.FormatProto.RaiseFormat;
+import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import dev.balsa.server.state.command.LeaseTimeProto.LeaseProgress;
 import dev.balsa.server.state.command.TokenUsesProto.TokenUses;
 import dev.balsa.server.state.command.WriteIdProto;

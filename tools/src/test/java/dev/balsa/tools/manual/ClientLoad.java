@@ -3,7 +3,6 @@ package dev.balsa.tools.manual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.ArrayList;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Lease;
@@ -16,6 +15,7 @@ import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;

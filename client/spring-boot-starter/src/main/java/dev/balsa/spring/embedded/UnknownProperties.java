@@ -1,13 +1,13 @@
 package dev.balsa.spring.embedded;
 
-import java.util.TreeMap;
-import java.util.Map;
 import dev.balsa.spring.BalsaConnectionDetails;
 import dev.balsa.spring.embedded.KnownProperties.Spelling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;

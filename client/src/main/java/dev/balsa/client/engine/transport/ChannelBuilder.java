@@ -1,7 +1,7 @@
 package dev.balsa.client.engine.transport;
 
-import dev.balsa.api.FrameLogs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.balsa.api.FrameLogs;
 import dev.balsa.api.GrpcVersions;
 import dev.balsa.api.NettyDefaults;
 import dev.balsa.api.SocketFileAddress;

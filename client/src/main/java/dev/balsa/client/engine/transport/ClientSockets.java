@@ -1,7 +1,7 @@
 package dev.balsa.client.engine.transport;
 
-import dev.balsa.api.FrameLogs;
 import dev.balsa.api.DirectMemory;
+import dev.balsa.api.FrameLogs;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import io.grpc.netty.shaded.io.netty.channel.Channel;

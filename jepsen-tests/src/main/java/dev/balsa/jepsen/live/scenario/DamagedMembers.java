@@ -1,33 +1,33 @@
 package dev.balsa.jepsen.live.scenario;
 
-import dev.balsa.jepsen.history.KeyVersion;
-import dev.balsa.jepsen.history.Operation;
-import dev.balsa.jepsen.history.Request;
-import dev.balsa.jepsen.live.client.Journal;
-import dev.balsa.jepsen.live.client.LiveLoad;
-import dev.balsa.jepsen.live.judge.Agreement;
-import dev.balsa.programs.Eventually;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Set;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.AlarmRequest;
 import dev.balsa.api.AlarmType;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.PutRequest;
+import dev.balsa.jepsen.history.KeyVersion;
+import dev.balsa.jepsen.history.Operation;
+import dev.balsa.jepsen.history.Request;
+import dev.balsa.jepsen.live.client.Journal;
+import dev.balsa.jepsen.live.client.LiveLoad;
 import dev.balsa.jepsen.live.client.LiveWorkload;
+import dev.balsa.jepsen.live.judge.Agreement;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.FileDamage;
 import dev.balsa.programs.Scratch;
 import dev.balsa.programs.cluster.LiveCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**

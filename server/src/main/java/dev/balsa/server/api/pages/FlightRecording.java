@@ -1,12 +1,12 @@
 package dev.balsa.server.api.pages;
 
-import java.util.List;
 import dev.balsa.server.platform.logging.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import jdk.jfr.Configuration;

@@ -1,8 +1,8 @@
 package dev.balsa.server.api.transport;
 
-import dev.balsa.server.api.console.Console;
 import dev.balsa.server.api.calls.SocketProgress;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.console.Console;
 import dev.balsa.server.api.gateway.Gateway;
 import dev.balsa.server.api.gateway.JsonMessages;
 import dev.balsa.server.api.pages.HttpPages;

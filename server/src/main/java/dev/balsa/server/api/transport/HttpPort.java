@@ -1,10 +1,10 @@
 package dev.balsa.server.api.transport;
 
-import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NettyEventLoops;

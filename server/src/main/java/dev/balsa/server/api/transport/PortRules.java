@@ -1,8 +1,8 @@
 package dev.balsa.server.api.transport;
 
-import java.util.function.Predicate;
-import java.net.SocketAddress;
 import dev.balsa.server.platform.tls.TlsServer;
+import java.net.SocketAddress;
+import java.util.function.Predicate;
 
 /**
  * The settings shared by all connections of one port.

@@ -2,15 +2,15 @@ package dev.balsa.server.cluster.join;
 
 import static dev.balsa.client.tls.SharedSecrets.stripped;
 
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
-import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.client.pem.TextFiles;
+import dev.balsa.client.tls.SharedSecrets;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 

@@ -1,6 +1,5 @@
 package dev.balsa.server.cluster.join;
 
-import dev.balsa.server.state.apply.RevisionRaise;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
@@ -15,6 +14,7 @@ import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.wal.Wal;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package dev.balsa.server.cluster.join;
 
-import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.cluster.join.JoinContext.Answer;
 import dev.balsa.server.cluster.join.JoinProto.Peer;
 import dev.balsa.server.cluster.join.JoinProto.Reply;
@@ -14,6 +13,7 @@ import dev.balsa.server.member.Member;
 import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.AutopilotState;
+import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,9 +1,8 @@
 package dev.balsa.server.cluster.peer;
 
-import dev.balsa.client.tls.SecretTrust;
-import java.io.EOFException;
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
+import dev.balsa.client.tls.SecretTrust;
 import dev.balsa.server.cluster.join.JoinNetwork;
 import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.dns.ReverseNames;
@@ -14,6 +13,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.io.EOFException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package dev.balsa.server.cluster.peer;
 
-import dev.balsa.server.platform.http.Browsers;
 import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.platform.http.Browsers;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.MemberJson;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;

@@ -1,6 +1,5 @@
 package dev.balsa.server.cluster.peer;
 
-import java.util.Optional;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.ConnectionLimit;
@@ -25,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;

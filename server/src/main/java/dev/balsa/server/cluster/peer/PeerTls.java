@@ -1,9 +1,9 @@
 package dev.balsa.server.cluster.peer;
 
-import java.util.Optional;
 import dev.balsa.server.platform.tls.TlsClient;
 import dev.balsa.server.platform.tls.TlsServer;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * The TLS configuration between members.

@@ -1,6 +1,5 @@
 package dev.balsa.server.cluster.peer;
 
-import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.node.Agent;
@@ -14,6 +13,7 @@ import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeerQueryService;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.metrics.NetworkMetrics;
+import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.storage.store.StoreLocation;
 import io.grpc.ServerCall;

@@ -1,8 +1,8 @@
 package dev.balsa.server.etcdcompat.peer;
 
-import dev.balsa.server.platform.http.Browsers;
 import dev.balsa.raft.Message;
 import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.platform.http.Browsers;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;

@@ -1,7 +1,5 @@
 package dev.balsa.server.member.maintenance;
 
-import java.util.function.LongUnaryOperator;
-import dev.balsa.server.member.RestoredRevision;
 import dev.balsa.server.member.DamageMonitor;
 import dev.balsa.server.member.FoundingFormat;
 import dev.balsa.server.member.MaintenanceConfig;
@@ -11,6 +9,7 @@ import dev.balsa.server.member.MemberAttributesPublisher;
 import dev.balsa.server.member.MemberParts;
 import dev.balsa.server.member.NodeConfig;
 import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.RestoredRevision;
 import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.member.hashes.CompactHashCheck;
 import dev.balsa.server.member.hashes.CorruptionGuard;
@@ -38,6 +37,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The list of a member's periodic tasks, with their intervals and conditions. A new task needs a

@@ -1,8 +1,8 @@
 package dev.balsa.server.member.maintenance;
 
-import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.member.health.HandshakeProbe;
 import dev.balsa.server.platform.tls.PortCertificates;
+import dev.balsa.server.platform.tls.SecretTls;
 import java.util.Map;
 import java.util.Optional;
 

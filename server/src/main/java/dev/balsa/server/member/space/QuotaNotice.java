@@ -1,8 +1,8 @@
 package dev.balsa.server.member.space;
 
-import dev.balsa.server.member.tasks.TaskRun;
-import dev.balsa.server.member.tasks.PeriodicTask;
 import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.Alarm;
 import java.util.function.LongSupplier;

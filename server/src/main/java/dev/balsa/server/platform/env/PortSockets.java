@@ -1,7 +1,7 @@
 package dev.balsa.server.platform.env;
 
-import dev.balsa.api.FrameLogs;
 import dev.balsa.api.DirectMemory;
+import dev.balsa.api.FrameLogs;
 import dev.balsa.server.platform.errors.Causes;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.Server;

@@ -1,6 +1,5 @@
 package dev.balsa.server.state.apply;
 
-import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.balsa.api.AlarmMember;
 import dev.balsa.api.AlarmRequest;
@@ -12,6 +11,7 @@ import dev.balsa.raft.ConfChange;
 import dev.balsa.raft.Members;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.command.AutopilotProto.Update;
+import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import dev.balsa.server.state.retry.RetryCache;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

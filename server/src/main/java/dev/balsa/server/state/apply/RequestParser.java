@@ -1,6 +1,5 @@
 package dev.balsa.server.state.apply;
 
-import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -9,6 +8,7 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.balsa.server.state.command.AutopilotProto.Update;
 import dev.balsa.server.state.command.FormatProto.RaiseFormat;
+import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import dev.balsa.server.state.command.InternalRaftRequest;
 
 /**

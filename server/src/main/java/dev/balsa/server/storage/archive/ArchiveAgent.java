@@ -1,12 +1,12 @@
 package dev.balsa.server.storage.archive;
 
-import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.ArchiveMetrics;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.wal.WalMetadata;
 import java.io.IOException;
 import java.time.Duration;

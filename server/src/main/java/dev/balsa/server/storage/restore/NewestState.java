@@ -1,13 +1,12 @@
 package dev.balsa.server.storage.restore;
 
-import java.util.concurrent.atomic.AtomicLong;
-import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberJson;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.Archive.RestorePath;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The newest state that the backups and the archived log of a cluster hold. It is restored without

@@ -1,6 +1,5 @@
 package dev.balsa.server.storage.restore;
 
-import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
@@ -14,6 +13,7 @@ import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.state.apply.FirstEntries;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.auth.TokenTable;
 import dev.balsa.server.state.retry.RetryCache;
 import dev.balsa.server.storage.store.StoreDirectory;

@@ -1,6 +1,5 @@
 package dev.balsa.server.storage.restore;
 
-import java.util.function.LongUnaryOperator;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
@@ -19,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Copies a state from one backend into an empty one, except for what belongs to the old cluster:

@@ -1,13 +1,13 @@
 package dev.balsa.server.api.console;
 
-import java.util.List;
-import java.time.Duration;
-import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Auth;
+import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.pem.PemBlock;
 import dev.balsa.client.pem.PemFile;
-import java.security.cert.X509CRL;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509CRL;
 import java.util.Base64;
 import java.util.List;
 import java.util.logging.LogRecord;
