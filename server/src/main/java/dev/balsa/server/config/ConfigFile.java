@@ -1,5 +1,6 @@
 package dev.balsa.server.config;
 
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import dev.balsa.client.pem.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -161,6 +162,11 @@ final class ConfigFile {
           new Compose(LoadSettings.builder().setLabel(file.toString()).build())
               .composeString(text)
               .orElse(null);
+    } catch (MarkedYamlEngineException e) { // its message quotes the line, which may have a secret
+      throw new ConfigException(
+          "error parsing --config-file: "
+              + e.getProblem()
+              + at(e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(0)));
     } catch (YamlEngineException e) {
       String reason = e.getMessage().strip().replaceAll("\\s*\n\\s*", " ");
       throw new ConfigException("error parsing --config-file: " + reason);

@@ -124,6 +124,9 @@ class ConfigFileTest {
   @Test
   void reportsErrorsInOneLine() throws IOException {
     assertWrong("name: [", "error parsing --config-file: ");
+    assertWrong(
+        "name: a\nbalsa-join-secret: hunter2: b",
+        "error parsing --config-file: mapping values are not allowed here (line 2)");
     assertWrong("- a\n- b\n", "error parsing --config-file: ");
     assertWrong("name: {a: b}", "error parsing --config-file: name must not be a map");
     assertWrong("snapshot-count: many", "invalid value \"many\" for snapshot-count: ");

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class DebugLog extends Handler {
 
   private static final Set<String> SECRET =
-      Set.of("--user", "--password", "--auth-jwt-token", "--help");
+      Set.of("--user", "--password", "--auth-jwt-token", "--secret", "--help");
 
   private static final Logger CHANNELS = Logger.getLogger("io.grpc.ChannelLogger");
 

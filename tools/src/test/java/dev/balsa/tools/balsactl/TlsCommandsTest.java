@@ -144,6 +144,8 @@ class TlsCommandsTest {
     assertTrue(debug.err().contains("ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true"), debug.err());
     assertTrue(debug.err().contains("READY"), debug.err());
     assertTrue(!debug.err().contains("s3cret"), debug.err());
+    String refused = get(ctl, "--debug", "--secret=s3cret").err();
+    assertTrue(refused.contains("ETCDCTL_DEBUG") && !refused.contains("s3cret"), refused);
   }
 
   @Test
