@@ -1,5 +1,10 @@
 package dev.balsa.server;
 
+import java.io.OutputStream;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import dev.balsa.client.Watch;
+import dev.balsa.client.WatchBatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -157,6 +162,35 @@ class OneSecretTest extends ServerCluster {
     write("a", "too short");
     Eventually.contains("cannot load its join secret", () -> notices("a"));
     assertServes(0, Tls.secret(NEW));
+  }
+
+  @Test
+  @Tag("extended")
+  void aRemovedSecretEndsTheWatchesOfItsClientsAndThoseWithTheNextOneGoOn() throws Exception {
+    flags.addAll(List.of(joinList(0), "--balsa-voters=1"));
+    startWithSecret("a", 0, OLD);
+    server("a");
+    Path file = write("client", OLD);
+    BlockingQueue<WatchBatch> seen = new LinkedBlockingQueue<>();
+    try (Socket old =
+            holder(OLD, Role.CLIENT).createSocket(InetAddress.getLoopbackAddress(), clientPort(0));
+        BalsaClient moving = client(0, Tls.secretFile(file)).build()) {
+      String body = "{\"create_request\":{\"key\":\"a2V5\"}}";
+      String watch =
+          "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s"
+              .formatted(body.length(), body);
+      old.setSoTimeout(30_000);
+      old.getOutputStream().write(watch.getBytes(StandardCharsets.UTF_8));
+      assertEquals(
+          "HTTP/1.1 200", new String(old.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
+      moving.watches().listen(Watch.key("key"), seen::add).started().await();
+
+      write("client", NEW, OLD);
+      write("a", NEW);
+      old.getInputStream().transferTo(OutputStream.nullOutputStream());
+      moving.kv().put("key", "value").await();
+      assertEquals(1, seen.take().events().size());
+    }
   }
 
   @Test

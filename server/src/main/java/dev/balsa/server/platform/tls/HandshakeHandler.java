@@ -86,7 +86,7 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     ctx.pipeline().remove(alerts);
     SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
     X509Certificate caller = certificateOf(session);
-    tls.onHandshake(ctx.channel().remoteAddress(), caller);
+    tls.onHandshake(ctx.channel(), caller);
     if (!tls.config().checkOrigin()
         || caller == null
         || !(ctx.channel().remoteAddress() instanceof InetSocketAddress from)) {

@@ -1,5 +1,8 @@
 package dev.balsa.server.platform.tls;
 
+import java.util.function.BiConsumer;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import java.security.cert.X509Certificate;
 import dev.balsa.client.tls.ContextRecipe;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OddServers;
@@ -32,6 +35,7 @@ public final class SecretTls {
       SharedSecrets secrets, KeyPairFiles own, SecretTrust members, SecretTrust clients) {}
 
   private final ReloadingValue<Derived> derived;
+  private final SecretCallers clients = new SecretCallers();
 
   /**
    * Reads the secret for the first time.
@@ -56,17 +60,23 @@ public final class SecretTls {
             });
   }
 
-  /** Returns the TLS of the peer port, which accepts only members. */
+  /**
+   * Returns the TLS of the peer port, which accepts only members. Their connections outlast their
+   * secret, because a cut would lose the writes that they forward.
+   */
   public TlsServer forPeers() throws IOException {
-    return server("peer", Derived::members);
+    return server("peer", Derived::members, (connection, member) -> {});
   }
 
   /** Returns the TLS of the client port. */
   public TlsServer forClients() throws IOException {
-    return server("client", Derived::clients);
+    return server("client", Derived::clients, clients::add);
   }
 
-  private TlsServer server(String endpoint, Function<Derived, SecretTrust> callers)
+  private TlsServer server(
+      String endpoint,
+      Function<Derived, SecretTrust> callers,
+      BiConsumer<Channel, X509Certificate> accepted)
       throws IOException {
     TlsConfig config = TlsConfig.ofSecret(endpoint);
     ReloadingValue<ServerContexts> contexts =
@@ -77,7 +87,7 @@ public final class SecretTls {
               Derived now = derived.current();
               return ServerContexts.of(config, now.own(), callers.apply(now));
             });
-    return new TlsServer(config, contexts, () -> List.of(derived));
+    return new TlsServer(config, contexts, () -> List.of(derived), accepted);
   }
 
   /** Returns what creates the TLS handlers of calls to other members. */
@@ -100,9 +110,15 @@ public final class SecretTls {
     return derived.last().secrets();
   }
 
-  /** Loads the file if it has changed, and returns why that fails. Blocks. */
+  /**
+   * Loads the file if it has changed, and ends the connections of clients whose secret is no longer
+   * in it. Blocks.
+   *
+   * @return why the file cannot be loaded
+   */
   public Optional<String> check() {
-    derived.current();
+    int reloads = derived.reloads(); // first, so that no change passes for checked
+    clients.check(derived.current().clients(), reloads);
     return derived.error();
   }
 

@@ -1,5 +1,7 @@
 package dev.balsa.server.platform.tls;
 
+import java.util.function.BiConsumer;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.util.stream.Stream;
 import java.util.function.Supplier;
 import dev.balsa.client.tls.KeyPairFiles;
@@ -25,13 +27,16 @@ public final class TlsServer {
   private final TlsConfig config;
   private final ReloadingValue<ServerContexts> contexts;
   private final Supplier<List<ReloadingValue<?>>> sources;
+  private final BiConsumer<Channel, X509Certificate> accepted;
   private final ClientLibraries libraries = new ClientLibraries();
   private final RejectedConnections rejected;
 
   TlsServer(
       TlsConfig config,
       ReloadingValue<ServerContexts> contexts,
-      Supplier<List<ReloadingValue<?>>> sources) {
+      Supplier<List<ReloadingValue<?>>> sources,
+      BiConsumer<Channel, X509Certificate> accepted) {
+    this.accepted = accepted;
     this.config = config;
     this.sources = sources;
     this.contexts = contexts;
@@ -62,7 +67,8 @@ public final class TlsServer {
         () -> {
           callers.revocations().current();
           return List.of(own, callers.authorities(), callers.revocations());
-        });
+        },
+        (connection, caller) -> {});
   }
 
   /** The settings of the operator. */
@@ -121,9 +127,10 @@ public final class TlsServer {
    *
    * @param caller null if it presented no certificate
    */
-  void onHandshake(SocketAddress from, X509Certificate caller) {
+  void onHandshake(Channel connection, X509Certificate caller) {
     if (caller != null) {
-      libraries.onHandshake(from, caller);
+      libraries.onHandshake(connection.remoteAddress(), caller);
+      accepted.accept(connection, caller);
     }
   }
 
