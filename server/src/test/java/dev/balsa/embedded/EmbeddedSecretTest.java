@@ -11,9 +11,11 @@ import dev.balsa.client.Tls;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.config.ConfigException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +79,16 @@ class EmbeddedSecretTest {
     String message = assertThrows(ConfigException.class, open::startAsync).getMessage();
     assertTrue(message.contains("joinSecret(file)") && message.contains("insecure()"), message);
     assertFalse(Files.exists(directory.resolve("app-0")));
+  }
+
+  @Test
+  void aRootPasswordOpensNoPortWithoutTheSecret() {
+    try (EmbeddedBalsa balsa =
+        instance(0).flag("root-password", "password").flag("bcrypt-cost", "4").start()) {
+      assertEquals(
+          List.of("https"),
+          balsa.endpoints().stream().map(url -> URI.create(url).getScheme()).toList());
+    }
   }
 
   @Test
