@@ -1,19 +1,15 @@
 package dev.balsa.server;
 
-import java.io.OutputStream;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import dev.balsa.client.Watch;
-import dev.balsa.client.WatchBatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Tag;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Tls;
+import dev.balsa.client.Watch;
+import dev.balsa.client.WatchBatch;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OwnKeys;
 import dev.balsa.client.tls.SecretAuthority;
@@ -21,7 +17,9 @@ import dev.balsa.client.tls.SecretAuthority.Role;
 import dev.balsa.client.tls.SecretTrust;
 import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.programs.Eventually;
+import dev.balsa.server.platform.logging.LogTap;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -31,13 +29,15 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
-import dev.balsa.server.platform.logging.LogTap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -30,6 +30,7 @@ final class SecretCallers {
 
   /** Checks each connection once after a change of the secret. Blocks. */
   void check(SecretTrust trust, int reloads) {
+    // Each connection is checked by itself, so the order does not matter.
     open.forEach(
         (connection, caller) -> {
           if (caller.reloads() == reloads) {

@@ -1,8 +1,5 @@
 package dev.balsa.server.platform.tls;
 
-import java.util.function.BiConsumer;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import java.security.cert.X509Certificate;
 import dev.balsa.client.tls.ContextRecipe;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OddServers;
@@ -14,15 +11,18 @@ import dev.balsa.client.tls.SecretTrust;
 import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.client.tls.TlsLibrary;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**

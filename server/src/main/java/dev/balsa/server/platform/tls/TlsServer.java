@@ -1,12 +1,9 @@
 package dev.balsa.server.platform.tls;
 
-import java.util.function.BiConsumer;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.TlsLibrary;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.internal.tcnative.SSL;
@@ -17,6 +14,9 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** TLS for connections that are accepted. Thread-safe. */
 public final class TlsServer {
