@@ -14,15 +14,21 @@ import java.util.function.Predicate;
 final class LeaseProposer implements LeaseTimekeeper.Proposer {
 
   private volatile LocalWrites writes;
+  private volatile RestoredRevision restored;
 
   /** A second step before the node starts, because the node is built around the state machine. */
-  void connect(LocalWrites ofNode) {
+  void connect(LocalWrites ofNode, RestoredRevision ofMember) {
     writes = ofNode;
+    restored = ofMember;
   }
 
   @Override
   public void revoke(
       long leaseId, long leaderTerm, Predicate<List<Entry>> isObsolete, Runnable whenDone) {
+    if (restored.isPending()) { // a new revision would cancel the jump; the expiry is repeated
+      whenDone.run();
+      return;
+    }
     byte[] body = LeaseRevokeRequest.newBuilder().setID(leaseId).build().toByteArray();
     writes.propose(
         CommandKind.LEASE_REVOKE,

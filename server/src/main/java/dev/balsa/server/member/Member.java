@@ -128,7 +128,7 @@ public final class Member implements AutoCloseable {
       LeaseProposer leaseProposer = new LeaseProposer();
       KvState state = KvState.load(start, location, config, environment, leaseProposer);
       member = new Member(config, environment, metrics, network, ownCommands, start, state);
-      leaseProposer.connect(member.writes);
+      leaseProposer.connect(member.writes, member.restoredRevision);
       member.startNode(config, environment, metrics, location, periodicTasks, start.restored());
       return member;
     } catch (Throwable e) {

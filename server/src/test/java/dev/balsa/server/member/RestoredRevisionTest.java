@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.mvcc.Op;
+import dev.balsa.mvcc.Store;
 import dev.balsa.raft.Message;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,7 +24,7 @@ class RestoredRevisionTest {
   private static SimulatedCluster twoOfThreeRestored(long seed) throws Exception {
     SimulatedCluster cluster = new SimulatedCluster(seed, 3);
     for (int i = 0; i < cluster.size(); i++) {
-      cluster.machine(i).markRestored();
+      cluster.machine(i).markRestored(store -> {});
     }
     cluster.network.olderReleases.add(cluster.ids.get(LATE));
     cluster.boot(0);
@@ -48,6 +51,27 @@ class RestoredRevisionTest {
     cluster.network.lost = message -> false;
     cluster.agree();
     assertTrue(cluster.machine(LATE).store.view().compactRevision() > RevisionRaise.MARGIN);
+  }
+
+  @Test
+  void aLeaseThatExpiresBeforeTheJumpDoesNotCancelIt() throws Exception {
+    SimulatedCluster cluster = new SimulatedCluster(1, 3);
+    for (int i = 0; i < cluster.size(); i++) {
+      cluster.machine(i).markRestored(RestoredRevisionTest::putLeasedKey);
+    }
+    cluster.network.failingQueries.addAll(cluster.ids);
+    cluster.start().pass(15_000_000_000L);
+
+    cluster.network.failingQueries.clear();
+    cluster.agree();
+
+    assertTrue(cluster.machine(0).store.view().compactRevision() > RevisionRaise.MARGIN);
+    cluster.turnUntil(() -> cluster.machine(0).store.leases().size() == 0, "the expiry");
+  }
+
+  private static void putLeasedKey(Store store) {
+    store.grantLease(1, 2);
+    store.apply(new Op.Put(new byte[] {1}, new byte[] {2}, 1, false, false, false));
   }
 
   @ParameterizedTest

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A whole member on the caller's thread: production code over a simulated disk, a heap backend and
@@ -89,10 +90,11 @@ final class SimulatedMember {
   }
 
   /** Leaves the note of a restore in the store of a member that has not started yet. */
-  void markRestored() {
+  void markRestored(Consumer<Store> contents) {
     MemoryBackend backend = new MemoryBackend();
     Store restored = Store.open(backend, StoreConfig.DEFAULT);
     restored.beginBatch();
+    contents.accept(restored);
     RevisionRaise.markDue(restored);
     restored.commitBatch(0, 0);
     restored.flush();

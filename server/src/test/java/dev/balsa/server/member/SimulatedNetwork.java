@@ -40,6 +40,9 @@ final class SimulatedNetwork {
   /** The members that neither send nor see a {@link ReleaseReport}. */
   final Set<Long> olderReleases = new HashSet<>();
 
+  /** The members that are connected, but answer no query. */
+  final Set<Long> failingQueries = new HashSet<>();
+
   /** The messages that are lost on their way. */
   Predicate<Message> lost = message -> false;
 
@@ -200,7 +203,7 @@ final class SimulatedNetwork {
     @Override
     public PeerQueryService queriesTo(long memberId) {
       PeerHost member = reachable(memberId);
-      if (member == null) {
+      if (member == null || failingQueries.contains(memberId)) {
         return PeerQueryService.UNREACHABLE;
       }
       boolean older = olderReleases.contains(memberId) || olderReleases.contains(self.memberId());
