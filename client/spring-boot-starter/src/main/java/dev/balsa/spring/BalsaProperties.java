@@ -9,8 +9,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The properties under {@code balsa}, which configure the client.
  *
  * @param endpoints the servers, such as {@code https://10.0.0.1:2379}
- * @param secretFile a file with the join secret of those servers; the client then uses TLS
- * @param secret that secret itself
+ * @param secret the join secret of those servers; the client then uses TLS
+ * @param secretFile a file with that secret
  * @param user the user for authentication; none if not set
  * @param password the user's password
  * @param namespace a prefix for every key, invisible to the application
