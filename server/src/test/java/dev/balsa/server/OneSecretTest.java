@@ -218,6 +218,28 @@ class OneSecretTest extends ServerCluster {
     }
   }
 
+  @Test
+  @Tag("extended")
+  void aClusterGivesUpJoiningAndThenItsSecretOneMemberAtATime() throws Exception {
+    startPair();
+    assertServes(0, Tls.secret(OLD));
+    flags.clear();
+    for (String secret : List.of(OLD, "")) {
+      for (int slot : List.of(0, 1)) {
+        String name = List.of("a", "b").get(slot);
+        server(name).close();
+        start(
+            name,
+            slot,
+            "--initial-advertise-peer-urls=" + peerUrl(slot),
+            "--balsa-join-secret=" + secret,
+            "--balsa-insecure");
+        put(name, name + secret.length());
+        assertEquals(name + secret.length(), get(name));
+      }
+    }
+  }
+
   /** A restored member has no such file, either. */
   @Test
   void aMemberWithoutItsJoinFileIsClosedWhileItWaitsForTheOthers() throws Exception {
