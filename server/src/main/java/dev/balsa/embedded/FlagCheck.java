@@ -82,9 +82,9 @@ final class FlagCheck {
                     flag, "would replace all settings of the builder: use flag(name, value)");
               } else if (onHeap && needsFiles(flag)) {
                 throw refused(
-                    flag, "has no effect on an in-memory member: also call directory(path)");
+                    flag, "has no effect on an in-memory member: also set directory(path)");
               } else if (needsPort(flag, value, settings) && !settings.listens()) {
-                throw refused(flag, "has no effect without a client port: also call listen()");
+                throw refused(flag, "has no effect without a client port: also set listen()");
               } else if (!settings.usesPeerPorts() && namesPeers(flag, value)) {
                 throw refused(
                     flag,
