@@ -276,7 +276,7 @@ class RollbackTest {
     members.get(member).becomes(program(release));
     List<String> all = new ArrayList<>(List.of(flags));
     if (release.equals(CURRENT)) {
-      all.add("--balsa-backup-unencrypted");
+      all.add("--balsa-backup-unencrypted=true");
     }
     members.get(member).launch(all.toArray(String[]::new));
   }
