@@ -160,7 +160,7 @@ class ObjectStorageTest extends OwnDirectory {
           UtlRun.refused(
               "snapshot restore --revision 2 --backup-dir", cold, "--data-dir", restored);
       assertTrue(error.contains("cold storage"), error);
-      UtlRun.ok("snapshot restore --backup-dir", cold, "--data-dir", restored);
+      UtlRun.ok("snapshot restore --bump-revision 0 --backup-dir", cold, "--data-dir", restored);
       try (BalsaServer server = SingleServer.onFreePort(restored).start();
           BalsaClient client = BalsaClient.connect(server.endpoint())) {
         assertEquals(5, client.kv().put("next", "key").await().revision());
