@@ -8,6 +8,7 @@ import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.EnvironmentHolder;
 import dev.balsa.client.env.RangeCopy;
+import dev.balsa.client.env.StmScope;
 import io.grpc.ClientInterceptor;
 import java.time.Duration;
 import java.util.Arrays;
@@ -66,7 +67,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     engine.endpoints().supervise(watchStreams);
     engine.endpoints().supervise(leaseRenewer);
     watches = new Watches(watchStreams, keys);
-    kv = new Kv(calls, keys, watches);
+    kv =
+        new Kv(calls, keys, watches, ClientEnvironment.shared(this, StmScope.class, StmScope::new));
     var form = new FollowerCore.Form<KeyValue>(stored -> stored, KeyValue::equals, true);
     RangeCopy.Factory copies = range -> kv.follower((KeyRange) range, form).start();
     var unused = ClientEnvironment.shared(this, RangeCopy.Factory.class, () -> copies);

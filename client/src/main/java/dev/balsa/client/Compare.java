@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.api.Compare.CompareResult;
 import dev.balsa.api.Compare.CompareTarget;
 
@@ -89,6 +90,16 @@ public final class Compare {
         .setRangeEnd(range.wireEnd())
         .setTarget(target)
         .build();
+  }
+
+  /** Whether this is a condition on a revision of this key that is false if the key is absent. */
+  boolean requiresKey(ByteString key) {
+    long revision = Math.max(request.getModRevision(), request.getCreateRevision());
+    return (request.getTarget() == CompareTarget.MOD || request.getTarget() == CompareTarget.CREATE)
+        && request.getKey().equals(key)
+        && request.getRangeEnd().isEmpty()
+        && (request.getResult() == CompareResult.GREATER
+            || (request.getResult() == CompareResult.EQUAL && revision > 0));
   }
 
   dev.balsa.api.Compare request() {

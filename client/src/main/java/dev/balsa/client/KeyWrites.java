@@ -9,6 +9,7 @@ import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.connection.GrpcCalls;
 import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.StmScope;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,12 +47,15 @@ final class KeyWrites {
   /** The threads that run functions of updates. */
   final Set<Thread> computing;
 
+  final StmScope stm;
+
   private final Calls calls;
 
   /** Guarded by this. */
   private final WriteCore<QueuedWrite<?>, Turn<?>> core = new WriteCore<>(this::newTurn);
 
-  KeyWrites(Calls calls, Kv kv) {
+  KeyWrites(Calls calls, Kv kv, StmScope stm) {
+    this.stm = stm;
     this.calls = calls;
     this.kv = kv;
     context = calls.context();
@@ -82,6 +86,9 @@ final class KeyWrites {
 
   /** Queues the writes of one call. After a refusal, it refuses all that remain. */
   void submit(List<? extends QueuedWrite<?>> writes) {
+    if (!writes.isEmpty() && !(writes.get(0) instanceof Addition)) {
+      stm.requireOutside("tx.put(map, id, value) or tx.delete(map, id)");
+    }
     for (int i = 0; i < writes.size(); i += WRITES_AT_ONCE) {
       RuntimeException refusal = admit(writes.get(i), i == 0);
       if (refusal != null) {

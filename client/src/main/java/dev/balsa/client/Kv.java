@@ -7,6 +7,7 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import dev.balsa.client.engine.call.RetrySafety;
+import dev.balsa.client.env.StmScope;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -47,14 +48,14 @@ public final class Kv {
   private final Watches watches;
   private final KeyWrites writes;
 
-  Kv(Calls calls, KeyPrefix keys, Watches watches) {
+  Kv(Calls calls, KeyPrefix keys, Watches watches, StmScope stm) {
     this.calls = calls;
     this.keys = keys;
     wire = new ProtoConverter(keys);
     expiring = new ExpiryLeasePool(calls, false);
     claims = new KeyClaims(calls, this, watches);
     this.watches = watches;
-    writes = new KeyWrites(calls, this);
+    writes = new KeyWrites(calls, this, stm);
   }
 
   /**
@@ -62,7 +63,7 @@ public final class Kv {
    * {@code "items/"}, so that it does not cover other keys.
    */
   public <V> SharedMap<V> map(String prefix, ValueCodec<V> codec) {
-    return new SharedMap<>(calls, this, watches, writes, Bytes.of(prefix), codec);
+    return new SharedMap<>(calls, this, watches, writes, Bytes.of(prefix), codec, 0);
   }
 
   /** Returns the current value of a key; empty if the key does not exist. */

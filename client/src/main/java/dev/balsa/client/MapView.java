@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.QueuedWrite.Change;
+import dev.balsa.client.QueuedWrite.Updater;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -28,11 +29,9 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
   private static final int STREAMED = Spliterator.CONCURRENT | Spliterator.NONNULL;
 
   private final SharedMap<V> map;
-  private final Kv kv;
 
-  MapView(SharedMap<V> map, Kv kv) {
+  MapView(SharedMap<V> map) {
     this.map = map;
-    this.kv = kv;
   }
 
   /** No record has an ID that UTF-8 cannot hold. */
@@ -42,15 +41,14 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   @Override
   public int size() {
-    long count = kv.get(Get.range(map.range()).countOnly()).await().count();
-    return (int) Math.min(Integer.MAX_VALUE, count);
+    return (int) Math.min(Integer.MAX_VALUE, map.count().await());
   }
 
   @Override
   public boolean containsKey(Object key) {
     return key instanceof String id
         && isId(id)
-        && kv.get(Get.key(map.key(id)).countOnly()).await().count() > 0;
+        && map.reader().get(Get.key(map.key(id)).countOnly()).await().count() > 0;
   }
 
   @Override
@@ -60,10 +58,10 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   @Override
   public @Nullable V put(String id, V value) {
-    Bytes encoded = map.encode(id, value);
-    Put put = Put.of(map.key(id), encoded).returningPrevious();
+    Put put = map.putOp(id, value).returningPrevious();
+    int bytes = put.request().getValue().size();
     return replaced(
-        id, map.write(map.key(id), encoded.size(), put, result -> ((PutResult) result).previous()));
+        id, map.write(map.key(id), bytes, put, result -> ((PutResult) result).previous()));
   }
 
   @Override
@@ -122,10 +120,12 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   /** Returns the old value. One that stays keeps its bytes, which the codec may write otherwise. */
   private @Nullable V setIf(String id, Predicate<@Nullable V> condition, @Nullable Bytes next) {
-    Function<Bytes, Change<V>> function =
-        stored -> {
+    Updater<V> function =
+        (stored, revision) -> {
           V old = stored == null ? null : map.decode(id, stored);
-          return new Change<>(condition.test(old) ? next : stored, old);
+          return condition.test(old)
+              ? map.change(next == null ? null : map.merge(id, stored, next), old)
+              : new Change<>(stored, 0, old);
         };
     return map.update(map.key(id), function).await();
   }
@@ -149,6 +149,15 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
     Objects.requireNonNull(value);
     Objects.requireNonNull(function);
     return compute(id, (same, old) -> old == null ? value : function.apply(old, value));
+  }
+
+  /** The inherited method repeats until a value equals its copy, which an array never does. */
+  @Override
+  public void replaceAll(BiFunction<? super String, ? super V, ? extends V> function) {
+    Objects.requireNonNull(function);
+    for (String id : keySet()) {
+      computeIfPresent(id, (same, old) -> Objects.requireNonNull(function.apply(same, old)));
+    }
   }
 
   @Override
@@ -274,7 +283,7 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
     @Override
     public V setValue(V value) {
-      map.put(getKey(), value).await();
+      replace(getKey(), value);
       return super.setValue(value);
     }
   }
@@ -291,7 +300,9 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
       Get all = Get.range(map.range());
       keys =
           new RangeScan.Pages(
-              kv, Pager.of((keysOnly ? all.keysOnly() : all).request(), false), List.of());
+              map.reader(),
+              Pager.of((keysOnly ? all.keysOnly() : all).request(), false),
+              List.of());
       this.element = element;
     }
 

@@ -20,12 +20,16 @@ public final class Put implements Op {
   /** 0 for none. */
   private final long ttlSeconds;
 
-  private Put(PutRequest request, boolean idempotent, long ttlSeconds) {
+  /** Whether it keeps the lease in a transaction that requires the key to exist. */
+  private final boolean ofRecord;
+
+  private Put(PutRequest request, boolean idempotent, long ttlSeconds, boolean ofRecord) {
     if (ttlSeconds > 0 && (request.getLease() != 0 || request.getIgnoreLease())) {
       throw new IllegalArgumentException("a put cannot have both a lease and a time to live");
     }
     this.ttlSeconds = ttlSeconds;
     this.request = request;
+    this.ofRecord = ofRecord;
     this.idempotent = idempotent;
   }
 
@@ -39,7 +43,8 @@ public final class Put implements Op {
     return new Put(
         PutRequest.newBuilder().setKey(key.toByteString()).setValue(value.toByteString()).build(),
         false,
-        0);
+        0,
+        false);
   }
 
   /** Attaches the key to a lease: it is deleted when the lease ends. */
@@ -49,7 +54,7 @@ public final class Put implements Op {
 
   /** Attaches the key to the lease with this id; 0 for none. */
   public Put withLease(long lease) {
-    return new Put(request.toBuilder().setLease(lease).build(), idempotent, ttlSeconds);
+    return new Put(request.toBuilder().setLease(lease).build(), idempotent, ttlSeconds, false);
   }
 
   /**
@@ -78,7 +83,19 @@ public final class Put implements Op {
   }
 
   Put withTtlSeconds(long seconds) {
-    return new Put(request, idempotent, seconds);
+    return new Put(request, idempotent, seconds, false);
+  }
+
+  /** Marks the put as that of {@link SharedMap#putOp}. */
+  Put ofRecord() {
+    return new Put(request, idempotent, ttlSeconds, ttlSeconds == 0);
+  }
+
+  /** Returns the put to run if these conditions hold. Only a key that exists can keep its lease. */
+  Put given(List<Compare> conditions) {
+    return ofRecord && conditions.stream().anyMatch(it -> it.requiresKey(request.getKey()))
+        ? keepingLease()
+        : this;
   }
 
   /** Replaces the time to live by a lease that lasts as long. */
@@ -95,17 +112,19 @@ public final class Put implements Op {
 
   /** Includes the previous value in the result. */
   public Put returningPrevious() {
-    return new Put(request.toBuilder().setPrevKv(true).build(), idempotent, ttlSeconds);
+    return new Put(request.toBuilder().setPrevKv(true).build(), idempotent, ttlSeconds, ofRecord);
   }
 
   /** Keeps the current value of the key. The given value must be empty. */
   public Put keepingValue() {
-    return new Put(request.toBuilder().setIgnoreValue(true).build(), idempotent, ttlSeconds);
+    return new Put(
+        request.toBuilder().setIgnoreValue(true).build(), idempotent, ttlSeconds, ofRecord);
   }
 
   /** Keeps the current lease of the key. {@link #withLease} must not be set. */
   public Put keepingLease() {
-    return new Put(request.toBuilder().setIgnoreLease(true).build(), idempotent, ttlSeconds);
+    return new Put(
+        request.toBuilder().setIgnoreLease(true).build(), idempotent, ttlSeconds, ofRecord);
   }
 
   /**
@@ -115,7 +134,7 @@ public final class Put implements Op {
    * <p>You need this only where writes do not take effect exactly once; see {@link Kv}.
    */
   public Put idempotent() {
-    return new Put(request, true, ttlSeconds);
+    return new Put(request, true, ttlSeconds, ofRecord);
   }
 
   boolean isIdempotent() {

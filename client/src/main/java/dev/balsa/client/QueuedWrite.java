@@ -3,7 +3,6 @@ package dev.balsa.client;
 import dev.balsa.client.engine.threads.CallbackExecutor;
 import io.grpc.Context;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,14 +49,27 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCo
     }
   }
 
-  /** A write that computes the new value from the stored one, which is null if there is none. */
+  /** The function of an update. */
+  @FunctionalInterface
+  interface Updater<T extends @Nullable Object> {
+
+    /**
+     * Returns what becomes of a key.
+     *
+     * @param stored null if the key does not exist
+     * @param revision that of the stored value; 0 if there is none, or it is not written yet
+     */
+    Change<T> apply(@Nullable Bytes stored, long revision);
+  }
+
+  /** A write that computes the new value from the stored one. */
   static final class Update<T extends @Nullable Object> extends QueuedWrite<T> {
-    final Function<@Nullable Bytes, Change<T>> function;
+    final Updater<T> function;
 
     /** Whether it shares no write, because the server has refused one that it was part of. */
     volatile boolean alone;
 
-    Update(Calls calls, Bytes key, Function<@Nullable Bytes, Change<T>> function) {
+    Update(Calls calls, Bytes key, Updater<T> function) {
       super(calls, key, key.size());
       this.function = function;
     }
@@ -77,8 +89,13 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCo
     }
   }
 
-  /** The value that an update leaves, which is null for none, and the caller's result. */
-  record Change<T extends @Nullable Object>(@Nullable Bytes value, T result) {}
+  /**
+   * What an update leaves, and the caller's result.
+   *
+   * @param value null for none
+   * @param ttlSeconds the new time to live; 0 to keep the present one
+   */
+  record Change<T extends @Nullable Object>(@Nullable Bytes value, long ttlSeconds, T result) {}
 
   @Override
   public final Bytes key() {

@@ -4,9 +4,13 @@ import dev.balsa.api.ServerError;
 import dev.balsa.client.QueuedWrite.Change;
 import dev.balsa.client.QueuedWrite.Plain;
 import dev.balsa.client.QueuedWrite.Update;
+import dev.balsa.client.QueuedWrite.Updater;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * each waits for the one before it, and only those of {@link #compute} share a round trip. A call
  * blocks while about 8,000 writes or 16 MiB are pending; it fails with {@link RetryLaterException}
  * if none of them ends for two request timeouts, or if the client refuses requests when it is busy.
+ *
+ * <p>Inside the function of an {@code Stm} of the same client, a map's own reads and writes would
+ * bypass the transaction, so they throw {@link IllegalStateException}.
  *
  * @param <V> the type of the values
  */
@@ -89,8 +96,18 @@ public final class SharedMap<V> {
   private final Bytes prefix;
   private final ValueCodec<V> codec;
 
+  /** The time to live that each write sets; 0 for none. */
+  private final long ttlSeconds;
+
   SharedMap(
-      Calls calls, Kv kv, Watches watches, KeyWrites writes, Bytes prefix, ValueCodec<V> codec) {
+      Calls calls,
+      Kv kv,
+      Watches watches,
+      KeyWrites writes,
+      Bytes prefix,
+      ValueCodec<V> codec,
+      long ttlSeconds) {
+    this.ttlSeconds = ttlSeconds;
     this.calls = calls;
     this.kv = kv;
     this.watches = watches;
@@ -103,16 +120,57 @@ public final class SharedMap<V> {
     System.getLogger(SharedMap.class.getName()).log(System.Logger.Level.WARNING, message);
   }
 
+  /**
+   * Returns a map of the same records, each of whose writes sets this time to live, as in {@link
+   * Put#withTtl}. That includes {@link #compute}, {@link #replace}, {@link #putOp}, {@link #asMap}
+   * and the writes of an {@code Stm}. Reads do not extend the time; see {@link #touch}.
+   */
+  public SharedMap<V> expiringAfter(Duration ttl) {
+    return new SharedMap<>(calls, kv, watches, writes, prefix, codec, ExpiryLeasePool.seconds(ttl));
+  }
+
+  /** Returns the time of {@link #expiringAfter}, in whole seconds; empty for any other map. */
+  public Optional<Duration> ttl() {
+    return ttlSeconds == 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(ttlSeconds));
+  }
+
   // --- Reading. ---
+
+  /** Returns the service for a read of this map, which an {@code Stm} would not know of. */
+  Kv reader() {
+    writes.stm.requireOutside("tx.get(map, id)");
+    return kv;
+  }
 
   /** Returns the value of a record; empty if there is none. */
   public Reply<Optional<V>> get(String id) {
-    return kv.read(Get.key(key(id)), found -> found.first().map(this::value));
+    return reader().read(Get.key(key(id)), found -> found.first().map(this::value));
   }
 
   /** Returns a record with its revision; empty if there is none. */
   public Reply<Optional<Entry<V>>> getEntry(String id) {
-    return kv.read(Get.key(key(id)), found -> found.first().map(this::entry));
+    return reader().read(Get.key(key(id)), found -> found.first().map(this::entry));
+  }
+
+  /**
+   * Returns the values of any number of records at one revision, in the order of the given IDs. IDs
+   * without a record are left out.
+   */
+  public Reply<Map<String, V>> getAll(Collection<String> ids) {
+    return MultiGet.read(
+        calls,
+        reader(),
+        ids.stream().distinct().map(this::key).toList(),
+        found -> {
+          Map<String, V> values = new LinkedHashMap<>();
+          found.forEach(each -> values.put(id(each.key()), value(each)));
+          return Collections.unmodifiableMap(values);
+        });
+  }
+
+  /** Returns the number of records, without reading their values. */
+  public Reply<Long> count() {
+    return reader().read(Get.range(range()).countOnly(), GetResult::count);
   }
 
   /**
@@ -127,12 +185,13 @@ public final class SharedMap<V> {
       throw new IllegalArgumentException("the limit of a page must be at least 1: " + limit);
     }
     Get get = Get.range(cursor == null ? range() : rangeFrom(cursor)).limit(limit);
-    return kv.read(
-        get,
-        found ->
-            new Page<>(
-                found.kvs().stream().map(this::entry).toList(),
-                found.more() ? cursorAfter(found.kvs().get(found.kvs().size() - 1)) : null));
+    return reader()
+        .read(
+            get,
+            found ->
+                new Page<>(
+                    found.kvs().stream().map(this::entry).toList(),
+                    found.more() ? cursorAfter(found.kvs().get(found.kvs().size() - 1)) : null));
   }
 
   /** A cursor lacks the prefix, so one that a user has made up cannot lead out of the map. */
@@ -199,14 +258,16 @@ public final class SharedMap<V> {
    * is one delete of the prefix, or several if that is too large for a member's heap.
    */
   public ConcurrentMap<String, V> asMap() {
-    return new MapView<>(this, kv);
+    return new MapView<>(this);
   }
 
   // --- Writing. ---
 
-  /** Stores a record without a time to live, and returns the revision of that write. */
+  /**
+   * Stores a record, and returns the revision. It has no time to live but the map's {@link #ttl}.
+   */
   public Reply<Long> put(String id, V value) {
-    return writes.submit(put(key(id), value, 0));
+    return writes.submit(put(key(id), value, ttlSeconds));
   }
 
   /** Stores a record that expires, as in {@link Put#withTtl}, and returns the revision. */
@@ -227,7 +288,7 @@ public final class SharedMap<V> {
    */
   public Reply<@Nullable Void> putAll(Map<String, ? extends V> records) {
     List<Plain<Long>> puts = new ArrayList<>(records.size());
-    records.forEach((id, value) -> puts.add(put(key(id), value, 0)));
+    records.forEach((id, value) -> puts.add(put(key(id), value, ttlSeconds)));
     Reply<Void> all = AllWrites.of(puts, calls);
     writes.submit(puts);
     return all;
@@ -235,7 +296,7 @@ public final class SharedMap<V> {
 
   /** Creates a record unless it exists, and returns whether this call created it. */
   public Reply<Boolean> putIfAbsent(String id, V value) {
-    return create(id, value, 0);
+    return create(id, value, ttlSeconds);
   }
 
   /** Like {@link #putIfAbsent(String, Object)}, for a record that expires. */
@@ -247,6 +308,38 @@ public final class SharedMap<V> {
     Plain<Long> put = put(key(id), value, ttlSeconds);
     Txn create = Txn.when(absent(id)).then(put.op);
     return write(put.key, put.bytes, create, result -> ((TxnResult) result).succeeded());
+  }
+
+  /**
+   * Replaces a record if it still has this {@link Entry#revision}, as HTTP's {@code If-Match} does.
+   * The record keeps its time to live. There is no write if the bytes stay the same.
+   *
+   * @return false if the record has changed or is gone
+   */
+  public Reply<Boolean> replace(String id, long revision, V value) {
+    Bytes key = key(id);
+    Bytes encoded = codec.encode(key, value); // now, because the caller may change the object
+    return update(
+        key,
+        (stored, current) ->
+            current != 0 && current == revision
+                ? change(codec.merge(key, stored, encoded), true)
+                : new Change<>(stored, 0, false));
+  }
+
+  /**
+   * Restarts a record's time to live, for a sliding expiry. That is a write of the same value, so
+   * the record gets a new revision.
+   *
+   * @return false if the record is gone, which it then stays
+   * @throws IllegalStateException if this map is not from {@link #expiringAfter}
+   */
+  public Reply<Boolean> touch(String id) {
+    if (ttlSeconds == 0) {
+      throw new IllegalStateException("touch needs a time to live: call expiringAfter(ttl) first");
+    }
+    Put renew = Put.of(key(id), Bytes.EMPTY).keepingValue().withTtlSeconds(ttlSeconds);
+    return write(key(id), 0, Txn.when(exists(id)).then(renew), it -> ((TxnResult) it).succeeded());
   }
 
   /** Removes a record, and returns whether there was one. */
@@ -280,14 +373,26 @@ public final class SharedMap<V> {
     Bytes key = key(id);
     return update(
         key,
-        stored -> {
+        (stored, revision) -> {
           V next = function.apply(id, stored == null ? null : codec.decode(key, stored));
-          return new Change<>(next == null ? null : codec.encode(key, next), next);
+          return change(
+              next == null ? null : codec.merge(key, stored, codec.encode(key, next)), next);
         });
+  }
+
+  /** Returns the change that stores these bytes, or removes the record for null. */
+  <T extends @Nullable Object> Change<T> change(@Nullable Bytes value, T result) {
+    return new Change<>(value, ttlSeconds, result);
+  }
+
+  /** See {@link ValueCodec#merge}. */
+  Bytes merge(String id, @Nullable Bytes stored, Bytes encoded) {
+    return codec.merge(key(id), stored, encoded);
   }
 
   /** Blocks until all records are deleted. */
   void clear() {
+    writes.stm.requireOutside("tx.delete(map, id)");
     try {
       delete(range());
     } catch (InvalidRequestException refused) {
@@ -318,23 +423,23 @@ public final class SharedMap<V> {
         new Plain<>(calls, key, valueBytes, op, (outcome, revision) -> result.apply(outcome)));
   }
 
-  <T extends @Nullable Object> Reply<T> update(
-      Bytes key, Function<@Nullable Bytes, Change<T>> function) {
+  <T extends @Nullable Object> Reply<T> update(Bytes key, Updater<T> function) {
     return writes.submit(new Update<>(calls, key, function));
   }
 
   // --- Parts of transactions. ---
 
   /**
-   * Returns the put of a record, for a {@link Txn} of the same client. It removes a time to live,
-   * unless you add {@link Put#keepingLease} or {@link Put#withTtl}.
+   * Returns the put of a record, for a {@link Txn} of the same client. The record keeps its time to
+   * live if that transaction has the condition {@link #unchanged} or {@link #exists} for it.
+   * Otherwise it is like {@link #put}.
    *
    * <pre>{@code
    * Txn.when(lock.held(), items.unchanged("sku-1", read.revision())).then(items.putOp("sku-1", item))
    * }</pre>
    */
   public Put putOp(String id, V value) {
-    return Put.of(key(id), encode(id, value));
+    return Put.of(key(id), encode(id, value)).withTtlSeconds(ttlSeconds).ofRecord();
   }
 
   /** Returns the removal of a record, for a {@link Txn}. */
@@ -376,6 +481,14 @@ public final class SharedMap<V> {
    */
   public Bytes encode(String id, V value) {
     return codec.encode(key(id), value);
+  }
+
+  /**
+   * Like {@link #encode(String, Object)}, for an update of a record: the result has what the codec
+   * keeps of the stored bytes, which are null if there are none.
+   */
+  public Bytes encode(String id, V value, @Nullable Bytes stored) {
+    return merge(id, stored, encode(id, value));
   }
 
   /**

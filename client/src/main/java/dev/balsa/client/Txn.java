@@ -117,7 +117,12 @@ public final class Txn implements Op {
   }
 
   List<Op> success() {
-    return success;
+    if (conditions.isEmpty()) {
+      return success;
+    }
+    List<Op> steps = new ArrayList<>(success);
+    steps.replaceAll(step -> step instanceof Put put ? put.given(conditions) : step);
+    return steps;
   }
 
   List<Op> failure() {

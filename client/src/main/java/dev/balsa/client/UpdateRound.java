@@ -45,6 +45,10 @@ final class UpdateRound extends Turn<Update<?>> {
   private State base;
   private Bytes value;
   private boolean leased;
+
+  /** The time to live that the write sets; 0 for none. */
+  private long ttlSeconds;
+
   private long appliedNanos;
   private long sentNanos;
 
@@ -125,11 +129,15 @@ final class UpdateRound extends Turn<Update<?>> {
     sentNanos = context.nanoTime();
     if (applied.isEmpty()) {
       end(state);
-    } else if (Objects.equals(value, base.value()) && leased == base.leased()) {
+    } else if (isUnchanged()) {
       confirm(() -> succeed(base));
     } else {
       host.offer(this);
     }
+  }
+
+  private boolean isUnchanged() {
+    return ttlSeconds == 0 && leased == base.leased() && Objects.equals(value, base.value());
   }
 
   private boolean mayJoin(Update<?> update) {
@@ -146,11 +154,15 @@ final class UpdateRound extends Turn<Update<?>> {
     int before = outcomes.size();
     Recovery.guard(
         (Update<T> it) -> {
-          Change<T> change = it.function.apply(value);
+          Change<T> change = it.function.apply(value, isUnchanged() ? base.revision() : 0);
           if (applied.isEmpty() || mayShareWrite(change.value())) {
             outcomes.add(() -> it.succeed(change.result()));
             value = change.value();
-            leased &= value != null; // a key that is created again has no time to live
+            if (value == null || change.ttlSeconds() > 0) {
+              // A key that is created again does not get its old time to live.
+              ttlSeconds = value == null ? 0 : change.ttlSeconds();
+              leased = ttlSeconds > 0;
+            }
           }
         },
         update,
@@ -174,10 +186,10 @@ final class UpdateRound extends Turn<Update<?>> {
 
   @Override
   Op op() {
-    Op write = value == null ? Delete.key(key) : Put.of(key, value);
+    Op write = value == null ? Delete.key(key) : Put.of(key, value).withTtlSeconds(ttlSeconds);
     Txn unchanged = Txn.when(Compare.modRevision(KeyRange.key(key)).equalTo(base.revision()));
     return (comparesValue() ? unchanged.and(Compare.value(key).equalTo(base.value())) : unchanged)
-        .then(leased ? ((Put) write).keepingLease() : write)
+        .then(leased && ttlSeconds == 0 ? ((Put) write).keepingLease() : write)
         .orElse(Get.key(key));
   }
 

@@ -3,6 +3,7 @@ package dev.balsa.client;
 import dev.balsa.api.RedactedException;
 import dev.balsa.api.WellFormedText;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the values of a {@link SharedMap} to the bytes that are stored, and back. Immutable; its
@@ -85,6 +86,13 @@ public final class ValueCodec<V> {
       throw new IllegalArgumentException(
           "cannot encode the value for the key " + key + ": " + cause.getMessage(), cause);
     }
+  }
+
+  /**
+   * Returns what an update writes for an encoded value. The stored one is null if there is none.
+   */
+  Bytes merge(Bytes key, @Nullable Bytes stored, Bytes encoded) {
+    return encoded;
   }
 
   V decode(Bytes key, Bytes stored) {

@@ -14,6 +14,7 @@ import dev.balsa.client.engine.connection.EndpointPool;
 import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.StmScope;
 import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -105,7 +106,8 @@ class GivenUpRequestTest {
 
   private static Kv kvOf(Engine engine) {
     KeyPrefix keys = new KeyPrefix(Bytes.EMPTY);
-    return new Kv(new Calls(engine), keys, new Watches(new WatchStreamPool(engine), keys));
+    return new Kv(
+        new Calls(engine), keys, new Watches(new WatchStreamPool(engine), keys), new StmScope());
   }
 
   @Test

@@ -12,11 +12,13 @@ import dev.balsa.client.Op;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** One execution of an STM function, with its reads and its pending writes. */
 final class Attempt {
@@ -34,8 +36,9 @@ final class Attempt {
   /** The revision of the first read, which all later reads use. */
   private long snapshot;
 
-  /** The pending value of a key; empty for a deletion. */
-  private record Write(Optional<Bytes> value, long lease, boolean keepsLease, Op op) {}
+  /** The pending value of a key, which is empty for a deletion; and its new time to live. */
+  private record Write(
+      Optional<Bytes> value, long lease, boolean keepsLease, Optional<Duration> ttl, Op op) {}
 
   /** Keys as a failed commit has read them, at one revision. */
   record Snapshot(Map<Bytes, Optional<KeyValue>> keys, long revision) {
@@ -85,11 +88,30 @@ final class Attempt {
     writes.put(
         key,
         new Write(
-            Optional.of(value), lease, keeps, keeps ? put.keepingLease() : put.withLease(lease)));
+            Optional.of(value),
+            lease,
+            keeps,
+            Optional.empty(),
+            keeps ? put.keepingLease() : put.withLease(lease)));
+  }
+
+  /** Puts what a function makes of a key's value. Without a new time to live, it keeps its own. */
+  void update(Bytes key, Optional<Duration> newTtl, Function<Optional<Bytes>, Bytes> function) {
+    Write written = writes.get(key);
+    Optional<KeyValue> stored = written == null ? read(key) : Optional.empty();
+    Bytes value = function.apply(written == null ? stored.map(KeyValue::value) : written.value());
+    Optional<Duration> ttl = written == null ? newTtl : newTtl.or(written::ttl);
+    if (ttl.isPresent()) {
+      Put put = Put.of(key, value).withTtl(ttl.get());
+      writes.put(key, new Write(Optional.of(value), 0, false, ttl, put));
+    } else {
+      putBytes(
+          key, value, written == null ? stored.map(KeyValue::lease).orElse(0L) : written.lease());
+    }
   }
 
   void deleteBytes(Bytes key) {
-    writes.put(key, new Write(Optional.empty(), 0, false, Delete.key(key)));
+    writes.put(key, new Write(Optional.empty(), 0, false, Optional.empty(), Delete.key(key)));
   }
 
   void require(Compare condition) {

@@ -8,6 +8,7 @@ import dev.balsa.client.KeyValue;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.TxnResult;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.StmScope;
 import dev.balsa.client.recipes.Attempt.Snapshot;
 import java.util.Optional;
 import java.util.function.Function;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The function must have no side effects, because it may run many times. The number of different
  * keys that it reads or writes is limited by the servers' maximum of operations per transaction
- * (default: 128).
+ * (default: 128). It reaches records through {@link Tx}; a map's own reads and writes throw there.
  *
  * <p>After a conflict, the function is run again at once, on the values that the failed commit has
  * read. If other transactions of this client compete for the same key, or after many conflicts, it
@@ -101,6 +102,7 @@ public final class Stm {
   /** Like {@link #run}, and also returns the revision. */
   public <T extends @Nullable Object> Committed<T> commit(Function<Tx, T> body) {
     ClientEnvironment environment = ClientEnvironment.of(client);
+    StmScope scope = ClientEnvironment.shared(client, StmScope.class, StmScope::new);
     Snapshot known = Snapshot.NONE;
     long quickestNanos = Long.MAX_VALUE;
     Bytes contended = null;
@@ -112,7 +114,7 @@ public final class Stm {
         long beganNanos = environment.nanoTime();
         Attempt tx = new Attempt(client.kv(), rules(), known);
         try {
-          T result = body.apply(new AttemptTx(tx));
+          T result = scope.run(() -> body.apply(new AttemptTx(tx)));
           TxnResult committed = client.kv().commit(tx.commit()).await();
           if (committed.succeeded()) {
             return new Committed<>(result, committed.revision());
@@ -211,10 +213,11 @@ public final class Stm {
       return getBytes(map.key(id)).map(stored -> map.decode(id, stored));
     }
 
-    /** Puts a record when the transaction commits. It keeps its time to live, which is a read. */
-    default <V> void put(SharedMap<V> map, String id, V value) {
-      putBytes(map.key(id), map.encode(id, value), leaseOfBytes(map.key(id)));
-    }
+    /**
+     * Puts a record when the transaction commits. As with {@link SharedMap#compute}, the record
+     * keeps its time to live, unless the map sets one. Counts as a read.
+     */
+    <V> void put(SharedMap<V> map, String id, V value);
 
     /** Removes a record when the transaction commits. */
     default void delete(SharedMap<?> map, String id) {
@@ -272,6 +275,11 @@ public final class Stm {
                 + " is not UTF-8, and reading it as text has corrupted it: use getBytes and putBytes");
       }
       putBytes(Bytes.of(key), Bytes.of(value), lease);
+    }
+
+    @Override
+    public <V> void put(SharedMap<V> map, String id, V value) {
+      attempt.update(map.key(id), map.ttl(), stored -> map.encode(id, value, stored.orElse(null)));
     }
 
     @Override
