@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.SharedMap.Entry;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.engine.threads.CallbackExecutor;
@@ -10,9 +11,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,20 +45,30 @@ public final class MapCache<V> implements AutoCloseable {
    * A value, or the stored record if the codec has failed. Each reader then tries again, because
    * the cause may have been a full heap.
    */
-  private record Cached<V>(String id, V value, KeyValue undecoded, long stamp) {}
+  record Cached<V>(Entry<V> entry, KeyValue undecoded, long stamp) {}
 
   private final SharedMap<V> map;
   private final ClientContext context;
   private final OwnWrites ownWrites;
+  private final boolean skipsUnreadable;
   private final RangeFollower<Cached<V>> follower;
 
   MapCache(SharedMap<V> map, ClientContext context, Kv kv, OwnWrites ownWrites) {
     this.map = map;
     this.context = context;
     this.ownWrites = ownWrites;
+    skipsUnreadable = false;
     BiPredicate<Cached<V>, KeyValue> isSame =
         (kept, now) -> kept.stamp() == RangeFollower.stamp(now);
     follower = kv.follower(map.range(), new FollowerCore.Form<>(this::decoded, isSame, true));
+  }
+
+  private MapCache(MapCache<V> strict) {
+    map = strict.map;
+    context = strict.context;
+    ownWrites = strict.ownWrites;
+    skipsUnreadable = true;
+    follower = strict.follower;
   }
 
   Reply<MapCache<V>> start() {
@@ -79,35 +92,72 @@ public final class MapCache<V> implements AutoCloseable {
   public Optional<V> get(String id) {
     Bytes key = map.key(id);
     Cached<V> cached = follower.read(records -> records.get(key));
-    if (cached != null && cached.undecoded() != null) {
-      return Optional.of(map.entry(cached.undecoded()).value());
-    }
-    return Optional.ofNullable(cached).map(Cached::value);
+    return Optional.ofNullable(cached).flatMap(this::entry).map(Entry::value);
   }
 
   /**
-   * Returns a copy of all records, in the order of {@link SharedMap#page}. It lacks those that the
-   * codec cannot read, each of which the cache has logged. An {@link OutOfMemoryError} of the codec
-   * reaches the caller, here and in {@link #get}, because that record may be valid.
+   * Returns a copy of all records, in the order of {@link SharedMap#page}.
+   *
+   * @throws InvalidRequestException if the codec cannot read one; see {@link #skippingUnreadable}
    */
   public Map<String, V> snapshot() {
     List<Cached<V>> all = follower.read(records -> new ArrayList<>(records.values()));
     Map<String, V> copy = new LinkedHashMap<>();
-    for (Cached<V> each : all) {
-      if (each.undecoded() == null) {
-        copy.put(each.id(), each.value());
-      } else {
-        decodedAgain(each.undecoded()).ifPresent(entry -> copy.put(entry.id(), entry.value()));
-      }
-    }
+    all.forEach(each -> entry(each).ifPresent(entry -> copy.put(entry.id(), entry.value())));
     return Collections.unmodifiableMap(copy);
   }
 
-  private Optional<SharedMap.Entry<V>> decodedAgain(KeyValue stored) {
+  /**
+   * Returns a view of this cache that treats the records that the codec cannot read as absent, also
+   * in its indexes and feeds. The cache logs each of them. An {@link OutOfMemoryError} of the codec
+   * still reaches the caller, because that record may be valid. Closing either closes both.
+   */
+  public MapCache<V> skippingUnreadable() {
+    return new MapCache<>(this);
+  }
+
+  /**
+   * Creates an index that finds records by a field, in the order of their IDs. That reads all
+   * records, so create it once and keep it.
+   *
+   * @param key must be quick, and depend only on the value
+   */
+  public <K extends @Nullable Object> MapIndex<K, V> index(Function<? super V, ? extends K> key) {
+    return index(key, MapIndex.ascending(value -> null));
+  }
+
+  /** Like {@link #index(Function)}, in the order of another field. */
+  public <K extends @Nullable Object> MapIndex<K, V> index(
+      Function<? super V, ? extends K> key, MapIndex.Order<V> order) {
+    Objects.requireNonNull(key, "key");
+    IndexRows<K, V> rows = new IndexRows<>(this::entry, key, order.field, order.direction);
+    follower.add(rows);
+    return new MapIndex<>(follower.content(), rows);
+  }
+
+  /**
+   * Starts a feed whose listener is called only when this cache and its indexes show that revision
+   * or a later one. A slow listener does not delay the cache. The feed ends with the cache.
+   *
+   * @param after the last revision that the listener has got, on any instance; 0 to start afresh
+   */
+  public MapFeed<V> feed(long after, MapFeed.Listener<V> listener) {
+    follower.requireRunning();
+    return map.feed(after, listener, follower.content(), this::entry);
+  }
+
+  private Optional<Entry<V>> entry(Cached<V> cached) {
+    return cached.undecoded() == null ? Optional.of(cached.entry()) : entry(cached.undecoded());
+  }
+
+  private Optional<Entry<V>> entry(KeyValue stored) {
     try {
       return Optional.of(map.entry(stored));
-    } catch (InvalidRequestException alreadyLogged) {
-      return Optional.empty();
+    } catch (InvalidRequestException unreadable) {
+      if (skipsUnreadable) {
+        return Optional.empty();
+      }
+      throw unreadable;
     }
   }
 
@@ -153,14 +203,13 @@ public final class MapCache<V> implements AutoCloseable {
 
   private Cached<V> decoded(KeyValue stored) {
     try {
-      SharedMap.Entry<V> entry = map.entry(stored);
-      return new Cached<>(entry.id(), entry.value(), null, RangeFollower.stamp(stored));
+      return new Cached<>(map.entry(stored), null, RangeFollower.stamp(stored));
     } catch (InvalidRequestException unreadable) {
-      SharedMap.warn("a cache leaves out a record: " + unreadable.getMessage());
+      SharedMap.warn("a cache has an unreadable record: " + unreadable.getMessage());
     } catch (OutOfMemoryError full) { // loading again would never end if the record is the cause
       SharedMap.warn("a cache cannot decode the value of the key " + stored.key() + ": " + full);
     }
-    return new Cached<>(null, null, stored, RangeFollower.stamp(stored));
+    return new Cached<>(null, stored, RangeFollower.stamp(stored));
   }
 
   /** Ends the watch and frees the memory. */

@@ -4,9 +4,12 @@ import dev.balsa.client.FollowerCore.Change;
 import dev.balsa.client.FollowerCore.Commit;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.threads.CallbackExecutor;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +21,15 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; only the follower changes it.
  */
 final class RangeContent<V> {
+
+  /** Something that is derived from the keys, and changes with them under the monitor. */
+  interface Index<V> {
+
+    /** Runs outside the monitor, and returns the step that applies the changes under it. */
+    Runnable prepare(List<Change<V>> changes);
+
+    void clear();
+  }
 
   /** A revision of the history that the client knew after so many restores. */
   private record Point(long epoch, long revision) {
@@ -35,6 +47,9 @@ final class RangeContent<V> {
   private NavigableMap<Bytes, V> keys = new TreeMap<>();
   private final Set<Waiter> waiters = new LinkedHashSet<>();
   private Point shown = new Point(-1, 0);
+
+  /** Weak, so that a caller who creates an index for each look-up does not fill the heap. */
+  private final List<WeakReference<Index<V>>> indexes = new ArrayList<>();
 
   /** Up to here, the listeners have been called. */
   private Point reported = shown;
@@ -125,12 +140,41 @@ final class RangeContent<V> {
     return ended;
   }
 
-  synchronized void apply(Commit<V> commit) {
+  /** Fills an index, while readers continue, and keeps it up to date from then on. */
+  void add(Index<V> index) {
+    keys()
+        .forEach((key, kept) -> index.prepare(List.of(new Change<>(key, null, kept, null))).run());
+    synchronized (this) {
+      indexes.add(new WeakReference<>(index));
+    }
+  }
+
+  private synchronized List<Index<V>> indexes() {
+    indexes.removeIf(each -> each.refersTo(null));
+    return indexes.stream().map(WeakReference::get).filter(Objects::nonNull).toList();
+  }
+
+  /** Needs no memory, because it is how a follower gets some back. */
+  private void clearIndexes() {
+    for (int i = 0; i < indexes.size(); i++) {
+      Index<V> index = indexes.get(i).get();
+      if (index != null) {
+        index.clear();
+      }
+    }
+  }
+
+  void apply(Commit<V> commit) {
+    apply(commit, indexes().stream().map(each -> each.prepare(commit.changes())).toList());
+  }
+
+  private synchronized void apply(Commit<V> commit, List<Runnable> indexSteps) {
     if (!ended) {
       whole = false; // it stays so if the heap is full halfway
       for (Change<V> each : commit.changes()) {
         keys.compute(each.key(), (key, before) -> each.after());
       }
+      indexSteps.forEach(Runnable::run);
       if (commit.whole()) {
         shown = new Point(commit.epoch(), commit.revision()); // lower than before after a restore
         reported = reported.reaches(shown) ? new Point(-1, 0) : reported;
@@ -172,6 +216,7 @@ final class RangeContent<V> {
   synchronized boolean end(RuntimeException reason) {
     boolean first = !ended;
     keys = new TreeMap<>();
+    clearIndexes();
     failure = first ? reason : failure;
     whole = false;
     ended = true;
@@ -182,6 +227,7 @@ final class RangeContent<V> {
   synchronized boolean dropUnlessWhole() {
     if (!whole) {
       keys.clear();
+      clearIndexes();
     }
     return !whole;
   }

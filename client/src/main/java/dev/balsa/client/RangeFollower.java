@@ -135,10 +135,25 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
   @Override
   public void listen(Listener<Bytes, V> listener) {
+    requireRunning();
+    onChange(change -> listener.changed(change.key(), change.before(), change.after()));
+  }
+
+  RangeContent<V> content() {
+    return content;
+  }
+
+  void requireRunning() {
     if (content.hasEnded() && revision() > 0) { // before the first load, ready() tells the reason
       var unused = read(throwsTheReason -> null);
     }
-    onChange(change -> listener.changed(change.key(), change.before(), change.after()));
+  }
+
+  void add(RangeContent.Index<V> index) {
+    requireRunning();
+    synchronized (order) {
+      content.add(index);
+    }
   }
 
   /** Adds a listener. If the copy has readers, it first gets the existing keys. */
@@ -201,6 +216,11 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
   @Override
   public void close() {
     end(new IllegalStateException(name + " is closed"), true);
+  }
+
+  /** Ends the copy for a reason that its owner has found. */
+  void end(RuntimeException reason) {
+    end(reason, false);
   }
 
   private void end(RuntimeException reason, boolean byUser) {

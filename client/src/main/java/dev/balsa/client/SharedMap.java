@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,9 +75,11 @@ public final class SharedMap<V> {
      */
     void changed(String id, Optional<V> value);
 
-    /** Called for a change that the codec cannot read. By default, it logs a warning. */
+    /**
+     * Called for a change that the codec cannot read. If it throws, as by default, the watch ends.
+     */
     default void onUnreadable(String id, InvalidRequestException failure) {
-      warn("a listener misses a change: " + failure.getMessage());
+      throw failure;
     }
 
     /** Called last if the watch cannot continue; see {@link WatchListener#onEnd}. */
@@ -222,23 +225,50 @@ public final class SharedMap<V> {
     BiPredicate<Long, KeyValue> isSame = (stamp, now) -> stamp == RangeFollower.stamp(now);
     var follower =
         kv.follower(range(), new FollowerCore.Form<>(RangeFollower::stamp, isSame, false));
-    follower.onChange(change -> report(listener, change));
+    follower.onChange(change -> report(listener, change, follower));
     Watcher handle = watches.prepare(Watch.range(range()), batch -> {}, 0);
     handle.standFor(follower, follower.firstRevision(), listener::onEnd);
     follower.start();
     return handle;
   }
 
-  private void report(Listener<V> listener, FollowerCore.Change<Long> change) {
+  private void report(
+      Listener<V> listener, FollowerCore.Change<Long> change, RangeFollower<Long> follower) {
     String id = change.key().from(prefix.size()).utf8();
     Optional<V> value;
     try {
       value = Optional.ofNullable(change.after()).map(exists -> entry(change.stored()).value());
     } catch (InvalidRequestException unreadable) {
-      listener.onUnreadable(id, unreadable);
+      try {
+        listener.onUnreadable(id, unreadable);
+      } catch (RuntimeException unhandled) {
+        follower.end(unhandled);
+      }
       return;
     }
     listener.changed(id, value);
+  }
+
+  /**
+   * Starts a feed of whole revisions, which can resume where another has stopped. A listener that
+   * reads a cache needs {@link MapCache#feed} instead.
+   *
+   * @param after the last revision that the listener has got, on any instance; 0 to start afresh
+   */
+  public MapFeed<V> feed(long after, MapFeed.Listener<V> listener) {
+    return feed(after, listener, null, stored -> Optional.of(entry(stored)));
+  }
+
+  MapFeed<V> feed(
+      long after,
+      MapFeed.Listener<V> listener,
+      RangeContent<?> cache,
+      Function<KeyValue, Optional<Entry<V>>> reader) {
+    LongFunction<Reply<Long>> probe =
+        revision ->
+            kv.read(Get.key(key("\0")).countOnly().atRevision(revision), GetResult::revision);
+    return new MapFeed<>(prefix, calls.context(), probe, watches, cache, reader, listener)
+        .start(after);
   }
 
   /** Loads all records into a cache that stays up to date until it is closed. */

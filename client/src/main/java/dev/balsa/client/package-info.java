@@ -73,9 +73,9 @@
  *       listeners and the completion of replies to the executor. Only the timer replaces
  *       connections.
  *   <li>A callback runs under no monitor of the client, even with a direct executor, so it may take
- *       any lock and call the client. There are two exceptions: a cache or a map's listener keeps
- *       its changes in order with a lock, and gRPC interceptors run wherever a call is made, so
- *       they must not block.
+ *       any lock and call the client. There are two exceptions: a cache, a feed or a map's listener
+ *       keeps its changes in order with a lock, and gRPC interceptors run wherever a call is made,
+ *       so they must not block.
  *   <li>Monitors are taken from the outside in: a cache's lock for listeners; recipes and sessions;
  *       the streams; the endpoints; the requests. Under any other monitor, no further one is taken.
  * </ol>
@@ -87,7 +87,8 @@
  *
  * <pre>
  *   caches    MapCache, KeyRangeCache and a map's listener each have a RangeFollower: its FollowerCore decides,
- *             and its RangeContent answers. A Pager sizes the pages of every read of a whole range
+ *             and its RangeContent answers, with IndexRows for each MapIndex. A MapFeed has a watch of its own.
+ *             A Pager sizes the pages of every read of a whole range
  *   writes    maps and counters queue theirs in KeyWrites: its WriteCore gives each key one Turn at a time
  *   locks     QueueTicket, QueueWatch and SessionPool
  *   streams   WatchStreamPool for watches, LeaseRenewer for leases

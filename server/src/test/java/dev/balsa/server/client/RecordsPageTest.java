@@ -153,7 +153,7 @@ class RecordsPageTest {
       String message = assertThrows(InvalidRequestException.class, read::run).getMessage();
       assertTrue(message.contains("items/sku-1"), message);
     }
-    assertEquals(Set.of("sku-2"), inventory.cache.snapshot().keySet());
+    assertEquals(Set.of("sku-2"), inventory.cache.skippingUnreadable().snapshot().keySet());
 
     items.put("sku-1", new Item("Bolt", 4)).await();
     assertEquals(4, inventory.find("sku-1").orElseThrow().stock());

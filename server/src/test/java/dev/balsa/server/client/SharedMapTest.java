@@ -382,7 +382,7 @@ class SharedMapTest extends OnEachServer {
 
     assertNames("stock/early", () -> cache.get("early"));
     assertNames("stock/late", () -> cache.get("late"));
-    assertEquals(Map.of("bolt", 1), cache.snapshot());
+    assertEquals(Map.of("bolt", 1), cache.skippingUnreadable().snapshot());
     stock.put("late", 2).await();
     cache.awaitOwnWrites().await();
     assertEquals(Optional.of(2), cache.get("late"));
