@@ -2,6 +2,7 @@ package dev.balsa.tools.bench.compare;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.MapCache;
+import dev.balsa.client.MapIndex;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.tools.bench.load.ProcessUsage;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,9 +31,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "records",
     description =
-        "Measures the time and the client's heap for each record of a map that is stored, iterated, cached, loaded again and cleared, and what caches add to a write.")
+        "Measures the time and the client's heap for each record of a map that is stored, iterated, cached, loaded again, indexed, looked up and cleared, and what caches add to a write.")
 public final class RecordsCommand implements Callable<Integer> {
   private static final int VALUE_BYTES = 100;
+  private static final int ID_DIGITS = 10;
+  private static final int RECORDS_A_KEY = 10;
   private static final int HEAP_SAMPLES = 5;
   private static final int TIMED_WRITES = 100_000;
 
@@ -94,11 +98,21 @@ public final class RecordsCommand implements Callable<Integer> {
 
   private static Map<String, String> recordsOf(int count, String letter) {
     Map<String, String> all = new HashMap<>();
-    String value = letter.repeat(VALUE_BYTES);
     for (int i = 0; i < count; i++) {
-      all.put(Integer.toString(i), value);
+      all.put(Integer.toString(i), valueOf(i, letter));
     }
     return all;
+  }
+
+  private static String valueOf(int id, String letter) {
+    String digits = Integer.toString(id);
+    return letter.repeat(VALUE_BYTES - ID_DIGITS)
+        + "0".repeat(ID_DIGITS - digits.length())
+        + digits;
+  }
+
+  private static int idOf(String value) {
+    return Integer.parseInt(value, VALUE_BYTES - ID_DIGITS, VALUE_BYTES, 10);
   }
 
   private void measureWrites(BalsaClient client, int count, ServerGroup group) throws IOException {
@@ -130,7 +144,7 @@ public final class RecordsCommand implements Callable<Integer> {
       CompletableFuture<Void> resumed = new CompletableFuture<>();
       decoding = resumed;
       plain.putAll(recordsOf(count, "b")).await();
-      long last = plain.put("0", "b").await();
+      long last = plain.put("0", valueOf(0, "b")).await();
       client.kv().compact(last, true).await();
       unused =
           measure(
@@ -140,6 +154,7 @@ public final class RecordsCommand implements Callable<Integer> {
                 return cache.awaitRevision(last).await();
               });
       require(cache.snapshot().values().stream().filter(it -> it.startsWith("b")).count() == count);
+      measureIndex(cache);
     }
     unused =
         measure(
@@ -149,6 +164,20 @@ public final class RecordsCommand implements Callable<Integer> {
               return null;
             });
     require(map.asMap().isEmpty());
+  }
+
+  /** There are as many look-ups as records, each of a random key that ten records have. */
+  private void measureIndex(MapCache<String> cache) {
+    int keys = records / RECORDS_A_KEY;
+    MapIndex<Integer, String> index =
+        measure(
+            "index",
+            () -> cache.index(it -> idOf(it) % keys, MapIndex.descending(RecordsCommand::idOf)));
+    long found =
+        measure(
+            "look-up",
+            () -> new Random(1).ints(records, 0, keys).mapToLong(it -> index.get(it).size()).sum());
+    require(found >= (long) records * RECORDS_A_KEY && index.count(keys) == 0);
   }
 
   private static void require(boolean expected) {
