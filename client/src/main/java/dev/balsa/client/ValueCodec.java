@@ -6,12 +6,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the values of a {@link SharedMap} to the bytes that are stored, and back. Immutable; its
- * functions must be thread-safe.
+ * Converts the values of a {@link SharedMap} to the bytes that are stored, and back. Thread-safe,
+ * as its functions must be.
  *
  * <pre>{@code
  * ValueCodec<Item> json =
- *     ValueCodec.ofText(mapper::writeValueAsString, text -> mapper.readValue(text, Item.class));
+ *     ValueCodec.ofJson(mapper::writeValueAsString, text -> mapper.readValue(text, Item.class));
  * ValueCodec<Order> proto = ValueCodec.ofBytes(Order::toByteArray, Order::parseFrom);
  * }</pre>
  *
@@ -38,7 +38,20 @@ public final class ValueCodec<V> {
   private final Converter<V, Bytes> encoder;
   private final Converter<Bytes, V> decoder;
 
-  private ValueCodec(Converter<V, Bytes> encoder, Converter<Bytes, V> decoder) {
+  /** Reads JSON into the class and writes it again; null if updates keep nothing. */
+  private final @Nullable Converter<String, String> rewrite;
+
+  /**
+   * The last result of an update that had nothing to keep. Waiting updates of a record pass it on
+   * to each other, and so need not examine it.
+   */
+  private volatile @Nullable Bytes lastPlain;
+
+  private ValueCodec(
+      Converter<V, Bytes> encoder,
+      Converter<Bytes, V> decoder,
+      @Nullable Converter<String, String> rewrite) {
+    this.rewrite = rewrite;
     this.encoder = encoder;
     this.decoder = decoder;
   }
@@ -48,18 +61,39 @@ public final class ValueCodec<V> {
     return ofText(value -> value, text -> text);
   }
 
-  /** Returns a codec that stores values as text in UTF-8, such as JSON. */
+  /** Returns a codec that stores values as text in UTF-8. For JSON, use {@link #ofJson}. */
   public static <V> ValueCodec<V> ofText(
       Converter<? super V, String> format, Converter<String, ? extends V> parse) {
     return new ValueCodec<>(
-        value -> utf8(format.convert(value)), bytes -> parse.convert(textOf(bytes)));
+        value -> utf8(format.convert(value)), bytes -> parse.convert(textOf(bytes)), null);
+  }
+
+  /**
+   * Returns a codec that stores values as JSON, with any library that ignores unknown fields. It
+   * lets old and new versions of a class update the same records.
+   *
+   * <p>{@link SharedMap#compute}, {@link SharedMap#replace} and an {@code Stm} write only what the
+   * update has changed. They keep the fields that the class does not know, at any depth and with
+   * exact numbers. A {@code put} or {@code putOp} replaces the whole record.
+   *
+   * <p>In a list, unknown fields stay with an element that is unchanged, wherever it moves, and
+   * with one that keeps its place and some of its values. If it is unclear which element has become
+   * which, the update fails with {@link IllegalArgumentException}.
+   */
+  public static <V> ValueCodec<V> ofJson(
+      Converter<? super V, String> format, Converter<String, ? extends V> parse) {
+    ValueCodec<V> text = ofText(format, parse);
+    return new ValueCodec<>(
+        text.encoder, text.decoder, json -> format.convert(parse.convert(json)));
   }
 
   /** Returns a codec that stores values in a binary format. */
   public static <V> ValueCodec<V> ofBytes(
       Converter<? super V, byte[]> format, Converter<byte[], ? extends V> parse) {
     return new ValueCodec<>(
-        value -> Bytes.of(format.convert(value)), bytes -> parse.convert(bytes.toByteArray()));
+        value -> Bytes.of(format.convert(value)),
+        bytes -> parse.convert(bytes.toByteArray()),
+        null);
   }
 
   private static Bytes utf8(String text) {
@@ -92,7 +126,26 @@ public final class ValueCodec<V> {
    * Returns what an update writes for an encoded value. The stored one is null if there is none.
    */
   Bytes merge(Bytes key, @Nullable Bytes stored, Bytes encoded) {
-    return encoded;
+    if (rewrite == null) {
+      return encoded;
+    }
+    Bytes merged =
+        stored == null || stored.equals(lastPlain) ? encoded : mergeJson(key, stored, encoded);
+    if (merged.equals(encoded)) {
+      lastPlain = encoded;
+    }
+    return merged;
+  }
+
+  private Bytes mergeJson(Bytes key, Bytes stored, Bytes encoded) {
+    try {
+      return utf8(JsonMerge.merge(textOf(stored), encoded.utf8(), rewrite));
+    } catch (Exception e) {
+      V unused = decode(key, stored); // an unreadable record fails as it does for any other call
+      Exception cause = withoutValue(e);
+      throw new IllegalArgumentException(
+          "cannot keep the unknown fields of the key " + key + ": " + cause.getMessage(), cause);
+    }
   }
 
   V decode(Bytes key, Bytes stored) {
@@ -113,8 +166,8 @@ public final class ValueCodec<V> {
     return failure instanceof UnusableValueException ? failure : new RedactedException(failure);
   }
 
-  /** A finding of this class, whose message quotes nothing. */
-  private static final class UnusableValueException extends IllegalArgumentException {
+  /** A finding of the codec itself, whose message quotes nothing. */
+  static final class UnusableValueException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
     UnusableValueException(String message) {

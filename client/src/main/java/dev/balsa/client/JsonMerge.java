@@ -1,0 +1,253 @@
+package dev.balsa.client;
+
+import dev.balsa.client.ValueCodec.Converter;
+import dev.balsa.client.ValueCodec.UnusableValueException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+
+/**
+ * A three-way merge that carries the fields which a class does not know through an update.
+ *
+ * <p>Its inputs are the <i>stored</i> JSON, what the class writes for that value <i>before</i> the
+ * update, and what it writes <i>after</i> it. The difference between the last two is the update,
+ * and everything else stays as it is stored. So a field that the update has cleared stays away,
+ * although a library that omits nulls makes it look like an unknown one.
+ */
+final class JsonMerge {
+
+  /** A stored field that the class has not written, in an object that the update has changed. */
+  private record Kept(Map<Object, Object> owner, Object name, Object value) {}
+
+  private static final int NONE = -1;
+
+  private final Converter<String, String> rewrite;
+  private final List<Kept> kept = new ArrayList<>();
+
+  private JsonMerge(Converter<String, String> rewrite) {
+    this.rewrite = rewrite;
+  }
+
+  /**
+   * Returns the text to store.
+   *
+   * @param rewrite reads text into the class, and writes it again
+   */
+  static String merge(String stored, String after, Converter<String, String> rewrite)
+      throws Exception {
+    String before = rewrite.convert(stored);
+    if (before.equals(after)) {
+      return stored;
+    } else if (before.equals(stored)) {
+      return after;
+    }
+    JsonMerge merge = new JsonMerge(rewrite);
+    Object merged =
+        merge.value(JsonTree.parse(stored), JsonTree.parse(before), JsonTree.parse(after));
+    merge.dropAliases(merged, after);
+    return JsonTree.format(merged);
+  }
+
+  /**
+   * Makes the result read back as the updated value. A class may read a field that it never writes,
+   * such as the former name of a renamed one, and that field would undo the update.
+   */
+  private void dropAliases(Object merged, String after) throws Exception {
+    Object expected = readBack(after);
+    // If two reads differ, the class writes something like the time, and comparing tells nothing.
+    if (readsAs(merged, expected) || !readBack(after).equals(expected)) {
+      return;
+    }
+    kept.forEach(each -> each.owner().remove(each.name()));
+    boolean sound = readsAs(merged, expected);
+    for (Kept each : kept) {
+      each.owner().put(each.name(), each.value());
+      if (!readsAs(merged, expected)) {
+        each.owner().remove(each.name());
+      }
+    }
+    if (!sound || !readBack(after).equals(expected)) {
+      throw new UnusableValueException("with the stored fields, it would not read back the same");
+    }
+  }
+
+  private boolean readsAs(Object tree, Object expected) {
+    try {
+      return readBack(JsonTree.format(tree)).equals(expected);
+    } catch (Exception refused) {
+      return false; // some libraries refuse a field under two of its names
+    }
+  }
+
+  /** Ignores the order of lists, because that of a set can differ with each read. */
+  private Object readBack(String text) throws Exception {
+    return JsonTree.unordered(JsonTree.parse(rewrite.convert(text)));
+  }
+
+  private Object value(Object stored, Object before, Object after) {
+    if (before.equals(after)) {
+      return stored;
+    } else if (stored instanceof Map<?, ?> s
+        && before instanceof Map<?, ?> b
+        && after instanceof Map<?, ?> a) {
+      return object(s, b, a);
+    } else if (stored instanceof List<?> s
+        && before instanceof List<?> b
+        && after instanceof List<?> a
+        && !s.equals(b)) {
+      return list(s, b, a);
+    }
+    return after;
+  }
+
+  private Object object(Map<?, ?> stored, Map<?, ?> before, Map<?, ?> after) {
+    // A value that moves to a new name, as in a map, takes its unknown fields along.
+    Map<Object, Object> removed = new HashMap<>();
+    before.forEach(
+        (name, value) -> {
+          if (isEmpty(after.get(name)) && JsonTree.hasMoreFields(stored.get(name), value)) {
+            removed.put(value, stored.get(name));
+          }
+        });
+    Map<Object, Object> merged = new LinkedHashMap<>();
+    after.forEach(
+        (name, value) -> {
+          if (isEmpty(before.get(name)) && removed.containsKey(value)) {
+            merged.put(name, removed.get(value));
+          } else if (before.containsKey(name) && stored.containsKey(name)) {
+            merged.put(name, value(stored.get(name), before.get(name), value));
+          } else {
+            merged.put(name, value);
+          }
+        });
+    stored.forEach(
+        (name, value) -> {
+          if (!before.containsKey(name) && !after.containsKey(name)) {
+            merged.put(name, value);
+            kept.add(new Kept(merged, name, value));
+          }
+        });
+    return merged;
+  }
+
+  private static boolean isEmpty(Object field) {
+    return field == null || field.equals(JsonTree.NULL);
+  }
+
+  private Object list(List<?> stored, List<?> before, List<?> after) {
+    Pairs read = new Pairs(stored, before, true); // a set has an order of its own
+    Pairs updated = new Pairs(before, after, false);
+    boolean unclear =
+        read.unpaired.stream().anyMatch(i -> JsonTree.hasMoreFields(stored.get(i), JsonTree.NULL));
+    List<Object> merged = new ArrayList<>(after);
+    for (int i = 0; i < before.size(); i++) {
+      Object source = read.source[i] == NONE ? before.get(i) : stored.get(read.source[i]);
+      int target = updated.target[i];
+      if (target != NONE) {
+        merged.set(target, value(source, before.get(i), after.get(target)));
+      } else if (JsonTree.hasMoreFields(source, before.get(i))) {
+        // It was removed, unless a new element is a changed copy, or its twin was removed instead.
+        unclear |= !updated.added.isEmpty() || after.contains(before.get(i));
+      }
+    }
+    if (unclear) {
+      throw new UnusableValueException(
+          "elements of a list have fields that the class does not know, and it is unclear which"
+              + " element has become which. Change, remove and add elements in separate updates, or"
+              + " call put to drop those fields");
+    }
+    return merged;
+  }
+
+  /** Which element of one list has become which of another. Elements have no identity in JSON. */
+  private static final class Pairs {
+    private final List<?> from;
+    private final List<?> to;
+
+    // By the index in one list, the index in the other.
+    final int[] target;
+    final int[] source;
+
+    // The indexes without a partner, in the first list and in the second.
+    final Set<Integer> unpaired = new LinkedHashSet<>();
+    final Set<Integer> added = new LinkedHashSet<>();
+
+    /**
+     * Pairs equal elements, and then similar ones: in the same place only, unless they may move.
+     */
+    Pairs(List<?> from, List<?> to, boolean mayMove) {
+      this.from = from;
+      this.to = to;
+      target = new int[from.size()];
+      source = new int[to.size()];
+      Arrays.fill(target, NONE);
+      Arrays.fill(source, NONE);
+      Map<Object, Queue<Integer>> places = new HashMap<>();
+      for (int j = 0; j < to.size(); j++) {
+        Object element = to.get(j);
+        if (j < from.size()
+            && (mayMove ? covers(from.get(j), element) : element.equals(from.get(j)))) {
+          pair(j, j);
+        } else {
+          added.add(j);
+          places.computeIfAbsent(element, any -> new ArrayDeque<>()).add(j);
+        }
+      }
+      for (int i = 0; i < from.size(); i++) {
+        Queue<Integer> equal = places.get(from.get(i));
+        if (target[i] == NONE && equal != null && !equal.isEmpty()) {
+          pair(i, equal.remove());
+        } else if (target[i] == NONE) {
+          unpaired.add(i);
+        }
+      }
+      for (int i : List.copyOf(unpaired)) {
+        int j = mayMove ? mostSimilar(i) : i;
+        if (added.contains(j) && isBestPair(i, j, mayMove)) {
+          pair(i, j);
+        }
+      }
+    }
+
+    private static boolean covers(Object whole, Object part) {
+      int values = JsonTree.shared(part, part);
+      return values > 0 && JsonTree.shared(part, whole) == values;
+    }
+
+    private int mostSimilar(int i) {
+      int best = added.contains(i) ? i : NONE;
+      for (int j : added) {
+        best = best == NONE || shared(i, j) > shared(i, best) ? j : best;
+      }
+      return best;
+    }
+
+    private boolean isBestPair(int i, int j, boolean mayMove) {
+      // The place breaks a tie, if nothing suggests that elements have shifted.
+      boolean inPlace = i == j && from.size() == to.size();
+      int score = shared(i, j);
+      int beaten = inPlace ? score : score - 1;
+      return (score > 0 || (inPlace && mayMove))
+          && unpaired.stream().allMatch(other -> other == i || shared(other, j) <= beaten)
+          && added.stream().allMatch(other -> other == j || shared(i, other) <= beaten);
+    }
+
+    private int shared(int i, int j) {
+      return JsonTree.shared(from.get(i), to.get(j));
+    }
+
+    private void pair(int i, int j) {
+      target[i] = j;
+      source[j] = i;
+      unpaired.remove(i);
+      added.remove(j);
+    }
+  }
+}
