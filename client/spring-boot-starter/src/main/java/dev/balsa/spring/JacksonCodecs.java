@@ -10,8 +10,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the application's Jackson mapper, and makes a codec of it. Only the nested classes refer to
- * Jackson's types, because an application may lack either version.
+ * Finds the application's Jackson mapper, and makes a codec of it. Only {@link Jackson2Codec} and
+ * {@link Jackson3Codec} refer to Jackson's types, because an application may lack either version.
  *
  * <p>A generic type is passed to the writer, because erasure would drop the type IDs of its
  * elements. A plain class is not, because the writer would then drop the fields of a subclass.
@@ -35,8 +35,8 @@ final class JacksonCodecs {
       Optional<?> mapper = mapper(context, name);
       if (mapper.isPresent()) {
         return name.equals(JACKSON_2)
-            ? Jackson2.codec(mapper.get(), type)
-            : Jackson3.codec(mapper.get(), type);
+            ? Jackson2Codec.of(mapper.get(), type)
+            : Jackson3Codec.of(mapper.get(), type);
       }
     }
     throw new IllegalStateException(
@@ -66,26 +66,6 @@ final class JacksonCodecs {
               + several.getBeanNamesFound()
               + ". Mark one as @Primary, or pass your own ValueCodec to client.kv().map.",
           several);
-    }
-  }
-
-  private static final class Jackson2 {
-    static <V> ValueCodec<V> codec(Object bean, Type type) {
-      var mapper = (com.fasterxml.jackson.databind.ObjectMapper) bean;
-      var resolved = mapper.constructType(type);
-      var writer = type instanceof Class ? mapper.writer() : mapper.writerFor(resolved);
-      var reader = mapper.readerFor(resolved);
-      return ValueCodec.ofBytes(writer::writeValueAsBytes, reader::readValue);
-    }
-  }
-
-  private static final class Jackson3 {
-    static <V> ValueCodec<V> codec(Object bean, Type type) {
-      var mapper = (tools.jackson.databind.ObjectMapper) bean;
-      var resolved = mapper.constructType(type);
-      var writer = type instanceof Class ? mapper.writer() : mapper.writerFor(resolved);
-      var reader = mapper.readerFor(resolved);
-      return ValueCodec.ofBytes(writer::writeValueAsBytes, reader::readValue);
     }
   }
 }

@@ -21,6 +21,10 @@ import org.springframework.core.ParameterizedTypeReference;
  * and 3, Spring Boot 3 takes Jackson 2. Spring Boot 4 takes Jackson 3, unless {@code
  * spring.http.converters.preferred-json-mapper} is {@code jackson2}. If that leaves no mapper or
  * several, each method throws an {@link IllegalStateException} that says so.
+ *
+ * <p>Updates keep the fields that the class does not know; see {@link ValueCodec#ofJson}. If the
+ * mapper would lose a field of the class that is not {@code transient}, each method throws an
+ * {@link IllegalArgumentException} that names it.
  */
 public final class JsonMaps {
 

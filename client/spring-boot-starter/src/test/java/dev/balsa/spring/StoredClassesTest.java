@@ -1,0 +1,240 @@
+package dev.balsa.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonManagedReference;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonProperty.Access;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.SharedMap;
+import dev.balsa.spring.test.WithBalsa;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.autoconfigure.json.JsonTest;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.ContextConfiguration;
+import org.springframework.test.context.TestContextManager;
+
+/** What {@link JsonMaps} stores reads back whole, or the class is refused. */
+public class StoredClassesTest {
+
+  private static final ZonedDateTime PARIS =
+      ZonedDateTime.parse("2030-07-01T12:00+02:00[Europe/Paris]");
+
+  private static TestContextManager spring;
+  private static JsonMaps maps;
+  private static BalsaClient client;
+
+  @StarterOnly
+  static class Application {}
+
+  /** Started by hand, because Spring 7's extension needs a newer JUnit. */
+  @JsonTest(properties = "spring.jackson.property-naming-strategy=SNAKE_CASE")
+  @ContextConfiguration(classes = StoredClassesTest.Application.class)
+  @WithBalsa
+  @DirtiesContext
+  static class Slice {}
+
+  @BeforeAll
+  static void start() {
+    spring = new TestContextManager(Slice.class);
+    maps = spring.getTestContext().getApplicationContext().getBean(JsonMaps.class);
+    client = spring.getTestContext().getApplicationContext().getBean(BalsaClient.class);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    spring.afterTestClass();
+  }
+
+  record Ignored(String name, @JsonIgnore String lost) implements Shape {}
+
+  record WriteOnly(String name, @JsonProperty(access = Access.WRITE_ONLY) String lost) {}
+
+  record ReadOnly(String name, @JsonProperty(access = Access.READ_ONLY) String lost) {}
+
+  static class ReadOnlyBean {
+    @JsonProperty(access = Access.READ_ONLY)
+    public List<String> lost;
+  }
+
+  @JsonIgnoreProperties(value = "lost", allowGetters = true)
+  record Listed(String name, String lost) {}
+
+  static class NoGetter {
+    String lost;
+  }
+
+  static class Inherited extends NoGetter {
+    public String name;
+  }
+
+  record Nested(Map<String, List<Optional<Ignored[]>>> all) {}
+
+  record Plain(String firstName, String lost) {}
+
+  record Filtered(@JsonIgnoreProperties("lost") List<Plain> all) {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes(@JsonSubTypes.Type(Ignored.class))
+  interface Shape {}
+
+  @Test
+  void aClassWithAFieldThatWouldBeLostIsRefusedWithItsNameAndTheRemedy() {
+    for (Class<?> type :
+        List.of(
+            Ignored.class,
+            WriteOnly.class,
+            ReadOnly.class,
+            ReadOnlyBean.class,
+            Listed.class,
+            NoGetter.class,
+            Inherited.class,
+            Nested.class,
+            Filtered.class,
+            Shape.class)) {
+      String message =
+          assertThrows(IllegalArgumentException.class, () -> maps.of("a/", type), type.getName())
+              .getMessage();
+      assertTrue(message.contains(".lost,") && message.contains("transient"), message);
+    }
+  }
+
+  static class Id {
+    private final String text;
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    Id(String text) {
+      this.text = text;
+    }
+
+    @JsonValue
+    String asJson() {
+      return text;
+    }
+  }
+
+  static class Part {
+    @JsonBackReference public Order order;
+    public int number;
+  }
+
+  static class Order {
+    private final List<String> lines = new ArrayList<>();
+    private final Map<String, Object> others = new HashMap<>();
+    private boolean isPaid;
+    transient int cached;
+    public Id id;
+    public Order next;
+    @JsonManagedReference public Part part;
+
+    @JsonUnwrapped(prefix = "by_")
+    public Person buyer;
+
+    @JsonProperty("remark")
+    String note;
+
+    public List<String> getLines() {
+      return lines;
+    }
+
+    public int getSize() {
+      return lines.size();
+    }
+
+    public boolean isPaid() {
+      return isPaid;
+    }
+
+    public void setPaid(boolean paid) {
+      isPaid = paid;
+    }
+
+    @JsonAnyGetter
+    Map<String, Object> more() {
+      return others;
+    }
+
+    @JsonAnySetter
+    void more(String name, Object value) {
+      others.put(name, value);
+    }
+  }
+
+  static class Person {
+    public String firstName;
+  }
+
+  @Test
+  void ordinaryBeansAreAcceptedAndAListWithOnlyAGetterReadsBack() {
+    SharedMap<Order> orders = maps.of("orders/", Order.class);
+    orders.put("1", new Order()).await();
+    for (String line : List.of("a", "b", "c")) {
+      orders
+          .compute(
+              "1",
+              (id, order) -> {
+                order.getLines().add(line);
+                return order;
+              })
+          .await();
+    }
+    assertEquals(List.of("a", "b", "c"), orders.asMap().get("1").getLines());
+  }
+
+  record OldUser(String name) {}
+
+  record NewUser(String name, int logins, String address) {}
+
+  @Test
+  void aClassThatGainsFieldsReadsOldRecordsAndTheOldClassKeepsThem() {
+    SharedMap<OldUser> old = maps.of("users/", OldUser.class);
+    SharedMap<NewUser> current = maps.of("users/", NewUser.class);
+    old.put("1", new OldUser("Ada")).await();
+    assertEquals(new NewUser("Ada", 0, null), current.asMap().get("1"));
+
+    current.put("1", new NewUser("Ada", 3, "London")).await();
+    old.compute("1", (id, user) -> new OldUser("Ada L.")).await();
+    assertEquals(new NewUser("Ada L.", 3, "London"), current.asMap().get("1"));
+  }
+
+  record Meeting(ZonedDateTime start, List<OffsetDateTime> reminders) {}
+
+  record Patterned(@JsonFormat(pattern = "yyyy-MM-dd HH:mmXXX") ZonedDateTime start) {}
+
+  @Test
+  void timesKeepTheirZonesAndThoseWithoutOneStillRead() {
+    Map<String, Meeting> meetings = maps.of("meetings/", Meeting.class).asMap();
+    Meeting meeting = new Meeting(PARIS, List.of(PARIS.toOffsetDateTime()));
+    meetings.put("1", meeting);
+    assertEquals(meeting, meetings.get("1"));
+
+    client.kv().put("meetings/2", "{\"start\":\"2030-07-01T12:00:00+02:00\"}").await();
+    assertEquals(PARIS.toInstant(), meetings.get("2").start().toInstant());
+
+    Map<String, Patterned> patterned = maps.of("patterned/", Patterned.class).asMap();
+    patterned.put("1", new Patterned(PARIS));
+    assertEquals(PARIS.toInstant(), patterned.get("1").start().toInstant());
+  }
+}
