@@ -554,65 +554,65 @@ public final class SharedMap<V> {
     return new Entry<>(id(stored.key()), value(stored), stored.modRevision());
   }
 
-/**
- * A read of any number of keys at one revision, in as many transactions as the server needs.
- *
- * @param <T> the type of the result
- */
-private static final class MultiGet<T> {
+  /**
+   * A read of any number of keys at one revision, in as many transactions as the server needs.
+   *
+   * @param <T> the type of the result
+   */
+  private static final class MultiGet<T> {
 
-  /** The servers' default limit. */
-  private static final int MAX_OPS = 128;
+    /** The servers' default limit. */
+    private static final int MAX_OPS = 128;
 
-  private final Kv kv;
-  private final List<Bytes> keys;
-  private final Function<List<KeyValue>, T> result;
-  private final ReplyChain<T> chain = new ReplyChain<>();
-  private final List<KeyValue> found = new ArrayList<>();
-  private int keysAtOnce = MAX_OPS;
+    private final Kv kv;
+    private final List<Bytes> keys;
+    private final Function<List<KeyValue>, T> result;
+    private final ReplyChain<T> chain = new ReplyChain<>();
+    private final List<KeyValue> found = new ArrayList<>();
+    private int keysAtOnce = MAX_OPS;
 
-  private MultiGet(Kv kv, List<Bytes> keys, Function<List<KeyValue>, T> result) {
-    this.kv = kv;
-    this.keys = keys;
-    this.result = result;
-  }
-
-  /** Reads the keys, and passes those that exist to the function, in the same order. */
-  static <T> Reply<T> read(
-      Calls calls, Kv kv, List<Bytes> keys, Function<List<KeyValue>, T> result) {
-    MultiGet<T> get = new MultiGet<>(kv, keys, result);
-    get.chain.reply().readsOnly();
-    get.chain.reply().completesIn(calls.context());
-    get.readFrom(0, 0);
-    return get.chain.reply();
-  }
-
-  private void readFrom(int start, long revision) {
-    if (start == keys.size()) {
-      chain.complete(result.apply(found));
-      return;
+    private MultiGet(Kv kv, List<Bytes> keys, Function<List<KeyValue>, T> result) {
+      this.kv = kv;
+      this.keys = keys;
+      this.result = result;
     }
-    Op[] gets =
-        keys.subList(start, Math.min(keys.size(), start + keysAtOnce)).stream()
-            .map(key -> Get.key(key).atRevision(revision))
-            .toArray(Op[]::new);
-    chain.step(
-        () -> kv.commit(Txn.of(gets)),
-        read -> {
-          read.results().forEach(each -> found.addAll(((GetResult) each).kvs()));
-          readFrom(start + gets.length, revision == 0 ? read.revision() : revision);
-        },
-        failure -> {
-          if (gets.length > 1 && ServerError.TOO_MANY_OPS.is(failure)) {
-            keysAtOnce = gets.length / 2;
-            readFrom(start, revision);
-          } else if (failure instanceof CompactedException) {
-            found.clear();
-            readFrom(0, 0);
-          } else {
-            chain.fail(failure);
-          }
-        });
+
+    /** Reads the keys, and passes those that exist to the function, in the same order. */
+    static <T> Reply<T> read(
+        Calls calls, Kv kv, List<Bytes> keys, Function<List<KeyValue>, T> result) {
+      MultiGet<T> get = new MultiGet<>(kv, keys, result);
+      get.chain.reply().readsOnly();
+      get.chain.reply().completesIn(calls.context());
+      get.readFrom(0, 0);
+      return get.chain.reply();
+    }
+
+    private void readFrom(int start, long revision) {
+      if (start == keys.size()) {
+        chain.complete(result.apply(found));
+        return;
+      }
+      Op[] gets =
+          keys.subList(start, Math.min(keys.size(), start + keysAtOnce)).stream()
+              .map(key -> Get.key(key).atRevision(revision))
+              .toArray(Op[]::new);
+      chain.step(
+          () -> kv.commit(Txn.of(gets)),
+          read -> {
+            read.results().forEach(each -> found.addAll(((GetResult) each).kvs()));
+            readFrom(start + gets.length, revision == 0 ? read.revision() : revision);
+          },
+          failure -> {
+            if (gets.length > 1 && ServerError.TOO_MANY_OPS.is(failure)) {
+              keysAtOnce = gets.length / 2;
+              readFrom(start, revision);
+            } else if (failure instanceof CompactedException) {
+              found.clear();
+              readFrom(0, 0);
+            } else {
+              chain.fail(failure);
+            }
+          });
+    }
   }
-}
 }
