@@ -2,37 +2,33 @@ package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.client.SharedMap;
-import dev.balsa.client.ValueCodec;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Get;
 import dev.balsa.embedded.EmbeddedBalsa;
-import java.io.ByteArrayInputStream;
+import dev.balsa.pages.Examples;
 import java.io.IOException;
-import java.io.ObjectInputFilter;
-import java.io.ObjectInputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Set;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.session.MapSession;
 import org.springframework.session.MapSessionRepository;
-import org.springframework.session.Session;
-import org.springframework.util.SerializationUtils;
 
 /** Two instances share their HTTP sessions: Spring Session keeps them in {@code asMap()}. */
 class SpringSessionTest {
 
-  /** Anyone who may write the keys chooses the bytes, so only the expected classes are read. */
-  private static final ObjectInputFilter SESSION_CLASSES =
-      ObjectInputFilter.Config.createFilter(
-          "org.springframework.session.MapSession;java.lang.*;java.time.*;java.util.*;!*");
-
   private LocalInstances instances;
-  private SharedMap<Session> stored;
+  private BalsaClient client;
   private MapSessionRepository first;
   private MapSessionRepository second;
 
@@ -41,22 +37,15 @@ class SpringSessionTest {
     instances = new LocalInstances(directory, 2);
     EmbeddedBalsa one = instances.startPeer(0);
     EmbeddedBalsa other = instances.startPeer(1);
-    stored = sessions(one);
-    first = new MapSessionRepository(stored.asMap());
-    second = new MapSessionRepository(sessions(other).asMap());
+    client = one.ready().join().client();
+    first = new Sessions().sessionRepository(client);
+    second = new Sessions().sessionRepository(other.ready().join().client());
   }
 
-  private static SharedMap<Session> sessions(EmbeddedBalsa instance) {
-    ValueCodec<Session> codec =
-        ValueCodec.ofBytes(SerializationUtils::serialize, SpringSessionTest::deserialize);
-    return instance.ready().join().client().kv().map("sessions/", codec);
-  }
-
-  private static Session deserialize(byte[] bytes) throws IOException, ClassNotFoundException {
-    try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes))) {
-      in.setObjectInputFilter(SESSION_CLASSES);
-      return (Session) in.readObject();
-    }
+  private List<String> storedKeys() {
+    return client.kv().get(Get.prefix("sessions/")).await().kvs().stream()
+        .map(it -> it.key().utf8())
+        .toList();
   }
 
   @AfterEach
@@ -88,9 +77,40 @@ class SpringSessionTest {
     MapSession idle = first.createSession();
     idle.setLastAccessedTime(Instant.now().minus(Duration.ofDays(1)));
     first.save(idle);
-    assertEquals(Set.of(idle.getId()), stored.asMap().keySet());
+    assertEquals(List.of("sessions/" + idle.getId()), storedKeys());
 
     assertNull(second.findById(idle.getId()));
-    assertEquals(Set.of(), stored.asMap().keySet());
+    assertEquals(List.of(), storedKeys());
+  }
+
+  @Test
+  void aSessionThatIsNeverUsedAgainExpiresInTheStore() {
+    MapSession session = first.createSession();
+    first.save(session);
+    long lease = client.kv().get("sessions/" + session.getId()).await().orElseThrow().lease();
+    assertEquals(30, client.leases().info(lease).await().grantedSeconds() / 60);
+  }
+
+  @Test
+  void jsonMapsRefuseSessionsBecauseTheirAttributesWouldBeLost() {
+    try (var context = new GenericApplicationContext()) {
+      context.registerBean(ObjectMapper.class, JsonMapsTest::kebabCaseMapper);
+      context.refresh();
+      JsonMaps maps = new JsonMaps(context);
+      String message =
+          assertThrows(IllegalArgumentException.class, () -> maps.codec(MapSession.class))
+              .getMessage();
+      assertTrue(message.contains("would lose the field"), message);
+    }
+  }
+
+  @Test
+  void theReadmeShowsThisRecipe() throws IOException {
+    Path starter = Examples.root().resolve("client/spring-boot-starter");
+    String source =
+        Files.readString(starter.resolve("src/test/java/dev/balsa/spring/Sessions.java"));
+    String recipe = source.substring(source.indexOf("@Configuration")).replaceAll("\\s", "");
+    assertTrue(
+        Files.readString(starter.resolve("README.md")).replaceAll("\\s", "").contains(recipe));
   }
 }

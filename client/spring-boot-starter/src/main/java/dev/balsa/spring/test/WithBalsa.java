@@ -43,4 +43,10 @@ public @interface WithBalsa {
    * builds itself. The starter's {@code BalsaClient} needs no ports.
    */
   boolean ports() default false;
+
+  /**
+   * Whether to delete all keys before each test and its {@code @BeforeEach} methods. That includes
+   * the keys that the application has written at its start.
+   */
+  boolean emptyStore() default false;
 }
