@@ -26,7 +26,7 @@ final class Inventory implements AutoCloseable {
   Inventory(BalsaClient client) {
     Gson gson = new Gson();
     ValueCodec<Item> json =
-        ValueCodec.ofText(gson::toJson, text -> gson.fromJson(text, Item.class));
+        ValueCodec.ofJson(gson::toJson, text -> gson.fromJson(text, Item.class));
     items = client.kv().map("items/", json);
     cache = items.cache().await();
   }

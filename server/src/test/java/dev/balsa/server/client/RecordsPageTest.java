@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.SharedMap;
-import dev.balsa.client.Txn;
 import dev.balsa.client.recipes.Stm;
 import dev.balsa.pages.Examples;
 import dev.balsa.server.client.Inventory.Item;
@@ -55,7 +54,7 @@ class RecordsPageTest {
   @Test
   void everyCodeBlockIsPartOfATest() throws IOException {
     StringBuilder tested = new StringBuilder();
-    for (String name : List.of("Inventory", "InventoryTest", "RecordsPageTest")) {
+    for (String name : List.of("Inventory", "InventoryTest", "Accounts", "RecordsPageTest")) {
       tested.append(withoutSpace(Files.readString(SOURCES.resolve(name + ".java"))));
     }
     List<String> blocks =
@@ -64,7 +63,7 @@ class RecordsPageTest {
             .results()
             .map(block -> block.group(1))
             .toList();
-    assertEquals(4, blocks.size());
+    assertEquals(5, blocks.size());
     blocks.forEach(each -> assertTrue(tested.indexOf(withoutSpace(each)) >= 0, each));
   }
 
@@ -79,12 +78,13 @@ class RecordsPageTest {
             List.of("dev.balsa.client.*", "dev.balsa.client.recipes.*", "java.time.*"),
             """
             record Item() {} BalsaClient client; SharedMap<Item> items; String id, name; Item item;
-            Duration ttl; java.util.Map<String, Item> records; Object work() { return null; }
+            java.util.List<String> ids; Duration ttl;
+            java.util.Map<String, Item> records; Object work() { return null; }
             java.util.function.BiFunction<String, Item, Item> update;
             java.util.function.Function<Stm.Tx, Item> function;
             """);
     examples.addColumn(PAGE, "More calls", 1).addColumn(PAGE, "Which tool under contention", 1);
-    assertEquals(11, examples.size());
+    assertEquals(14, examples.size());
     assertEquals("", examples.mistakes());
   }
 
@@ -116,8 +116,9 @@ class RecordsPageTest {
   }
 
   @Test
-  void aTxnSavesUnderALock() {
-    boolean saved =
+  void aSaveUnderALockKeepsTheTimeToLive() {
+    items.put("sku-1", new Item("Bolt", 10), Duration.ofHours(1)).await();
+    Item saved =
         client
             .locks()
             .withLock(
@@ -126,13 +127,18 @@ class RecordsPageTest {
                 lock -> {
                   SharedMap.Entry<Item> read = items.getEntry("sku-1").await().orElseThrow();
                   Item counted = countTheShelf(read.value());
-                  Txn save =
-                      Txn.when(lock.held(), items.unchanged("sku-1", read.revision()))
-                          .then(items.putOp("sku-1", counted));
-                  return client.kv().commit(save).await().succeeded();
+                  return Stm.with(client)
+                      .run(
+                          tx -> {
+                            tx.require(lock.held());
+                            tx.require(items.unchanged("sku-1", read.revision()));
+                            tx.put(items, "sku-1", counted);
+                            return counted;
+                          });
                 });
 
-    assertTrue(saved);
+    assertEquals(9, saved.stock());
+    assertTrue(client.kv().get("items/sku-1").await().orElseThrow().lease() != 0);
     assertEquals(9, items.get("sku-1").await().orElseThrow().stock());
   }
 
@@ -148,6 +154,7 @@ class RecordsPageTest {
         List.of(
             () -> inventory.sell("sku-1", 1),
             () -> inventory.list(null),
+            inventory.cache::snapshot,
             () -> inventory.find("sku-1"));
     for (Runnable read : reads) {
       String message = assertThrows(InvalidRequestException.class, read::run).getMessage();
