@@ -31,6 +31,9 @@ final class JsonMerge {
   private final Converter<String, String> rewrite;
   private final List<Kept> kept = new ArrayList<>();
 
+  /** The stored forms of removed values that have unknown fields, by what the class wrote. */
+  private final Map<Object, Object> removed = new HashMap<>();
+
   private JsonMerge(Converter<String, String> rewrite) {
     this.rewrite = rewrite;
   }
@@ -50,7 +53,7 @@ final class JsonMerge {
     }
     JsonMerge merge = new JsonMerge(rewrite);
     Object merged =
-        merge.value(JsonTree.parse(stored), JsonTree.parse(before), JsonTree.parse(after));
+        merge.record(JsonTree.parse(stored), JsonTree.parse(before), JsonTree.parse(after));
     merge.dropAliases(merged, after);
     return JsonTree.format(merged);
   }
@@ -91,9 +94,20 @@ final class JsonMerge {
     return JsonTree.unordered(JsonTree.parse(rewrite.convert(text)));
   }
 
+  private Object record(Object stored, Object before, Object after) {
+    Object merged = value(stored, before, after);
+    if (removed.isEmpty()) {
+      return merged;
+    }
+    kept.clear();
+    return value(stored, before, after); // a value may have moved to an earlier place
+  }
+
   private Object value(Object stored, Object before, Object after) {
     if (before.equals(after)) {
       return stored;
+    } else if (removed.containsKey(after)) {
+      return removed.get(after);
     } else if (stored instanceof Map<?, ?> s
         && before instanceof Map<?, ?> b
         && after instanceof Map<?, ?> a) {
@@ -104,12 +118,20 @@ final class JsonMerge {
         && !s.equals(b)) {
       return list(s, b, a);
     }
-    return after;
+    return added(after);
+  }
+
+  /** Returns a new value, with the unknown fields of what has moved into it. */
+  private Object added(Object value) {
+    if (removed.isEmpty() || removed.containsKey(value)) {
+      return removed.getOrDefault(value, value);
+    } else if (value instanceof Map<?, ?> fields) {
+      return object(Map.of(), Map.of(), fields);
+    }
+    return value instanceof List<?> elements ? elements.stream().map(this::added).toList() : value;
   }
 
   private Object object(Map<?, ?> stored, Map<?, ?> before, Map<?, ?> after) {
-    // A value that moves to a new name, as in a map, takes its unknown fields along.
-    Map<Object, Object> removed = new HashMap<>();
     before.forEach(
         (name, value) -> {
           if (isEmpty(after.get(name)) && JsonTree.hasMoreFields(stored.get(name), value)) {
@@ -119,12 +141,10 @@ final class JsonMerge {
     Map<Object, Object> merged = new LinkedHashMap<>();
     after.forEach(
         (name, value) -> {
-          if (isEmpty(before.get(name)) && removed.containsKey(value)) {
-            merged.put(name, removed.get(value));
-          } else if (before.containsKey(name) && stored.containsKey(name)) {
+          if (before.containsKey(name) && stored.containsKey(name)) {
             merged.put(name, value(stored.get(name), before.get(name), value));
           } else {
-            merged.put(name, value);
+            merged.put(name, added(value));
           }
         });
     stored.forEach(
@@ -147,6 +167,7 @@ final class JsonMerge {
     boolean unclear =
         read.unpaired.stream().anyMatch(i -> JsonTree.hasMoreFields(stored.get(i), JsonTree.NULL));
     List<Object> merged = new ArrayList<>(after);
+    updated.added.forEach(j -> merged.set(j, added(after.get(j))));
     for (int i = 0; i < before.size(); i++) {
       Object source = read.source[i] == NONE ? before.get(i) : stored.get(read.source[i]);
       int target = updated.target[i];
@@ -154,6 +175,7 @@ final class JsonMerge {
         merged.set(target, value(source, before.get(i), after.get(target)));
       } else if (JsonTree.hasMoreFields(source, before.get(i))) {
         // It was removed, unless a new element is a changed copy, or its twin was removed instead.
+        removed.put(before.get(i), source);
         unclear |= !updated.added.isEmpty() || after.contains(before.get(i));
       }
     }

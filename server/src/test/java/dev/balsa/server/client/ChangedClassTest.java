@@ -217,6 +217,25 @@ class ChangedClassTest {
   }
 
   @Test
+  void unknownFieldsFollowAValueThatMovesWithinTheRecord() {
+    String line = "{'sku':'a','x':1}";
+    assertEquals(
+        "{'lines':[],'named':{'k':L}}".replace("L", line),
+        updated(
+            "{'lines':[L]}".replace("L", line), it -> it.named = Map.of("k", it.lines.remove(0))));
+    assertEquals(
+        "{'first':L,'lines':[]}".replace("L", line),
+        updated(
+            "{'first':{'sku':'b','x':2},'lines':[L]}".replace("L", line),
+            it -> it.first = it.lines.remove(0)));
+    assertEquals(
+        "{'lines':[{'sku':'b','x':2},L],'named':{}}".replace("L", line),
+        updated(
+            "{'lines':[{'sku':'b','x':2}],'named':{'k':L}}".replace("L", line),
+            it -> it.lines.add(it.named.remove("k"))));
+  }
+
+  @Test
   void allElementsOfAListCanChangeInTheirPlaces() {
     assertEquals(
         "{'lines':[{'sku':'a','count':2,'x':1},{'sku':'b','count':3,'x':2}]}",
