@@ -404,9 +404,12 @@ public final class SharedMap<V> {
     return update(
         key,
         (stored, revision) -> {
-          V next = function.apply(id, stored == null ? null : codec.decode(key, stored));
+          V old = stored == null ? null : codec.decode(key, stored);
+          // Before the function, which may change the object.
+          Bytes toKeep = old == null || codec.isPlain(stored, old) ? null : stored;
+          V next = function.apply(id, old);
           return change(
-              next == null ? null : codec.merge(key, stored, codec.encode(key, next)), next);
+              next == null ? null : codec.merge(key, toKeep, codec.encode(key, next)), next);
         });
   }
 

@@ -129,12 +129,20 @@ public final class ValueCodec<V> {
     if (rewrite == null) {
       return encoded;
     }
-    Bytes merged =
-        stored == null || stored.equals(lastPlain) ? encoded : mergeJson(key, stored, encoded);
-    if (merged.equals(encoded)) {
-      lastPlain = encoded;
+    if (stored != null) {
+      return mergeJson(key, stored, encoded);
     }
-    return merged;
+    lastPlain = encoded;
+    return encoded;
+  }
+
+  /** Whether an update has nothing to keep of these bytes. It spares a merge their second parse. */
+  boolean isPlain(Bytes stored, V decoded) {
+    try {
+      return rewrite == null || stored.equals(lastPlain) || stored.equals(encoder.convert(decoded));
+    } catch (Exception e) {
+      return false; // the merge reports it, unless the update removes the record
+    }
   }
 
   private Bytes mergeJson(Bytes key, Bytes stored, Bytes encoded) {
