@@ -218,11 +218,6 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
     end(new IllegalStateException(name + " is closed"), true);
   }
 
-  /** Ends the copy for a reason that its owner has found. */
-  void end(RuntimeException reason) {
-    end(reason, false);
-  }
-
   private void end(RuntimeException reason, boolean byUser) {
     boolean first = content.end(reason);
     current.stop();

@@ -75,11 +75,9 @@ public final class SharedMap<V> {
      */
     void changed(String id, Optional<V> value);
 
-    /**
-     * Called for a change that the codec cannot read. If it throws, as by default, the watch ends.
-     */
+    /** Called for a change that the codec cannot read. By default, it logs a warning. */
     default void onUnreadable(String id, InvalidRequestException failure) {
-      throw failure;
+      warn("a listener misses a change: " + failure.getMessage());
     }
 
     /** Called last if the watch cannot continue; see {@link WatchListener#onEnd}. */
@@ -225,25 +223,20 @@ public final class SharedMap<V> {
     BiPredicate<Long, KeyValue> isSame = (stamp, now) -> stamp == RangeFollower.stamp(now);
     var follower =
         kv.follower(range(), new FollowerCore.Form<>(RangeFollower::stamp, isSame, false));
-    follower.onChange(change -> report(listener, change, follower));
+    follower.onChange(change -> report(listener, change));
     Watcher handle = watches.prepare(Watch.range(range()), batch -> {}, 0);
     handle.standFor(follower, follower.firstRevision(), listener::onEnd);
     follower.start();
     return handle;
   }
 
-  private void report(
-      Listener<V> listener, FollowerCore.Change<Long> change, RangeFollower<Long> follower) {
+  private void report(Listener<V> listener, FollowerCore.Change<Long> change) {
     String id = change.key().from(prefix.size()).utf8();
     Optional<V> value;
     try {
       value = Optional.ofNullable(change.after()).map(exists -> entry(change.stored()).value());
     } catch (InvalidRequestException unreadable) {
-      try {
-        listener.onUnreadable(id, unreadable);
-      } catch (RuntimeException unhandled) {
-        follower.end(unhandled);
-      }
+      listener.onUnreadable(id, unreadable);
       return;
     }
     listener.changed(id, value);

@@ -90,15 +90,14 @@ class UnreadableRecordsTest {
   }
 
   @Test
-  void aListenerThatDoesNotHandleThemEnds() {
+  void aListenerThatDoesNotHandleThemStillGetsLaterChanges() {
     List<String> heard = new CopyOnWriteArrayList<>();
     try (Watcher watcher = stock.listen((id, value) -> heard.add(id))) {
       watcher.started().await();
       spoil();
       stock.put("nut", 1).await();
       Eventually.until("news", () -> !heard.isEmpty() || watcher.ended().isDone());
-      assertEquals(List.of(), heard);
-      assertNamesTheRecord(watcher.ended()::await);
+      assertEquals(List.of("nut"), heard);
     }
   }
 }
