@@ -69,6 +69,7 @@ final class StoredFields {
       for (Field field : each.getDeclaredFields()) {
         if (isState(field)
             && !names.contains(stem(field.getName()))
+            && !names.contains(field.getName().toLowerCase(Locale.ROOT)) // _id with get_id
             && !(hasAnyGetter && Map.class.isAssignableFrom(field.getType()))) {
           throw new IllegalArgumentException(
               "JsonMaps would lose the field "

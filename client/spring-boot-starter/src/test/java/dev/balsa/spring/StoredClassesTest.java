@@ -203,6 +203,38 @@ public class StoredClassesTest {
     assertEquals(List.of("a", "b", "c"), orders.asMap().get("1").getLines());
   }
 
+  static class Flat {
+    private String _id;
+    private int m2;
+
+    public String get_id() {
+      return _id;
+    }
+
+    public void set_id(String id) {
+      _id = id;
+    }
+
+    public int getM2() {
+      return m2;
+    }
+
+    public void setM2(int area) {
+      m2 = area;
+    }
+  }
+
+  @Test
+  void aGetterMayRepeatWhatLooksLikeThePrefixOfItsField() {
+    Map<String, Flat> flats = maps.of("flats/", Flat.class).asMap();
+    Flat flat = new Flat();
+    flat.set_id("a");
+    flat.setM2(70);
+    flats.put("1", flat);
+    assertEquals("a", flats.get("1").get_id());
+    assertEquals(70, flats.get("1").getM2());
+  }
+
   record OldUser(String name) {}
 
   record NewUser(String name, int logins, String address) {}
