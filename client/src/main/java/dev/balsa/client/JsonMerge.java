@@ -28,11 +28,17 @@ final class JsonMerge {
 
   private static final int NONE = -1;
 
+  /** Stands for the stored form of a removed value that cannot be recognized in another place. */
+  private static final Object ANONYMOUS = new Object();
+
   private final Converter<String, String> rewrite;
   private final List<Kept> kept = new ArrayList<>();
 
   /** The stored forms of removed values that have unknown fields, by what the class wrote. */
   private final Map<Object, Object> removed = new HashMap<>();
+
+  /** Whether a new value may or may not be one of the removed ones. */
+  private boolean unclearMove;
 
   private JsonMerge(Converter<String, String> rewrite) {
     this.rewrite = rewrite;
@@ -100,14 +106,25 @@ final class JsonMerge {
       return merged;
     }
     kept.clear();
-    return value(stored, before, after); // a value may have moved to an earlier place
+    unclearMove = false;
+    merged = value(stored, before, after); // a value may have moved to an earlier place
+    if (unclearMove) {
+      throw unclear();
+    }
+    return merged;
+  }
+
+  private void noteRemoval(Object before, Object stored) {
+    if (!isEmpty(before)) {
+      removed.merge(before, stored, (one, twin) -> one.equals(twin) ? one : ANONYMOUS);
+    }
   }
 
   private Object value(Object stored, Object before, Object after) {
     if (before.equals(after)) {
       return stored;
     } else if (removed.containsKey(after)) {
-      return removed.get(after);
+      return added(after);
     } else if (stored instanceof Map<?, ?> s
         && before instanceof Map<?, ?> b
         && after instanceof Map<?, ?> a) {
@@ -124,8 +141,10 @@ final class JsonMerge {
   /** Returns a new value, with the unknown fields of what has moved into it. */
   private Object added(Object value) {
     if (removed.isEmpty() || removed.containsKey(value)) {
+      unclearMove |= ANONYMOUS.equals(removed.get(value));
       return removed.getOrDefault(value, value);
     } else if (value instanceof Map<?, ?> fields) {
+      unclearMove |= removed.keySet().stream().anyMatch(it -> JsonTree.shared(it, fields) > 0);
       return object(Map.of(), Map.of(), fields);
     }
     return value instanceof List<?> elements ? elements.stream().map(this::added).toList() : value;
@@ -135,10 +154,19 @@ final class JsonMerge {
     before.forEach(
         (name, value) -> {
           if (isEmpty(after.get(name)) && JsonTree.hasMoreFields(stored.get(name), value)) {
-            removed.put(value, stored.get(name));
+            // Its name was its identity: an equal value under another name may be a different one.
+            noteRemoval(value, ANONYMOUS);
           }
         });
     Map<Object, Object> merged = new LinkedHashMap<>();
+    // The last name of a field wins. A former one goes first if it can hold a list, because
+    // dropAliases does not see that it undoes a change of order.
+    stored.forEach(
+        (name, value) -> {
+          if (!before.containsKey(name) && (value instanceof List || value instanceof Map)) {
+            merged.put(name, value);
+          }
+        });
     after.forEach(
         (name, value) -> {
           if (before.containsKey(name) && stored.containsKey(name)) {
@@ -175,17 +203,21 @@ final class JsonMerge {
         merged.set(target, value(source, before.get(i), after.get(target)));
       } else if (JsonTree.hasMoreFields(source, before.get(i))) {
         // It was removed, unless a new element is a changed copy, or its twin was removed instead.
-        removed.put(before.get(i), source);
+        noteRemoval(before.get(i), source);
         unclear |= !updated.added.isEmpty() || after.contains(before.get(i));
       }
     }
     if (unclear) {
-      throw new UnusableValueException(
-          "elements of a list have fields that the class does not know, and it is unclear which"
-              + " element has become which. Change, remove and add elements in separate updates, or"
-              + " call put to drop those fields");
+      throw unclear();
     }
     return merged;
+  }
+
+  private static UnusableValueException unclear() {
+    return new UnusableValueException(
+        "elements or entries have fields that the class does not know, and it is unclear which"
+            + " has become which. Change, remove and add them in separate updates, or call put to"
+            + " drop those fields");
   }
 
   /** Which element of one list has become which of another. Elements have no identity in JSON. */

@@ -78,7 +78,8 @@ public final class ValueCodec<V> {
    *
    * <p>In a list, unknown fields stay with an element that is unchanged, wherever it moves, and
    * with one that keeps its place and some of its values. If it is unclear which element has become
-   * which, the update fails with {@link IllegalArgumentException}.
+   * which, or whether a new entry of a map is a removed one, the update fails with {@link
+   * IllegalArgumentException}.
    */
   public static <V> ValueCodec<V> ofJson(
       Converter<? super V, String> format, Converter<String, ? extends V> parse) {
