@@ -6,12 +6,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A three-way merge that carries the fields which a class does not know through an update.
@@ -35,7 +37,7 @@ final class JsonMerge {
   private final List<Kept> kept = new ArrayList<>();
 
   /** The stored forms of removed values that have unknown fields, by what the class wrote. */
-  private final Map<Object, Object> removed = new HashMap<>();
+  private final Map<Object, Object> removed = new LinkedHashMap<>();
 
   /** Whether a new value may or may not be one of the removed ones. */
   private boolean unclearMove;
@@ -132,10 +134,15 @@ final class JsonMerge {
     } else if (stored instanceof List<?> s
         && before instanceof List<?> b
         && after instanceof List<?> a
-        && !s.equals(b)) {
+        && (!removed.isEmpty() || hasSomethingToKeep(s, b))) {
       return list(s, b, a);
     }
     return added(after);
+  }
+
+  private static boolean hasSomethingToKeep(List<?> stored, List<?> before) {
+    return JsonTree.hasMoreFields(stored, before)
+        || JsonTree.shared(stored, before) < JsonTree.shared(stored, stored);
   }
 
   /** Returns a new value, with the unknown fields of what has moved into it. */
@@ -262,9 +269,26 @@ final class JsonMerge {
           unpaired.add(i);
         }
       }
+      if (mayMove && !unpaired.isEmpty()) {
+        pairByCommonFields();
+      }
       for (int i : List.copyOf(unpaired)) {
         int j = mayMove ? mostSimilar(i) : i;
         if (added.contains(j) && isBestPair(i, j, mayMove)) {
+          pair(i, j);
+        }
+      }
+    }
+
+    /** Spares a large set the search for similar elements, which takes quadratic time. */
+    private void pairByCommonFields() {
+      Set<Object> common = JsonTree.names(from).collect(Collectors.toCollection(HashSet::new));
+      common.retainAll(JsonTree.names(to).collect(Collectors.toSet()));
+      Map<Object, Integer> unique = new HashMap<>();
+      added.forEach(j -> unique.merge(JsonTree.only(common, to.get(j)), j, (one, twin) -> NONE));
+      for (int i : List.copyOf(unpaired)) {
+        int j = unique.getOrDefault(JsonTree.only(common, from.get(i)), NONE);
+        if (added.contains(j) && shared(i, j) > 0) {
           pair(i, j);
         }
       }

@@ -10,8 +10,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +105,25 @@ final class JsonTree {
             .map(JsonTree::unordered)
             .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()))
         : tree;
+  }
+
+  /** Returns the names of the fields at any depth. */
+  static Stream<Object> names(Object tree) {
+    if (tree instanceof Map<?, ?> fields) {
+      return Stream.concat(
+          fields.keySet().stream(), fields.values().stream().flatMap(JsonTree::names));
+    }
+    return tree instanceof List<?> all ? all.stream().flatMap(JsonTree::names) : Stream.empty();
+  }
+
+  /** Returns a tree without the fields that have other names. */
+  static Object only(Set<Object> names, Object tree) {
+    if (tree instanceof Map<?, ?> fields) {
+      return fields.entrySet().stream()
+          .filter(each -> names.contains(each.getKey()))
+          .collect(Collectors.toMap(Map.Entry::getKey, each -> only(names, each.getValue())));
+    }
+    return tree instanceof List<?> all ? all.stream().map(it -> only(names, it)).toList() : tree;
   }
 
   /** Counts the strings and literals that two trees have in the same places. */

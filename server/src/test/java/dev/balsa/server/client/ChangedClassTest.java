@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -227,6 +228,11 @@ class ChangedClassTest {
         updated(
             "{'first':{'sku':'b','x':2},'lines':[L]}".replace("L", line),
             it -> it.first = it.lines.remove(0)));
+    assertEquals(
+        "{'lines':[],'sorted':[{'sku':'a','count':1,'x':1},{'sku':'b','count':1}]}",
+        updated(
+            "{'lines':[{'sku':'a','count':1,'x':1}],'sorted':[{'sku':'b','count':1}]}",
+            it -> it.sorted.add(it.lines.remove(0))));
     assertUnclear(
         "{'lines':[{'sku':'b','x':2}],'named':{'k':L}}".replace("L", line),
         it -> it.lines.add(it.named.remove("k")));
@@ -266,6 +272,29 @@ class ChangedClassTest {
   void theFormerNameOfAListDoesNotUndoANewOrder() {
     updated("{'items':[{'sku':'a'},{'sku':'b'}]}", it -> Collections.reverse(it.lines));
     assertEquals("b", old.get("1").await().orElseThrow().lines.get(0).sku());
+  }
+
+  record Counted(String sku, int count) implements Comparable<Counted> {
+    @Override
+    public int compareTo(Counted other) {
+      return sku.compareTo(other.sku);
+    }
+  }
+
+  record Large(List<Counted> lines, TreeSet<Counted> sorted) {}
+
+  @Test
+  void largeCollectionsWhoseElementsHaveGainedAFieldCanBeUpdated() {
+    List<Line> lines = IntStream.range(0, 6_000).mapToObj(i -> new Line("s" + i, null)).toList();
+    client.kv().put("orders/1", GSON.toJson(Map.of("lines", lines, "sorted", lines))).await();
+    SharedMap<Large> large = map(Large.class);
+    Consumer<Large> change =
+        it -> {
+          it.lines().replaceAll(line -> new Counted(line.sku(), 1));
+          it.sorted().add(new Counted("new", 1));
+        };
+    large.compute("1", (id, order) -> changed(order, change)).await();
+    assertEquals(6_001, large.get("1").await().orElseThrow().sorted().size());
   }
 
   @Test
