@@ -214,7 +214,12 @@ class CredentialRunbooksTest {
   void theEncryptionKeyIsReplaced() throws Exception {
     run("openssl rand -base64 32 > key-1.txt");
     copyToMembers("key-1.txt");
-    startUnderLoad(Map.of("balsa-encryption-key-file", "/etc/balsa/key-1.txt"));
+    startUnderLoad(
+        Map.of(
+            "balsa-encryption-key-file",
+            "/etc/balsa/key-1.txt",
+            "balsa-backup-unencrypted",
+            "true"));
     follow("The encryption key");
     assertNothingHasFailed();
 
