@@ -76,8 +76,9 @@
  *       any lock and call the client. There are two exceptions: a cache, a feed or a map's listener
  *       keeps its changes in order with a lock, and gRPC interceptors run wherever a call is made,
  *       so they must not block.
- *   <li>Monitors are taken from the outside in: a cache's lock for listeners; recipes and sessions;
- *       the streams; the endpoints; the requests. Under any other monitor, no further one is taken.
+ *   <li>Monitors are taken from the outside in: a cache's or feed's lock for listeners; recipes and
+ *       sessions; the streams; the endpoints; the requests. Under any other monitor, no further one
+ *       is taken.
  * </ol>
  *
  * <h2>Layers</h2>

@@ -25,7 +25,7 @@ class ThreadingRulesTest {
   /** From the outside in. All other monitors come last. */
   private static final List<Set<String>> ORDER =
       List.of(
-          Set.of("RangeFollower.order"),
+          Set.of("RangeFollower.order", "MapFeed.order"),
           Set.of("LeaderWork", "Observation", "QueueEntry", "SessionPool", "SessionUse"),
           Set.of("StreamOpener"),
           Set.of("LocalFailover"),
