@@ -207,10 +207,12 @@ public class StoredClassesTest {
     private String _id;
     private int m2;
 
+    @JsonProperty("_id") // Jackson 3 does not find these two by their names
     public String get_id() {
       return _id;
     }
 
+    @JsonProperty("_id")
     public void set_id(String id) {
       _id = id;
     }
