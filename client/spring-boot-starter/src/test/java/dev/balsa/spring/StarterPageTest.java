@@ -30,7 +30,7 @@ class StarterPageTest {
                 "org.springframework.boot.test.context.*",
                 "org.springframework.scheduling.annotation.*"),
             "BalsaClient client; Leadership leadership; LeaderElection election;"
-                + " ServiceEndpoint here; void sendInvoices() {} record Item() {}");
+                + " ServiceEndpoint here; void sendInvoices() {} record Item(String name) {}");
     examples.addBlocks(STARTER.resolve("README.md"), "A member in every instance");
     examples.addBlocks(STARTER.resolve("README.md"), "One instance leads");
     examples.addBlocks(STARTER.resolve("README.md"), "Tests");

@@ -36,7 +36,7 @@ class TutorialTest {
   @Test
   @Tag("extended")
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs network namespaces")
-  @Needs({Program.BASH, Program.CURL, Program.IP, Program.MVN, Program.UNSHARE})
+  @Needs({Program.BASH, Program.CURL, Program.IP, Program.MVN, Program.OPENSSL, Program.UNSHARE})
   void everyStepPrintsWhatThePageShows(@TempDir Path home) throws Exception {
     List<Block> blocks = Tutorial.blocks();
     try (Terminal terminal = new Terminal(home)) {
