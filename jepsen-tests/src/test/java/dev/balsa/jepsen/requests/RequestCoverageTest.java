@@ -107,8 +107,7 @@ class RequestCoverageTest {
   @Test
   void everyCommandOfTheToolsIsUsed() throws IOException {
     assertDrawn(
-        matches(
-            "\\| `(balsa[^`]+)` \\|", Files.readString(ROOT.resolve("server/docs/commands.md"))));
+        matches("`(balsa[^`]+)`", Files.readString(ROOT.resolve("server/docs/commands.md"))));
   }
 
   private static void assertDrawn(Set<String> names) {

@@ -62,7 +62,7 @@ final class Commands {
           Map.entry("version", VersionCommand.class));
 
   /** The commands that etcdctl lacks. */
-  private static final Set<String> OWN =
+  static final Set<String> OWN =
       Set.of(
           "tree",
           "history",

@@ -47,7 +47,7 @@ public final class BalsaUtl {
   static final int FAILED = 1;
 
   /** The commands that etcdutl lacks. */
-  private static final Set<String> OWN =
+  public static final Set<String> OWN =
       Set.of("certificates", "convert-to-etcd", "check", "list", "verify");
 
   @Option(

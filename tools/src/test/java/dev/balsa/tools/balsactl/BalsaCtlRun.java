@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine;
 
 /** Runs and describes balsactl for tests of all tools. */
@@ -26,6 +27,11 @@ public final class BalsaCtlRun {
     int exit = BalsaCtl.run(terminal(new ByteArrayInputStream(input), out, err), arguments);
     return new Output(
         exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  /** The names of the commands that etcdctl lacks. */
+  public static Set<String> ownCommands() {
+    return Commands.OWN;
   }
 
   /** All commands with their flags. */

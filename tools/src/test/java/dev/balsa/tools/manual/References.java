@@ -1,15 +1,20 @@
 package dev.balsa.tools.manual;
 
 import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.tools.balsactl.BalsaCtlRun;
+import dev.balsa.tools.balsautl.BalsaUtl;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CollectorRegistry;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Renders the reference pages as Markdown. */
@@ -112,27 +117,36 @@ final class References {
         + ".\n";
   }
 
-  static String commands(List<CommandLine> programs) {
-    StringBuilder page = new StringBuilder(GENERATED);
-    page.append("# Commands\n\nAdd `--help` to a command for its details and options.\n");
-    for (CommandLine program : programs) {
-      page.append("\n## ").append(program.getCommandName());
-      page.append("\n\n| command | what it does |\n|---|---|\n");
-      addCommands(program, page);
-    }
-    return page.toString();
+  static String commands() {
+    return GENERATED
+        + "# Commands\n\nAdd `--help` to a command for its details and options. You can abbreviate"
+        + " the commands of etcd's tools, as in `mem list`,\nbut not Balsa's own.\n"
+        + program(BalsaCtlRun.described(), BalsaCtlRun.ownCommands(), "etcdctl")
+        + program(BalsaUtl.commandLine(), BalsaUtl.OWN, "etcdutl");
   }
 
-  private static void addCommands(CommandLine parent, StringBuilder page) {
-    for (CommandLine command : parent.getSubcommands().values().stream().distinct().toList()) {
-      CommandLine.Model.CommandSpec spec = command.getCommandSpec();
-      if (!command.getSubcommands().isEmpty()) {
-        addCommands(command, page);
-      } else if (!spec.usageMessage().hidden()) {
+  /** Describes Balsa's own commands, and only names those of its counterpart. */
+  private static String program(CommandLine program, Set<String> own, String counterpart) {
+    StringBuilder table = new StringBuilder("| command | what it does |\n|---|---|\n");
+    List<String> shared = new ArrayList<>();
+    for (CommandLine.Model.CommandSpec spec : leaves(program).toList()) {
+      if (Stream.of(spec.qualifiedName().split(" ", -1)).anyMatch(own::contains)
+          || spec.qualifiedName().equals("balsautl migrate")) { // etcdutl's has another purpose
         String description = String.join(" ", spec.usageMessage().description()).replace("%n", " ");
-        page.append(row(code(spec.qualifiedName()), prose(summary(description))));
+        table.append(row(code(spec.qualifiedName()), prose(summary(description))));
+      } else {
+        shared.add(code(spec.qualifiedName()));
       }
     }
+    return "\n## %s\n\n%s\nThese commands are [those of %s](differences.md#balsactl-and-balsautl):\n%s.\n"
+        .formatted(program.getCommandName(), table, counterpart, String.join(",\n", shared));
+  }
+
+  private static Stream<CommandLine.Model.CommandSpec> leaves(CommandLine command) {
+    if (command.getSubcommands().isEmpty()) {
+      return Stream.of(command.getCommandSpec()).filter(spec -> !spec.usageMessage().hidden());
+    }
+    return command.getSubcommands().values().stream().distinct().flatMap(References::leaves);
   }
 
   /** Returns the first sentence, without details that follow a colon. */

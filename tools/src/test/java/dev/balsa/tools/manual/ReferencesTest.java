@@ -7,8 +7,6 @@ import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.server.config.HelpText;
 import dev.balsa.server.config.Settings;
 import dev.balsa.server.platform.metrics.Metrics;
-import dev.balsa.tools.balsactl.BalsaCtlRun;
-import dev.balsa.tools.balsautl.BalsaUtl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,9 +57,7 @@ class ReferencesTest {
 
   @Test
   void theCommandsAreThoseOfTheTools() throws IOException {
-    assertCurrent(
-        "commands.md",
-        References.commands(List.of(BalsaCtlRun.described(), BalsaUtl.commandLine())));
+    assertCurrent("commands.md", References.commands());
   }
 
   @Test
