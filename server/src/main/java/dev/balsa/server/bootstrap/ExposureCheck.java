@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.ConfigException;
@@ -40,6 +41,18 @@ public final class ExposureCheck {
       throw new ConfigException(
           "anyone who can reach %s could join the cluster, and read and change all data. Run openssl rand -hex 32 > secret, copy that file to each machine, and %s"
               .formatted(open, remedy));
+    }
+  }
+
+  /**
+   * Refuses etcd's peer protocol if only the join secret would protect the peer port.
+   *
+   * @throws ConfigException if the member must not start
+   */
+  static void requireProtectionWithEtcd(BalsaConfig config) {
+    if (JoinConfig.isClosed(config)) {
+      throw new ConfigException(
+          "the join secret cannot protect the peer port until the move from etcd is finished. Until then, require certificates with --peer-trusted-ca-file, or leave the cluster open with --balsa-insecure");
     }
   }
 

@@ -228,6 +228,7 @@ final class IdentityResolver {
               : responses.stream().map(PeerSurvey.Response::url).toList();
       EtcdLookup.Found theirs = EtcdLookup.ask(etcd, urls, JOIN_MILLIS);
       if (theirs != null) {
+        ExposureCheck.requireProtectionWithEtcd(config);
         EtcdCluster.check(theirs, config);
         release = theirs.release();
         found = new ClusterLookup.Found(theirs.clusterId(), theirs.members());

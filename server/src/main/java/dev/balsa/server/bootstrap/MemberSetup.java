@@ -160,7 +160,11 @@ final class MemberSetup {
   private MemberConfig identify(MemberConfig unknown, Action first, WaitingProbes probes)
       throws IOException {
     if (first != Action.AWAIT_REBUILD) {
-      prepareFiles((others, self) -> EtcdCluster.oldestRelease(peerPort.etcd(), others, self));
+      prepareFiles(
+          (others, self) -> {
+            ExposureCheck.requireProtectionWithEtcd(config); // while the directory is still etcd's
+            return EtcdCluster.oldestRelease(peerPort.etcd(), others, self);
+          });
     }
     // Only its keys show whether an encrypted store without a log is empty.
     Action action = first == Action.FOUND ? prepare() : first;

@@ -97,15 +97,13 @@ final class PeerPortOpener implements AutoCloseable {
         etcd.close();
         return transport.join(self);
       }
+      ExposureCheck.requireProtectionWithEtcd(config);
       LOG.info(
           "speaks etcd's peer protocol",
           "etcd-release",
           self.etcdMode().release(),
           "reported-version",
           self.version());
-      if (JoinConfig.isClosed(config)) {
-        LOG.warn("the join secret protects the peer port only once the move from etcd is finished");
-      }
       switchToEtcdProtocol();
       etcd.join(self, joined);
       return new SwitchingLink(

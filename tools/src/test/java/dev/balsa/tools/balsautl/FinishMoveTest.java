@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsautl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl;
@@ -163,6 +164,28 @@ class FinishMoveTest extends ServerCluster {
     operator.ok(member, "get", "key");
     MemberApi replica = server(member).memberApi();
     return replica.reads().times().timeOf(replica.reads().view().revision());
+  }
+
+  @Test
+  void aMemberWithASecretSpeaksEtcdsProtocolOnlyOnRequest() throws Exception {
+    String secret = "--balsa-join-secret=" + "0123456789abcdef".repeat(4);
+    founders = 1;
+    startEtcds();
+    operator.ok(0, "put", "key", "from etcd");
+    assertRefusedFor(secret);
+    startEtcds(); // the directory is still etcd's
+
+    startBalsa(0, secret, "--balsa-insecure");
+    assertRefusedFor(secret);
+    startBalsa(0, secret, "--balsa-insecure");
+    operator.ok(0, "finish-move", "--yes");
+    startBalsa(0, secret);
+    assertEquals("key\nfrom etcd\n", operator.ok(0, "get", "key"));
+  }
+
+  private void assertRefusedFor(String secret) {
+    Exception refusal = assertThrows(Exception.class, () -> startBalsa(0, secret));
+    assertContains("until the move from etcd is finished", refusal.getMessage());
   }
 
   @Test

@@ -290,16 +290,17 @@ final class RunningPhase implements Phase {
   /** A member with a secret passes for protected, so the status says if it is not. */
   private void showIfOpen() {
     JoinConfig config = context.config();
-    if (!config.secret().isSet() || config.peerCertificates() || !member.ready().isDone()) {
-      return;
-    }
-    String open = "member " + config.name() + " also serves callers without the join secret: ";
-    if (config.insecure()) {
-      cluster.health().notice(OPEN, open + "remove --balsa-insecure once all have it");
-    } else if (cluster.etcdMode().isOn()) {
-      cluster.health().alarm(OPEN, open + "finish the move from etcd");
-    } else {
-      cluster.health().clear(OPEN);
+    if (config.secret().isSet()
+        && config.insecure()
+        && !config.peerCertificates()
+        && member.ready().isDone()) {
+      cluster
+          .health()
+          .notice(
+              OPEN,
+              "member "
+                  + config.name()
+                  + " also serves callers without the join secret: remove --balsa-insecure once all have it");
     }
   }
 }

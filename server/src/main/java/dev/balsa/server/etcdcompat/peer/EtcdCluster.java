@@ -35,7 +35,8 @@ public final class EtcdCluster {
   public static String oldestRelease(EtcdLink link, List<MemberInfo> others, long self) {
     List<URI> urls =
         others.stream().flatMap(member -> member.peerUrls().stream()).map(URI::create).toList();
-    EtcdLookup.Found found = EtcdLookup.ask(link, urls, TIMEOUT_MILLIS, self);
+    EtcdLookup.Found found =
+        urls.isEmpty() ? null : EtcdLookup.ask(link, urls, TIMEOUT_MILLIS, self);
     return found == null ? "" : found.release();
   }
 

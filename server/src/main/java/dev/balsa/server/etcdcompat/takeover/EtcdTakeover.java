@@ -211,7 +211,7 @@ public final class EtcdTakeover {
   /** The oldest release of the other members; empty if there are none, or none answers. */
   private String release(List<MemberInfo> members, long self) {
     List<MemberInfo> others = members.stream().filter(member -> member.id() != self).toList();
-    return others.isEmpty() ? "" : releases.oldestOf(others, self);
+    return releases.oldestOf(others, self);
   }
 
   /**
