@@ -8,6 +8,7 @@ import dev.balsa.server.cluster.peer.SecretProbe;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.config.DerivedSettings;
 import dev.balsa.server.config.DiscoverySettings;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
@@ -99,7 +100,25 @@ public final class TlsConfigFactory {
             .map(HostPort::host)
             .filter(host -> !UrlList.isAddress(host))
             .toList();
-    return new PeerTls(TlsServer.open(tls), TlsClient.open(tls, joinNames), serverName, encryption);
+    return new PeerTls(
+        TlsServer.open(tls, trustsClientsAsPeers(config, tls)),
+        TlsClient.open(tls, joinNames),
+        serverName,
+        encryption);
+  }
+
+  /**
+   * Whether an embedded member has one authority for both ports, and no setting that tells members
+   * from clients. A server's flags keep the meaning that they have in etcd.
+   */
+  private static boolean trustsClientsAsPeers(BalsaConfig config, TlsConfig peers) {
+    return config.get(DerivedSettings.EMBEDDED_MEMBERS) > 0
+        && config
+            .get(PeerTlsSettings.PEER_TRUSTED_CA_FILE)
+            .equals(config.get(ClientTlsSettings.TRUSTED_CA_FILE))
+        && peers.outgoing().equals(peers.server())
+        && peers.commonNames().isEmpty()
+        && peers.hostNames().isEmpty();
   }
 
   /**

@@ -4,16 +4,22 @@ import dev.balsa.client.pem.PemFile;
 import dev.balsa.client.tls.Authorities;
 import dev.balsa.client.tls.CertificateAlerts;
 import dev.balsa.client.tls.Distrust;
+import dev.balsa.client.tls.HostNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
+import java.util.List;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Checks the certificates of clients against the current files. Thread-safe. */
 final class CallerChecks extends Distrust {
 
+  private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+  private static final String ANY_USAGE = "2.5.29.37.0";
+
+  private final boolean serversOnly;
   private final AllowedCertificateNames names;
   private final ReloadingValue<X509ExtendedTrustManager> authorities;
   private final ReloadingValue<Revocations> revocations;
@@ -22,8 +28,9 @@ final class CallerChecks extends Distrust {
    * Reads the files for the first time. If no client certificates are requested, it reads nothing,
    * not even the JVM's default trust store with its more than a hundred authorities.
    */
-  CallerChecks(TlsConfig config) throws IOException {
+  CallerChecks(TlsConfig config, boolean serversOnly) throws IOException {
     super("this trust manager verifies only client certificates");
+    this.serversOnly = serversOnly;
     boolean asks = config.requiresClientCertificates();
     Path trusted = asks ? config.authorities() : null;
     Path revoked = asks ? config.revocations() : null;
@@ -69,10 +76,20 @@ final class CallerChecks extends Distrust {
     try {
       authorities.current().checkClientTrusted(chain, authType);
       names.check(chain[0]);
+      if (serversOnly && !isValidForAServer(chain[0])) {
+        throw new CertificateException(
+            "it has a client's certificate; a member's names its host, and is valid for a server");
+      }
     } catch (CertificateException e) {
       throw CertificateAlerts.with(e);
     }
     revocations.current().check(chain);
+  }
+
+  private static boolean isValidForAServer(X509Certificate caller) throws CertificateException {
+    List<String> usages = caller.getExtendedKeyUsage();
+    return (usages == null || usages.contains(SERVER_AUTH) || usages.contains(ANY_USAGE))
+        && !(HostNames.addresses(caller).isEmpty() && HostNames.dnsNames(caller).isEmpty());
   }
 
   @Override

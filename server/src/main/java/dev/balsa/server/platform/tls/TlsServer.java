@@ -50,6 +50,15 @@ public final class TlsServer {
    *     operator
    */
   public static TlsServer open(TlsConfig config) throws IOException {
+    return open(config, false);
+  }
+
+  /**
+   * As {@link #open(TlsConfig)}.
+   *
+   * @param serversOnly whether a caller's certificate must also be valid for a server
+   */
+  public static TlsServer open(TlsConfig config, boolean serversOnly) throws IOException {
     String port = "the " + config.endpoint() + " port";
     TlsConfig.KeyFiles files = config.server();
     ReloadingValue<KeyPairFiles> own =
@@ -57,7 +66,7 @@ public final class TlsServer {
             "the certificate of " + port,
             Arrays.asList(files.certificate(), files.key()),
             files::read);
-    CallerChecks callers = new CallerChecks(config);
+    CallerChecks callers = new CallerChecks(config, serversOnly);
     return new TlsServer(
         config,
         ReloadingValue.derived(

@@ -113,18 +113,22 @@ public final class TestAuthority {
 
   /** The same for a certificate that expires at the given time. */
   public TlsConfig.KeyFiles issue(String file, Wish wish, Instant until) {
+    return issue(file, wish, until, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
+  }
+
+  /** The same for a certificate that is not valid for a server. */
+  public TlsConfig.KeyFiles issueForClient(String file, Wish wish) {
+    Instant until = Instant.now().plus(Duration.ofDays(wish.days()));
+    return issue(file, wish, until, KeyPurposeId.id_kp_clientAuth);
+  }
+
+  private TlsConfig.KeyFiles issue(String file, Wish wish, Instant until, KeyPurposeId... usages) {
     try {
       KeyPair pair = wish.kind().make();
       byte[] made =
           builder(new X500Name("O=balsa,CN=" + wish.commonName()), pair, until)
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
-              .addExtension(
-                  Extension.extendedKeyUsage,
-                  false,
-                  new ExtendedKeyUsage(
-                      new KeyPurposeId[] {
-                        KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
-                      }))
+              .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(usages))
               .addExtension(Extension.subjectAlternativeName, false, names(wish.names()))
               .build(signer())
               .getEncoded();
