@@ -105,6 +105,17 @@ class OneSecretTest extends ServerCluster {
     }
   }
 
+  /** Whether a peer port speaks HTTP/2 without TLS, as members of release 0.1.0 need it. */
+  private boolean allowsPlainPeers(int slot) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), peerPort(slot))) {
+      String preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+      socket.getOutputStream().write(preface.getBytes(StandardCharsets.UTF_8));
+      return socket.getInputStream().read() >= 0;
+    } catch (IOException refused) {
+      return false;
+    }
+  }
+
   private int clientPort(int slot) {
     return URI.create(clientUrl(slot)).getPort();
   }
@@ -124,6 +135,7 @@ class OneSecretTest extends ServerCluster {
     assertTrue(answers(holder(OLD, Role.MEMBER), peerPort(0)));
     assertTrue(answers(holder(OLD, Role.CLIENT), clientPort(0)));
     assertFalse(answers(holder(OLD, Role.CLIENT), peerPort(0)));
+    assertFalse(allowsPlainPeers(0));
     for (int port : List.of(peerPort(0), clientPort(0))) {
       assertFalse(answers(SocketFactory.getDefault(), port));
       assertFalse(answers(holder(NEW, Role.MEMBER), port));
@@ -213,7 +225,7 @@ class OneSecretTest extends ServerCluster {
     startWithSecret("a", 0, OLD);
     server("a");
     for (int slot : List.of(0, 1)) {
-      Eventually.until("refusal", () -> !answers(SocketFactory.getDefault(), peerPort(slot)));
+      Eventually.until("refusal", () -> !allowsPlainPeers(slot));
       assertServes(slot, Tls.secret(OLD));
     }
   }
@@ -254,7 +266,7 @@ class OneSecretTest extends ServerCluster {
     startWithSecret("a", 0, OLD);
     SocketFactory member = holder(OLD, Role.MEMBER);
     Eventually.until("the peer port", () -> answers(member, peerPort(0)));
-    Eventually.until("refusal", () -> !answers(SocketFactory.getDefault(), peerPort(0)));
+    Eventually.until("refusal", () -> !allowsPlainPeers(0));
   }
 
   @Test
@@ -265,7 +277,7 @@ class OneSecretTest extends ServerCluster {
     start("a", 0, "--initial-advertise-peer-urls=" + peerUrl(0));
     start("b", 1, "--initial-advertise-peer-urls=" + peerUrl(1));
     put("a", "replicated");
-    Eventually.until("refusal", () -> !answers(SocketFactory.getDefault(), peerPort(0)));
+    Eventually.until("refusal", () -> !allowsPlainPeers(0));
     assertEquals("replicated", get("b"));
   }
 
@@ -286,6 +298,14 @@ class OneSecretTest extends ServerCluster {
     kill("a");
     start("a", 0, "--balsa-join-secret=" + OLD, "--balsa-insecure");
     assertEquals("before", get("a"));
+  }
+
+  @Test
+  void anEmptyMemberTellsACallerWithoutTheSecretNothing() throws Exception {
+    flags.addAll(List.of(joinList(0, 1), "--balsa-voters=2"));
+    start("hidden", 0, "--balsa-join-secret=" + OLD);
+    start("stranger", 1);
+    awaitReason("stranger", peerUrl(0) + " (it has a join secret; set");
   }
 
   @Test

@@ -39,7 +39,13 @@ record SimJoinNetwork(ManagedMachine machine) implements JoinNetwork {
       target.after(
           network.requestNanos(machine.place, target.place),
           Kind.MESSAGE,
-          () -> target.joiner().handle(request, reply -> call.reply(target, reply)));
+          () ->
+              target
+                  .joiner()
+                  .handle(
+                      request,
+                      reply -> call.reply(target, reply),
+                      refusal -> call.reply(target, new byte[0])));
     }
   }
 

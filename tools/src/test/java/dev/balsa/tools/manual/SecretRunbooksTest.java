@@ -2,6 +2,7 @@ package dev.balsa.tools.manual;
 
 import static dev.balsa.tools.manual.Runbook.WORKSTATION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -92,8 +93,8 @@ class SecretRunbooksTest {
   }
 
   private boolean servesPlainPeers(int number) throws Exception {
-    String curl = "curl -s --noproxy '*' http://10.0.0." + number + ":2380/members || true";
-    return run(curl).contains("peerURLs");
+    String curl = "curl -si --http2-prior-knowledge --noproxy '*' http://10.0.0." + number;
+    return run(curl + ":2380 || true").contains("HTTP/2");
   }
 
   private void awaitRefusalOfPlainPeers() {
@@ -122,7 +123,6 @@ class SecretRunbooksTest {
 
     follow("Replace the secret");
 
-    assertNothingHasFailed();
     for (int number : MEMBERS) {
       String get = "balsactl --endpoints 10.0.0." + number + ":2379 get a --secret-file ";
       run(get + "join-secret");
@@ -131,6 +131,7 @@ class SecretRunbooksTest {
           assertThrows(AssertionError.class, () -> run(get + "old-secret" + timely));
       assertTrue(refused.getMessage().contains("another join secret"), refused::getMessage);
     }
+    assertNothingHasFailed();
   }
 
   @Test
@@ -152,6 +153,8 @@ class SecretRunbooksTest {
       }
     }
     load.restartWith(secret());
+    assertTrue(servesPlainPeers(1));
+    assertFalse(run("curl -s --noproxy '*' http://10.0.0.1:2380/members").contains("peerURLs"));
     site.ctl("10.0.0.1", "cluster finish-upgrade");
 
     awaitRefusalOfPlainPeers();

@@ -1,12 +1,14 @@
 package dev.balsa.server.cluster.join;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.balsa.client.tls.SecretTrust;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.cluster.join.JoinProto.Envelope;
 import dev.balsa.server.cluster.join.JoinProto.Reply;
 import dev.balsa.server.cluster.join.JoinProto.Request;
 import dev.balsa.server.cluster.join.JoinProto.Stored;
+import dev.balsa.server.cluster.join.JoinSecret.Proof;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
@@ -209,8 +211,9 @@ public final class Joiner implements AutoCloseable {
    *
    * @param reply called once on any thread, unless this joiner is closed; with no bytes if the
    *     request is malformed or too many are waiting
+   * @param refuse called instead, with the reason, if the caller must learn nothing
    */
-  public void handle(byte[] bytes, Consumer<byte[]> reply) {
+  public void handle(byte[] bytes, Consumer<byte[]> reply, Consumer<String> refuse) {
     if (bytes.length > MAX_REQUEST_BYTES || queuedRequests.get() >= MAX_QUEUED_REQUESTS) {
       reply.accept(new byte[0]);
       return;
@@ -219,11 +222,11 @@ public final class Joiner implements AutoCloseable {
     loop.post(
         () -> {
           queuedRequests.decrementAndGet();
-          answer(bytes, reply);
+          answer(bytes, reply, refuse);
         });
   }
 
-  private void answer(byte[] bytes, Consumer<byte[]> reply) {
+  private void answer(byte[] bytes, Consumer<byte[]> reply, Consumer<String> refuse) {
     Envelope envelope;
     Request request;
     try {
@@ -235,6 +238,14 @@ public final class Joiner implements AutoCloseable {
       reply.accept(new byte[0]);
       return;
     }
+    Proof proof = context.check(JoinContext.REQUEST, envelope);
+    if (proof != Proof.VALID && context.config().isClosed()) {
+      refuse.accept(
+          proof == Proof.WRONG
+              ? SecretTrust.OTHER_SECRET
+              : "it has a join secret; set --balsa-join-secret-file");
+      return;
+    }
     Consumer<Reply.Builder> send =
         verdict ->
             reply.accept(
@@ -242,7 +253,7 @@ public final class Joiner implements AutoCloseable {
                     request.getNonce(), verdict.setFrom(loop.phase.report()).build()));
     if (request.getFrom().getClusterName().equals(context.config().clusterName())
         && request.getFrom().getProcess() != context.process()) {
-      loop.phase.onRequest(request, context.check(JoinContext.REQUEST, envelope), send);
+      loop.phase.onRequest(request, proof, send);
     } else {
       send.accept(Reply.newBuilder());
     }

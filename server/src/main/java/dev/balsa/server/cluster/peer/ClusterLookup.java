@@ -6,6 +6,7 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.tls.HandshakeErrors;
 import dev.balsa.server.state.apply.MemberInfo;
 import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
@@ -43,23 +44,25 @@ public final class ClusterLookup {
   public static CompletableFuture<Found> query(
       PeerTransport transport, URI url, int connectMillis, long timeoutMillis) {
     CompletableFuture<Found> found = new CompletableFuture<>();
-    query(transport.loops(), url, connectMillis, timeoutMillis, true, found);
+    query(transport, url, connectMillis, timeoutMillis, true, found);
     return found;
   }
 
   private static void query(
-      PeerEventLoops loops,
+      PeerTransport transport,
       URI url,
       int connectMillis,
       long timeoutMillis,
       boolean mayRetry,
       CompletableFuture<Found> found) {
+    PeerEventLoops loops = transport.loops();
     ManagedChannel channel = loops.open(url, loops.messages(), connectMillis);
     CompletableFuture<Found> unused = found.whenComplete((any, error) -> channel.shutdownNow());
     ClientCalls.asyncUnaryCall(
-        channel.newCall(
-            PeerMethods.MEMBERS,
-            CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)),
+        ClientInterceptors.intercept(channel, transport.anonymousProof())
+            .newCall(
+                PeerMethods.MEMBERS,
+                CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)),
         MemberListRequest.getDefaultInstance(),
         new StreamObserver<>() {
           @Override
@@ -75,7 +78,7 @@ public final class ClusterLookup {
             if (mayRetry && !found.isDone() && HandshakeErrors.isTlsFailure(error)) {
               loops
                   .messages()
-                  .execute(() -> query(loops, url, connectMillis, timeoutMillis, false, found));
+                  .execute(() -> query(transport, url, connectMillis, timeoutMillis, false, found));
             } else {
               found.complete(null);
             }

@@ -10,6 +10,7 @@ import java.net.SocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -26,6 +27,7 @@ public final class PeerEncryption {
 
   private static final int MAX_REMEMBERED = 1_024;
 
+  private final SecretTls tls;
   private final TlsServer server;
   private final Function<ByteBufAllocator, SslHandler> calls;
   private final Set<Channel> plain = ConcurrentHashMap.newKeySet();
@@ -36,6 +38,7 @@ public final class PeerEncryption {
   private volatile BooleanSupplier required = () -> false;
 
   public PeerEncryption(SecretTls tls) throws IOException {
+    this.tls = tls;
     server = tls.forPeers();
     calls = tls.forCalls();
   }
@@ -46,6 +49,11 @@ public final class PeerEncryption {
 
   SslHandler newCallHandler(ByteBufAllocator allocator) {
     return calls.apply(allocator);
+  }
+
+  /** See {@link SecretTls#untilRemoval}. */
+  Consumer<Channel> untilRemoval() {
+    return tls.untilRemoval();
   }
 
   void requireWhen(BooleanSupplier condition) {

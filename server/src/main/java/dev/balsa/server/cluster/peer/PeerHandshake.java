@@ -4,6 +4,7 @@ import dev.balsa.server.cluster.join.JoinSecret;
 import dev.balsa.server.member.HistoryId;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.MemberInfo;
 import io.grpc.Context;
@@ -46,6 +47,9 @@ record PeerHandshake(
 
   /** The protocol version of this release. */
   static final String PROTOCOL = "1";
+
+  /** A caller that names neither a cluster nor a member. */
+  static final PeerHandshake ANONYMOUS = new PeerHandshake(PROTOCOL, 0, 0, 0, List.of());
 
   private static final Metadata.Key<String> PROTOCOL_KEY = key("balsa-protocol");
   private static final Metadata.Key<String> CLUSTER_KEY = key("balsa-cluster");
@@ -248,10 +252,15 @@ record PeerHandshake(
         Status early = isMessageStream(call) ? Status.OK : Status.UNAVAILABLE;
         return refuse(call, early.withDescription("this member is starting"));
       }
-      if (isOpenToAll(call)) {
-        return next.startCall(call, headers);
-      }
       PeerHandshake handshake = PeerHandshake.of(headers);
+      String unproven = transport.proofError(handshake == null ? ANONYMOUS : handshake);
+      boolean stranger = unproven != null && transport.isClosed();
+      if (asksForMembers(call) && (!stranger || awaitsNewMember(host))) {
+        return next.startCall(call, headers);
+      } else if (stranger) {
+        logOnce(handshake, unproven, false);
+        return refuse(call, Status.FAILED_PRECONDITION.withDescription(forCaller(unproven)));
+      }
       String rejection =
           handshake == null ? "it sent no handshake" : handshake.rejectionReason(host);
       if (rejection == null && !handshake.hasOtherHistory(host)) {
@@ -261,28 +270,24 @@ record PeerHandshake(
         }
       }
       if (rejection == null) {
-        rejection = transport.proofError(handshake);
+        rejection = unproven;
       }
       if (rejection == null && handshake.hasOtherHistory(host) && isQuery(call)) {
         // Messages pass: they are checked one by one, and the caller learns of the mismatch.
         rejection = "it has a different history ID, " + HistoryId.format(handshake.history());
       }
       if (rejection != null) {
-        String from = handshake == null ? "unknown" : Long.toHexString(handshake.from());
-        if (refused.size() < MAX_REMEMBERED && refused.add(from + rejection)) {
-          boolean hasLeft =
-              handshake != null
-                  && handshake.isRemoved(host)
-                  && host.cluster().autopilot().wasRemovedAutomatically(handshake.from());
-          LOG.warnUnless(hasLeft, "rejected peer connection: " + rejection, "from", from);
-        }
+        boolean removed = handshake != null && handshake.isRemoved(host);
+        logOnce(
+            handshake,
+            rejection,
+            removed && host.cluster().autopilot().wasRemovedAutomatically(handshake.from()));
         String description =
             forCaller(rejection)
                 + "; the peer is member "
                 + Long.toHexString(host.memberId())
                 + " of cluster "
                 + Long.toHexString(host.clusterId());
-        boolean removed = handshake != null && handshake.isRemoved(host);
         call.close(
             Status.FAILED_PRECONDITION.withDescription(description),
             removed ? PeerHandshake.removedTrailers() : new Metadata());
@@ -290,6 +295,19 @@ record PeerHandshake(
       }
       return Contexts.interceptCall(
           Context.current().withValue(CALLER, handshake), call, headers, next);
+    }
+
+    private void logOnce(PeerHandshake caller, String rejection, boolean hasLeft) {
+      String from = caller == null ? "unknown" : Long.toHexString(caller.from());
+      if (refused.size() < MAX_REMEMBERED && refused.add(from + rejection)) {
+        LOG.warnUnless(hasLeft, "rejected peer connection: " + rejection, "from", from);
+      }
+    }
+
+    /** After {@code member add}, release 0.1.0 needs the member list, and asks without a proof. */
+    private static boolean awaitsNewMember(PeerHost host) {
+      return !host.cluster().has(ClusterFeature.SECRET_TLS)
+          && !host.cluster().members().stream().allMatch(MemberInfo::isStarted);
     }
 
     private static boolean isMessageStream(ServerCall<?, ?> call) {
@@ -303,11 +321,8 @@ record PeerHandshake(
       return reason.replaceFirst("^it ", "this member ").replaceFirst("^its ", "this member's ");
     }
 
-    /**
-     * Whether the method is open to a joining member, which knows neither the cluster id nor its
-     * own id yet.
-     */
-    private static boolean isOpenToAll(ServerCall<?, ?> call) {
+    /** A joining member does so, and knows neither the cluster id nor its own id yet. */
+    private static boolean asksForMembers(ServerCall<?, ?> call) {
       String method = call.getMethodDescriptor().getFullMethodName();
       return method.equals(PeerMethods.MEMBERS.getFullMethodName());
     }

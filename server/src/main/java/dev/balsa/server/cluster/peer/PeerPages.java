@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -36,7 +37,13 @@ final class PeerPages extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
-    ctx.writeAndFlush(answer(request)).addListener(ChannelFutureListener.CLOSE);
+    boolean proven =
+        transport.tls().server() == null && ctx.pipeline().get(SslHandler.class) != null;
+    FullHttpResponse response =
+        transport.isClosed() && !proven
+            ? page(HttpResponseStatus.FORBIDDEN, TEXT, "this port needs the join secret\n")
+            : answer(request);
+    ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }
 
   private FullHttpResponse answer(FullHttpRequest request) {

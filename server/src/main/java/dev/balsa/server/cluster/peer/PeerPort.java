@@ -15,6 +15,7 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.local.LocalAddress;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The server for other members, with its listening sockets. Thread-safe. */
@@ -197,26 +199,32 @@ public final class PeerPort implements AutoCloseable {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpcHandler) {
+      PeerSniffer sniffer = sniffer(grpcHandler);
       if (tls != null) {
-        return new HandshakeAdmission(handshakes, handshake(tls, grpcHandler));
+        return new HandshakeAdmission(handshakes, handshake(tls, sniffer));
       } else if (secret.isEmpty()) {
-        return sniffer(grpcHandler);
+        return sniffer;
       }
       return new HandshakeAdmission(
           handshakes,
           new TlsSniffer(
-              secret.get(),
-              () -> handshake(secret.get().server(), grpcHandler),
-              () -> sniffer(grpcHandler)));
+              secret.get(), () -> handshake(secret.get().server(), sniffer), () -> sniffer));
     }
 
-    private HandshakeHandler handshake(TlsServer with, GrpcHttp2ConnectionHandler grpcHandler) {
+    private HandshakeHandler handshake(TlsServer with, PeerSniffer sniffer) {
       return new HandshakeHandler(
-          with, this::inBackground, (ctx, session, event) -> sniffer(grpcHandler), null, true);
+          with, this::inBackground, (ctx, session, event) -> sniffer, null, true);
     }
 
     private PeerSniffer sniffer(GrpcHttp2ConnectionHandler grpcHandler) {
-      return new PeerSniffer(transport, connections, () -> grpc.newHandler(grpcHandler));
+      Optional<Consumer<Channel>> untilRemoval = secret.map(PeerEncryption::untilRemoval);
+      return new PeerSniffer(
+          transport,
+          connections,
+          connection -> {
+            untilRemoval.ifPresent(track -> track.accept(connection));
+            return grpc.newHandler(grpcHandler);
+          });
     }
 
     private void inBackground(Runnable task) {

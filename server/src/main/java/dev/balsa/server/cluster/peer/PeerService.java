@@ -115,7 +115,8 @@ final class PeerService {
         reply -> {
           observer.onNext(reply);
           observer.onCompleted();
-        });
+        },
+        reason -> observer.onError(Status.UNAUTHENTICATED.withDescription(reason).asException()));
   }
 
   private void version(StatusRequest request, StreamObserver<StatusResponse> observer) {

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Distinguishes members, which speak HTTP/2, from HTTP/1.1 clients by the first bytes of a
@@ -40,7 +40,7 @@ final class PeerSniffer extends ByteToMessageDecoder {
   private static final int MAX_BODY_BYTES = 4 << 10;
 
   private final PeerTransport transport;
-  private final Supplier<ChannelHandler> grpc;
+  private final Function<Channel, ChannelHandler> grpc;
 
   private final ConnectionLimit connections;
   private Future<?> deadline;
@@ -51,7 +51,10 @@ final class PeerSniffer extends ByteToMessageDecoder {
   /**
    * @param connections all open connections of the port
    */
-  PeerSniffer(PeerTransport transport, ConnectionLimit connections, Supplier<ChannelHandler> grpc) {
+  PeerSniffer(
+      PeerTransport transport,
+      ConnectionLimit connections,
+      Function<Channel, ChannelHandler> grpc) {
     this.transport = transport;
     this.connections = connections;
     this.grpc = grpc;
@@ -97,7 +100,7 @@ final class PeerSniffer extends ByteToMessageDecoder {
     }
     if (length == PREFACE.length) {
       deadline.cancel(false);
-      ctx.pipeline().addAfter(ctx.name(), null, grpc.get());
+      ctx.pipeline().addAfter(ctx.name(), null, grpc.apply(ctx.channel()));
       ctx.fireUserEventTriggered(negotiationEvent);
       FrameLogs.silence(ctx.pipeline());
       ctx.pipeline().remove(this);

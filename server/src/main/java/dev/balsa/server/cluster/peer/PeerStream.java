@@ -4,6 +4,7 @@ import dev.balsa.raft.Message;
 import dev.balsa.server.cluster.peer.PeerMethods.Pong;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -19,6 +20,10 @@ import javax.net.ssl.SSLException;
  *
  * <p>The node agent calls send and tick; the transport's threads drain the queue. Messages that the
  * transport cannot take yet wait in a bounded queue.
+ *
+ * <p>If its connection is being closed gracefully (HTTP/2's GOAWAY), the stream moves to a new one
+ * without losing a message: it half-closes the call, and starts the next when the other side has
+ * confirmed the end.
  */
 final class PeerStream {
 
@@ -65,6 +70,9 @@ final class PeerStream {
   /** Pings that are sent in the time after which a silent stream counts as dead. */
   private static final int PINGS_PER_TIMEOUT = 5;
 
+  /** Ticks before a stream moves. A member that stops also sends GOAWAY, and then ends it. */
+  private static final int MOVE_TICKS = 2;
+
   private record Waiting(Message message, int bytes) {}
 
   /** Status of a stream that timed out; the other member may still be alive. */
@@ -88,6 +96,12 @@ final class PeerStream {
 
   /** Whether {@link #tick} has yet to start the call; until then no other thread may touch it. */
   private boolean starting;
+
+  /** The newest call whose connection takes no more calls. */
+  private volatile ClientCall<Message, Pong> draining;
+
+  /** Ticks since that has happened to the current call. */
+  private int drainingTicks;
 
   private int waitTicks;
   private int nextBackoffTicks = 1;
@@ -158,36 +172,57 @@ final class PeerStream {
    * @return whether the connection was closed for silence
    */
   boolean tick() {
-    ClientCall<Message, Pong> newCall;
+    Events next;
     synchronized (this) {
       if (closed || channels.isEmpty()) {
         return false;
       }
       if (call != null) {
+        if (call == draining && ++drainingTicks == MOVE_TICKS) {
+          call.halfClose();
+        }
         return isSilentForTooLong();
       }
       if (--waitTicks > 0) {
         return false;
       }
-      silentTicks = 0;
-      open = false;
-      unanswered = 0;
-      untilPing = pingTicks;
       waitTicks = nextBackoffTicks;
       nextBackoffTicks = Math.min(MAX_REJECTED_BACKOFF_TICKS, 2 * nextBackoffTicks);
       chooseDirection();
-      ManagedChannel channel = channel();
-      channel.resetConnectBackoff(); // this class has its own backoff
-      newCall = channel.newCall(method, CallOptions.DEFAULT);
-      call = newCall;
-      starting = true;
+      channel().resetConnectBackoff(); // this class has its own backoff
+      next = newCall();
     }
-    newCall.start(new Events(newCall), handshake.get().toMetadata());
+    start(next);
+    return false;
+  }
+
+  private synchronized Events newCall() {
+    silentTicks = 0;
+    drainingTicks = 0;
+    open = false;
+    unanswered = 0;
+    untilPing = pingTicks;
+    call = channel().newCall(method, CallOptions.DEFAULT);
+    starting = true;
+    return new Events(call, channel());
+  }
+
+  private void start(Events events) {
+    ClientCall<Message, Pong> newCall = events.mine;
+    newCall.start(events, handshake.get().toMetadata());
     newCall.request(1);
     if (!started(newCall)) {
       newCall.cancel("the stream ended while it was opened", null);
     }
-    return false;
+  }
+
+  /** Returns the successor of a call that has ended in order; null unless the stream is moving. */
+  private synchronized Events successorOf(ClientCall<Message, Pong> old) {
+    return call == old && !closed && drainingTicks >= MOVE_TICKS ? newCall() : null;
+  }
+
+  private boolean canSend() {
+    return drainingTicks < MOVE_TICKS && call.isReady();
   }
 
   /** Sends what was queued while a call was started; false if the stream has ended meanwhile. */
@@ -249,7 +284,7 @@ final class PeerStream {
     if (open && ++openTicks == timeoutTicks) {
       nextBackoffTicks = 1;
     }
-    if (--untilPing <= 0 && waiting.isEmpty() && call.isReady()) {
+    if (--untilPing <= 0 && waiting.isEmpty() && canSend()) {
       untilPing = pingTicks;
       if (unanswered++ == 0) {
         pingNanos = nanoTime.getAsLong();
@@ -321,7 +356,7 @@ final class PeerStream {
     if (call == null || closed) {
       return false;
     }
-    if (!starting && waiting.isEmpty() && call.isReady()) {
+    if (!starting && waiting.isEmpty() && canSend()) {
       call.sendMessage(message);
       return true;
     }
@@ -337,7 +372,7 @@ final class PeerStream {
 
   private synchronized void drain(ClientCall<Message, Pong> ready) {
     silentTicks = 0; // the transport is writable again, so the other side has received data
-    while (call == ready && !closed && !waiting.isEmpty() && ready.isReady()) {
+    while (call == ready && !closed && !waiting.isEmpty() && canSend()) {
       Waiting next = waiting.poll();
       waitingBytes -= next.bytes();
       ready.sendMessage(next.message());
@@ -402,9 +437,11 @@ final class PeerStream {
 
   private final class Events extends ClientCall.Listener<Pong> {
     private final ClientCall<Message, Pong> mine;
+    private final ManagedChannel channel;
 
-    private Events(ClientCall<Message, Pong> mine) {
+    private Events(ClientCall<Message, Pong> mine, ManagedChannel channel) {
       this.mine = mine;
+      this.channel = channel;
     }
 
     @Override
@@ -422,6 +459,14 @@ final class PeerStream {
       onActivity();
       accepted();
       listener.connected();
+      channel.notifyWhenStateChanged(ConnectivityState.READY, this::onChannelChanged);
+    }
+
+    /** Other states, such as that after a failed DNS lookup, leave the connection as it is. */
+    private void onChannelChanged() {
+      if (channel.getState(false) == ConnectivityState.IDLE) {
+        draining = mine;
+      }
     }
 
     @Override
@@ -431,6 +476,11 @@ final class PeerStream {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+      Events next = status.isOk() ? successorOf(mine) : null;
+      if (next != null) {
+        start(next);
+        return;
+      }
       List<Message> unsent = ended(mine, status);
       if (unsent != null) {
         listener.broken(status, trailers, unsent);

@@ -16,8 +16,10 @@ import dev.balsa.server.platform.metrics.NetworkMetrics;
 import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.storage.store.StoreLocation;
+import io.grpc.ClientInterceptor;
 import io.grpc.ServerCall;
 import io.grpc.netty.shaded.io.netty.channel.local.LocalAddress;
+import io.grpc.stub.MetadataUtils;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -146,12 +148,23 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   /** Why a caller has not proved the secret although it must; null if all is well. */
   String proofError(PeerHandshake caller) {
     boolean required = secretOnly || (joiner != null && joiner.requiresProof());
-    // A connection outlasts a change of the secret, as it does that of a certificate.
+    // During a change of the secret, the caller may prove one that this member does not have yet.
     boolean provenByTls =
         tls.server() == null && tls.secret().filter(PeerEncryption::coversAll).isPresent();
     return provenByTls || (joiner == null && !required)
         ? null
         : caller.proofError(secret, required);
+  }
+
+  /** Whether callers learn nothing before they have proved the secret. */
+  boolean isClosed() {
+    return secretOnly;
+  }
+
+  /** The headers of a call for the member list, whose caller may know no IDs yet. */
+  ClientInterceptor anonymousProof() {
+    return MetadataUtils.newAttachHeadersInterceptor(
+        PeerHandshake.ANONYMOUS.signed(secret, List.of()).toMetadata());
   }
 
   /** Passes join calls to a joiner, and tells other members where this one is now. */

@@ -5,6 +5,7 @@ import dev.balsa.api.MemberListResponse;
 import dev.balsa.server.member.health.HandshakeProbe;
 import dev.balsa.server.platform.tls.HandshakeErrors;
 import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -22,9 +23,10 @@ public record SecretProbe(PeerTransport transport) implements HandshakeProbe {
     PeerEventLoops loops = transport.loops();
     ManagedChannel channel = loops.open(url, loops.copies(), TIMEOUT_MILLIS);
     ClientCalls.asyncUnaryCall(
-        channel.newCall(
-            PeerMethods.MEMBERS,
-            CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)),
+        ClientInterceptors.intercept(channel, transport.anonymousProof())
+            .newCall(
+                PeerMethods.MEMBERS,
+                CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)),
         MemberListRequest.getDefaultInstance(),
         new StreamObserver<>() {
           @Override

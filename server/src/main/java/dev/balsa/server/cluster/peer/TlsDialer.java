@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Promise;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.util.function.Consumer;
 
 /**
  * Puts the TLS of the join secret on a new socket, below gRPC, which cannot choose for each one.
@@ -55,12 +56,15 @@ final class TlsDialer extends ChannelOutboundHandlerAdapter {
 
   private void secure(ChannelHandlerContext ctx, SocketAddress to) {
     ConnectObserver observer = ctx.pipeline().get(ConnectObserver.class);
+    Consumer<Channel> untilRemoval = encryption.untilRemoval();
     SslHandler tls = encryption.newCallHandler(ctx.alloc());
     tls.handshakeFuture()
         .addListener(
             end -> {
               encryption.noteCapable(to, end.isSuccess());
-              if (!end.isSuccess()) {
+              if (end.isSuccess()) {
+                untilRemoval.accept(ctx.channel());
+              } else {
                 observer.handshakeFailed(end.cause());
               }
             });

@@ -18,11 +18,14 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -31,11 +34,18 @@ import java.util.function.Function;
  */
 public final class SecretTls {
 
+  /**
+   * @param removals how many changes of the file have removed a secret
+   */
   private record Derived(
-      SharedSecrets secrets, KeyPairFiles own, SecretTrust members, SecretTrust clients) {}
+      SharedSecrets secrets,
+      KeyPairFiles own,
+      SecretTrust members,
+      SecretTrust clients,
+      int removals) {}
 
   private final ReloadingValue<Derived> derived;
-  private final SecretCallers clients = new SecretCallers();
+  private final SecretConnections connections = new SecretConnections();
 
   /**
    * Reads the secret for the first time.
@@ -56,21 +66,56 @@ public final class SecretTls {
               SharedSecrets secrets = source.load();
               SecretTrust members = new SecretTrust(secrets, Role.MEMBER);
               KeyPairFiles own = members.authorities().get(0).issue(key, hosts);
-              return new Derived(secrets, own, members, new SecretTrust(secrets, Role.CLIENT));
+              return new Derived(
+                  secrets,
+                  own,
+                  members,
+                  new SecretTrust(secrets, Role.CLIENT),
+                  removalsWith(secrets));
             });
   }
 
-  /**
-   * Returns the TLS of the peer port, which accepts only members. Their connections outlast their
-   * secret, because a cut would lose the writes that they forward.
-   */
+  private int removalsWith(SharedSecrets next) {
+    if (derived == null) {
+      return 0;
+    }
+    Derived last = derived.last();
+    boolean keepsAll =
+        last.secrets().all().stream()
+            .allMatch(old -> next.all().stream().anyMatch(each -> Arrays.equals(old, each)));
+    return last.removals() + (keepsAll ? 0 : 1);
+  }
+
+  /** Returns the TLS of the peer port, which accepts only members. */
   public TlsServer forPeers() throws IOException {
     return server("peer", Derived::members, (connection, member) -> {});
   }
 
+  /**
+   * Returns what ends a connection between members, in either direction, once any secret is removed
+   * that is valid now. Its certificate would not tell: without the secret's TLS, each call has a
+   * proof of its own. Call this before the handshake, and the result after it.
+   */
+  public Consumer<Channel> untilRemoval() {
+    int removals = derived.last().removals();
+    return connection -> connections.add(connection, () -> derived.last().removals() == removals);
+  }
+
   /** Returns the TLS of the client port. */
   public TlsServer forClients() throws IOException {
-    return server("client", Derived::clients, clients::add);
+    return server(
+        "client",
+        Derived::clients,
+        (connection, caller) -> connections.add(connection, () -> isClient(caller)));
+  }
+
+  private boolean isClient(X509Certificate caller) {
+    try {
+      derived.last().clients().checkClientTrusted(new X509Certificate[] {caller}, "EC");
+      return true;
+    } catch (CertificateException removed) {
+      return false;
+    }
   }
 
   private TlsServer server(
@@ -111,14 +156,14 @@ public final class SecretTls {
   }
 
   /**
-   * Loads the file if it has changed, and ends the connections of clients whose secret is no longer
-   * in it. Blocks.
+   * Loads the file if it has changed, and ends the connections whose secret is no longer in it.
+   * Blocks.
    *
    * @return why the file cannot be loaded
    */
   public Optional<String> check() {
-    int reloads = derived.reloads(); // first, so that no change passes for checked
-    clients.check(derived.current().clients(), reloads);
+    var unused = derived.current();
+    connections.check(derived.reloads());
     return derived.error();
   }
 

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 /** No join file, request or reply ends an empty member with anything but a stated reason. */
@@ -94,7 +95,7 @@ class JoinFuzzTest {
       for (; requests < 20 && !joiner.outcome().isDone(); requests++) {
         Request.Builder request = new RandomMessages(fuzz).fill(Request.newBuilder());
         request.getFromBuilder().setClusterName(CLUSTER);
-        joiner.handle(seal(request.build(), fuzz), replies::add);
+        joiner.handle(seal(request.build(), fuzz), replies::add, Assertions::fail);
         environment.advance(100_000_000);
         for (int turn = 0; turn < 5 || (turn < 200 && replies.size() <= requests); turn++) {
           environment.step();

@@ -21,7 +21,7 @@ class PeerSnifferTest {
     connection.freezeTime();
     connection
         .pipeline()
-        .addLast(new PeerSniffer(null, connections, () -> new ChannelHandlerAdapter() {}));
+        .addLast(new PeerSniffer(null, connections, channel -> new ChannelHandlerAdapter() {}));
     return connection;
   }
 

@@ -8,6 +8,7 @@ import dev.balsa.programs.Eventually;
 import dev.balsa.raft.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -51,6 +52,11 @@ class PeerStreamTest {
           throw new AssertionError("nothing may be sent on a call that has ended");
         }
       };
+    }
+
+    @Override
+    public void notifyWhenStateChanged(ConnectivityState source, Runnable callback) {
+      // It never changes.
     }
 
     @Override

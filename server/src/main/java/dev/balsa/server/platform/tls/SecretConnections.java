@@ -1,45 +1,45 @@
 package dev.balsa.server.platform.tls;
 
-import dev.balsa.client.tls.SecretTrust;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
-/** The open connections of clients with a secret, which end when it is removed. Thread-safe. */
+/** The open connections that rest on a secret, which end when it is removed. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // a channel that fails to close is closed anyway
-final class SecretCallers {
+final class SecretConnections {
 
-  /** A client that also has the next secret gets its answers before it has to connect again. */
+  /** A caller that also has the next secret gets its answers before it has to connect again. */
   private static final long GRACE_SECONDS = 10;
 
   /**
    * @param reloads of the secret at the last check; 0 at first, because a handshake may outlast one
    */
-  private record Caller(X509Certificate certificate, int reloads) {}
+  private record Proof(BooleanSupplier holds, int reloads) {}
 
-  private final Map<Channel, Caller> open = new ConcurrentHashMap<>();
+  private final Map<Channel, Proof> open = new ConcurrentHashMap<>();
 
-  void add(Channel connection, X509Certificate certificate) {
-    open.put(connection, new Caller(certificate, 0));
+  /**
+   * @param holds whether the connection may stay with the current secrets
+   */
+  void add(Channel connection, BooleanSupplier holds) {
+    open.put(connection, new Proof(holds, 0));
     connection.closeFuture().addListener(closed -> open.remove(connection));
   }
 
   /** Checks each connection once after a change of the secret. Blocks. */
-  void check(SecretTrust trust, int reloads) {
+  void check(int reloads) {
     // Each connection is checked by itself, so the order does not matter.
     open.forEach(
-        (connection, caller) -> {
-          if (caller.reloads() == reloads) {
+        (connection, proof) -> {
+          if (proof.reloads() == reloads) {
             return;
           }
-          try {
-            trust.checkClientTrusted(new X509Certificate[] {caller.certificate()}, "EC");
-            open.replace(connection, new Caller(caller.certificate(), reloads));
-          } catch (CertificateException removed) {
+          if (proof.holds().getAsBoolean()) {
+            open.replace(connection, new Proof(proof.holds(), reloads));
+          } else {
             end(connection);
           }
         });
@@ -47,7 +47,7 @@ final class SecretCallers {
 
   private void end(Channel connection) {
     open.remove(connection);
-    connection.close(); // gRPC takes no more calls, but would wait for watches
+    connection.close(); // gRPC takes no more calls, but would wait for streams
     connection.eventLoop().schedule(() -> cut(connection), GRACE_SECONDS, TimeUnit.SECONDS);
   }
 
