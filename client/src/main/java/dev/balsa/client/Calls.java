@@ -89,14 +89,6 @@ final class Calls {
     return send(Request.of(method, message, safety, timeout), delivery(result).inline());
   }
 
-  /**
-   * Like {@link #unaryInline}, for a write that is sent only with a write ID. If it gets none, it
-   * has no effect, and fails with an {@link InvalidRequestException}.
-   */
-  <Q, A, R> Reply<R> unaryWithId(MethodDescriptor<Q, A> method, Q message, Function<A, R> result) {
-    return send(request(method, message, RetrySafety.ONCE).onlyWithId(), delivery(result).inline());
-  }
-
   /** Sends a read that fails if its response is larger than this; 0 for no limit. */
   <Q, A, R> Reply<R> readUpTo(
       int maxBytes, MethodDescriptor<Q, A> method, Q message, Function<A, R> result) {

@@ -125,7 +125,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
     attempts++;
     long beganNanos = calls.context().nanoTime();
     List<SharedLease> leases = new ArrayList<>(keys.size());
-    keys.forEach(each -> leases.add(pool.take(each.key(), each.ttlSeconds() + extraSeconds)));
+    keys.forEach(each -> leases.add(pool.take(each.ttlSeconds() + extraSeconds)));
     afterGrants(leases.stream().distinct().toList(), () -> sendWith(leases, beganNanos));
   }
 
@@ -180,7 +180,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   }
 
   /** A grant with an unknown outcome has written no key. */
-  static Throwable withoutEffect(Throwable grantFailure) {
+  private static Throwable withoutEffect(Throwable grantFailure) {
     return grantFailure instanceof OutcomeUnknownException unknown
         ? new UnavailableException(unknown.getMessage(), unknown.reason())
         : grantFailure;

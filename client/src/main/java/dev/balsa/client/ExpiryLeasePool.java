@@ -6,10 +6,8 @@ import dev.balsa.client.env.Recovery;
 import dev.balsa.client.env.ScheduleOffset;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -38,7 +36,6 @@ final class ExpiryLeasePool {
   private static final long TRANSIT_MILLIS = 500;
 
   private final Calls calls;
-  private final boolean claims;
 
   /** The leases that may take more keys, by their time to live in seconds. Guarded by this. */
   private final NavigableMap<Long, SharedLease> open = new TreeMap<>();
@@ -51,9 +48,6 @@ final class ExpiryLeasePool {
 
     /** Fails the grant, and with it the writes that have joined. */
     private Consumer<Throwable> fail;
-
-    /** The hash codes of the keys that were claimed with this lease. */
-    private final Set<Integer> keys = new HashSet<>();
 
     /** The writes that wait for the grant, in order; null when all have been sent. */
     private List<Runnable> waiting = new ArrayList<>();
@@ -90,12 +84,8 @@ final class ExpiryLeasePool {
     }
   }
 
-  /**
-   * @param claims whether a lease is used only once for each key, and so identifies that write
-   */
-  ExpiryLeasePool(Calls calls, boolean claims) {
+  ExpiryLeasePool(Calls calls) {
     this.calls = calls;
-    this.claims = claims;
   }
 
   /**
@@ -118,19 +108,16 @@ final class ExpiryLeasePool {
   }
 
   /** Returns a lease for a write of a key, and requests it if it is new. */
-  SharedLease take(Bytes key, long ttlSeconds) {
+  SharedLease take(long ttlSeconds) {
     SharedLease lease;
     boolean isNew;
     synchronized (this) {
       lease = find(ttlSeconds);
-      isNew = lease == null || lease.keys.contains(key.hashCode());
+      isNew = lease == null;
       if (isNew) {
         lease = add(longestLease(ttlSeconds));
       }
       lease.writes++;
-      if (claims) {
-        lease.keys.add(key.hashCode());
-      }
       if (lease.writes >= MAX_KEYS) {
         retire(lease);
       }
@@ -139,12 +126,6 @@ final class ExpiryLeasePool {
       grant(lease);
     }
     return lease;
-  }
-
-  /** Whether the lease for this time to live has probably been used for this key. */
-  synchronized boolean hasUsed(Bytes key, long ttlSeconds) {
-    SharedLease lease = find(ttlSeconds);
-    return lease != null && lease.keys.contains(key.hashCode());
   }
 
   private SharedLease find(long ttlSeconds) {

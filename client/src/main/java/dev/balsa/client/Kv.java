@@ -7,11 +7,13 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import dev.balsa.client.engine.call.RetrySafety;
+import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.env.StmScope;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -44,16 +46,19 @@ public final class Kv {
   private final KeyPrefix keys;
   private final ProtoConverter wire;
   private final ExpiryLeasePool expiring;
-  private final KeyClaims claims;
   private final Watches watches;
   private final KeyWrites writes;
+
+  private record Creation(int keyHash, long nanos) {}
+
+  /** Recent calls of {@code putIfAbsent}. This is only a hint, so it needs no monitor. */
+  private final Creation[] recentCreations = new Creation[256];
 
   Kv(Calls calls, KeyPrefix keys, Watches watches, StmScope stm) {
     this.calls = calls;
     this.keys = keys;
     wire = new ProtoConverter(keys);
-    expiring = new ExpiryLeasePool(calls, false);
-    claims = new KeyClaims(calls, this, watches);
+    expiring = new ExpiryLeasePool(calls);
     this.watches = watches;
     writes = new KeyWrites(calls, this, stm);
   }
@@ -206,22 +211,14 @@ public final class Kv {
 
   /**
    * Creates a key unless it exists, and returns whether this call created it. That takes one
-   * commit. A call that repeats a recent one reads first, so polling for a key costs none. The
-   * client retries if a response is lost, and the result is right even then.
+   * commit. A call that repeats a recent one reads first, so polling for a key costs none.
    *
-   * <p>Where writes do not take effect exactly once, as with etcd, the key is created under a
-   * temporary lease that identifies the call, and then detached from it. That takes four commits
-   * and leaves the key at version 2; an existing key costs one read. If a response is lost, and the
-   * history that would tell is compacted or the client notices a restore, the call fails with
-   * {@link OutcomeUnknownException}. Across a restore that it misses, false can be wrong.
-   *
-   * <p>There, an attempt whose response was lost may still be under way, so a call that has lost
-   * revokes that lease before it returns false; if it cannot, the outcome is unknown. If the
-   * rival's key is deleted meanwhile, the attempt can create the key until the revocation deletes
-   * it.
+   * <p>The client retries if a response is lost, and the result is right even then. Where writes do
+   * not take effect exactly once, as with etcd, the call fails with {@link OutcomeUnknownException}
+   * instead. To find out then who has won, give each caller a value of its own.
    */
   public Reply<Boolean> putIfAbsent(Bytes key, Bytes value) {
-    return claims.create(key, value);
+    return create(key, Put.of(key, value), Long.MAX_VALUE);
   }
 
   /** Creates a key that expires; see {@link #putIfAbsent(Bytes, Bytes, Duration)}. */
@@ -230,18 +227,65 @@ public final class Kv {
   }
 
   /**
-   * Creates a key that expires, unless it exists, and returns whether this call created it. The
-   * client retries if a response is lost, and the result is right even then, or unknown as in
-   * {@link #putIfAbsent(Bytes, Bytes)}. An existing key keeps its value and its deadline.
-   *
-   * <p>The attempt whose response was lost may still be under way. If the key is deleted in the
-   * next seconds, that attempt can create it once more, until its time to live ends.
+   * Like {@link #putIfAbsent(Bytes, Bytes)}, for a key that expires. An existing key keeps its
+   * value and its deadline.
    *
    * @param ttl as in {@link Put#withTtl}
    * @throws IllegalArgumentException if the time is not positive
    */
   public Reply<Boolean> putIfAbsent(Bytes key, Bytes value, Duration ttl) {
-    return claims.create(key, value, ExpiryLeasePool.seconds(ttl));
+    long seconds = ExpiryLeasePool.seconds(ttl);
+    // Much later the key may have expired, and a read would only add a round trip.
+    return create(
+        key, Put.of(key, value).withTtl(ttl), ExpiryLeasePool.longestLease(seconds) - seconds);
+  }
+
+  /**
+   * @param recentSeconds for how long a call that repeats this one will probably find the key
+   */
+  private Reply<Boolean> create(Bytes key, Put put, long recentSeconds) {
+    ReplyChain<Boolean> chain = new ReplyChain<>();
+    Reply<Boolean> reply = chain.reply();
+    reply.completesIn(calls.context());
+    reply.logIfIgnored(calls.ignoredFailures(), key);
+    reply.direct(calls.immediateReplies());
+    calls.pendingWrites().add(reply);
+    int place = Math.floorMod(key.hashCode(), recentCreations.length);
+    Creation last = recentCreations[place];
+    long now = calls.context().nanoTime();
+    if (last != null
+        && last.keyHash() == key.hashCode()
+        && TimeUnit.NANOSECONDS.toSeconds(now - last.nanos()) < recentSeconds) {
+      unlessFound(key, chain, () -> commitCreation(key, put, chain));
+    } else {
+      recentCreations[place] = new Creation(key.hashCode(), now);
+      commitCreation(key, put, chain);
+    }
+    return reply;
+  }
+
+  private void commitCreation(Bytes key, Put put, ReplyChain<Boolean> chain) {
+    int depth = CallbackExecutor.depthHere();
+    chain.step(
+        () -> commitInline(put.ifAbsent()),
+        result ->
+            chain
+                .reply()
+                .handOver(() -> chain.complete(result.succeeded()), calls.context(), depth),
+        failure -> {
+          if (KeyWrites.isRefusal(
+              failure)) { // an existing key needs no permission to write, nor space
+            unlessFound(key, chain, () -> chain.fail(failure));
+          } else {
+            chain.fail(failure);
+          }
+        });
+  }
+
+  private void unlessFound(Bytes key, ReplyChain<Boolean> chain, Runnable next) {
+    chain.step(
+        () -> get(Get.key(key).keysOnly()),
+        found -> found.first().ifPresentOrElse(existing -> chain.complete(false), next));
   }
 
   /**
@@ -297,7 +341,7 @@ public final class Kv {
   }
 
   /** Like {@link #commit} without times to live, but does not wait for room in the queue. */
-  Reply<TxnResult> commitAtOnce(Txn txn) {
+  private Reply<TxnResult> commitAtOnce(Txn txn) {
     return calls.unary(
         KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, discarded -> {});
   }
@@ -313,11 +357,6 @@ public final class Kv {
         ? calls.unaryInline(
             KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, timeout)
         : commit(txn);
-  }
-
-  /** Like {@link #commit} without times to live; see {@link Calls#unaryWithId}. */
-  Reply<TxnResult> commitWithId(Txn txn) {
-    return calls.unaryWithId(KVGrpc.getTxnMethod(), wire.request(txn), wire::result);
   }
 
   void clientClosed() {

@@ -62,7 +62,11 @@ public final class Leases {
 
   /** Grants a lease that is not kept alive, and returns its id. */
   public Reply<Long> grantUnattended(Duration ttl) {
-    return grantUnattended(calls, ttl);
+    return calls.unary(
+        LeaseGrpc.getLeaseGrantMethod(),
+        LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).build(),
+        RetrySafety.REPEATABLE,
+        LeaseGrantResponse::getID);
   }
 
   /** Grants a lease of an {@link ExpiryLeasePool}, bypassing the request queue. */
@@ -75,14 +79,6 @@ public final class Leases {
         RetrySafety.REPEATABLE,
         LeaseGrantResponse::getID,
         unclaimed -> {}); // it expires
-  }
-
-  static Reply<Long> grantUnattended(Calls calls, Duration ttl) {
-    return calls.unary(
-        LeaseGrpc.getLeaseGrantMethod(),
-        LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).build(),
-        RetrySafety.REPEATABLE,
-        LeaseGrantResponse::getID);
   }
 
   /**

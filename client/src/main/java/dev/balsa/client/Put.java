@@ -91,6 +91,12 @@ public final class Put implements Op {
     return new Put(request, idempotent, ttlSeconds, ttlSeconds == 0);
   }
 
+  /** Returns the transaction that runs this put unless its key exists, and succeeds only then. */
+  Txn ifAbsent() {
+    return Txn.when(Compare.createRevision(KeyRange.key(Bytes.from(request.getKey()))).equalTo(0))
+        .then(this);
+  }
+
   /** Returns the put to run if these conditions hold. Only a key that exists can keep its lease. */
   Put given(List<Compare> conditions) {
     return ofRecord && conditions.stream().anyMatch(it -> it.requiresKey(request.getKey()))

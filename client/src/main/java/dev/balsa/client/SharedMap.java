@@ -328,9 +328,9 @@ public final class SharedMap<V> {
   }
 
   private Reply<Boolean> create(String id, V value, long ttlSeconds) {
-    Plain<Long> put = put(key(id), value, ttlSeconds);
-    Txn create = Txn.when(absent(id)).then(put.op);
-    return write(put.key, put.bytes, create, result -> ((TxnResult) result).succeeded());
+    Bytes encoded = encode(id, value);
+    Txn create = Put.of(key(id), encoded).withTtlSeconds(ttlSeconds).ifAbsent();
+    return write(key(id), encoded.size(), create, result -> ((TxnResult) result).succeeded());
   }
 
   /**

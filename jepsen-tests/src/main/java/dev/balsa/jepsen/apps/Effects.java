@@ -58,16 +58,6 @@ final class Effects {
     check(write);
   }
 
-  /** Notes that the client has taken a write back, which may therefore not succeed any more. */
-  void undone(String write) {
-    happened.remove(write);
-  }
-
-  /** Notes that a write which has had no effect so far may still have one. */
-  void mayHappenLater(String write) {
-    denied.remove(write);
-  }
-
   /**
    * Notes that a write was under way during the backup. A copy of the disks may have it in a log,
    * and commit it after the restore, whatever the history that was discarded has answered.

@@ -6,9 +6,7 @@ import dev.balsa.client.Kv;
 import dev.balsa.jepsen.apps.StoreMirror.Stored;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -29,16 +27,7 @@ final class ExpiryWorkload implements Workload {
   /** When each write and each counter may expire; only accessed by key. */
   private final Map<String, Long> earliestEnd = new HashMap<>();
 
-  /** The claims that have returned true; only accessed by key. */
-  private final Set<String> won = new HashSet<>();
-
   private int calls;
-
-  /** When each claim of a lasting key began; only accessed by key. */
-  private final Map<String, Long> began = new HashMap<>();
-
-  /** When each key was last deleted; only accessed by key. */
-  private final Map<String, Long> deletedAt = new HashMap<>();
 
   ExpiryWorkload(AppRun run) {
     this.run = run;
@@ -64,17 +53,11 @@ final class ExpiryWorkload implements Workload {
       switch (actor.random.nextInt(4)) {
         case 0 -> {
           earliestEnd.put(write, Long.MAX_VALUE);
-          began.put(write, run.now());
           claimed(write, actor.call(write, () -> kv.putIfAbsent(PREFIX + round, write)));
         }
         case 1 -> {
           earliestEnd.put(write, end);
-          var claim = actor.call(write, () -> kv.putIfAbsent(PREFIX + round, write, ttl));
-          claimed(write, claim);
-          // As its Javadoc says, a late attempt can create the key again once it is deleted.
-          if (run.settings.has(AppFault.LATE) && Boolean.FALSE.equals(claim.value())) {
-            effects.mayHappenLater(write);
-          }
+          claimed(write, actor.call(write, () -> kv.putIfAbsent(PREFIX + round, write, ttl)));
         }
         case 2 -> {
           earliestEnd.put(write, end);
@@ -98,27 +81,6 @@ final class ExpiryWorkload implements Workload {
     } else {
       effects.reported(write, outcome.failure());
     }
-    if (Boolean.TRUE.equals(outcome.value())) {
-      won.add(write);
-    }
-  }
-
-  /**
-   * As its Javadoc says, a late attempt at a lasting key can create it after a rival's key is
-   * deleted, until it is revoked.
-   */
-  private boolean isLateAttemptRevoked(String write, Stored deleted) {
-    return run.settings.has(AppFault.LATE)
-        && began.containsKey(write)
-        && !won.contains(write)
-        && lastRemoval(deleted.key()) >= began.get(write)
-        && deleted.lease() != 0
-        && !run.nemesis.hasRevoked(deleted.lease());
-  }
-
-  private long lastRemoval(String key) {
-    long restored = run.store.restoreHasRemoved(key) ? run.nemesis.restoredNanos() : -1;
-    return Math.max(restored, deletedAt.getOrDefault(key, -1L));
   }
 
   private void changed(Stored before, Stored after) {
@@ -128,9 +90,7 @@ final class ExpiryWorkload implements Workload {
     }
     boolean isCell = stored.key().startsWith(COUNTER);
     String owner = isCell ? stored.key().substring(0, stored.key().indexOf('#')) : stored.value();
-    if (after == null && isLateAttemptRevoked(owner, before)) {
-      effects.undone(owner);
-    } else if (after == null) {
+    if (after == null) {
       if (run.now() < earliestEnd.get(owner) && !run.nemesis.hasRevoked(before.lease())) {
         long end = earliestEnd.get(owner) / MILLI;
         run.violated(
@@ -141,9 +101,6 @@ final class ExpiryWorkload implements Workload {
     } else if (after.lease() == 0
         || run.store.under(owner + "#/").stream().anyMatch(cell -> cell.lease() != after.lease())) {
       run.violated("counter-splits", "the keys of " + owner + " do not expire together");
-    }
-    if (after == null) {
-      deletedAt.put(before.key(), run.now());
     }
   }
 }

@@ -10,9 +10,7 @@ import dev.balsa.mvcc.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
@@ -39,8 +37,6 @@ final class StoreMirror {
   private long restoredRevision = -1;
 
   private boolean saved;
-
-  private final Set<String> removedByRestore = new TreeSet<>();
 
   StoreMirror(ApplicationCluster cluster) {
     this.cluster = cluster;
@@ -121,19 +117,12 @@ final class StoreMirror {
     return restoredRevision >= 0;
   }
 
-  /** Whether the restore has removed a key, which listeners are not told. */
-  boolean restoreHasRemoved(String key) {
-    return removedByRestore.contains(key);
-  }
-
   /** Returns an action that brings the mirror back to its present state, for a restore. */
   Runnable save() {
     NavigableMap<String, Stored> savedContent = new TreeMap<>(content);
     long savedRevision = revision;
     saved = true;
     return () -> {
-      removedByRestore.addAll(content.keySet());
-      removedByRestore.removeAll(savedContent.keySet());
       content = savedContent;
       revision = savedRevision;
       restoredRevision = savedRevision;

@@ -5,12 +5,6 @@ import static dev.balsa.jepsen.apps.AppRun.SECOND;
 import static dev.balsa.jepsen.apps.WorkloadKind.COUNTER;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import com.google.protobuf.ByteString;
-import dev.balsa.api.DeleteRangeRequest;
-import dev.balsa.api.KVGrpc;
-import dev.balsa.api.LeaseRevokeRequest;
-import dev.balsa.api.RequestOp;
-import dev.balsa.api.TxnRequest;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Watch;
 import dev.balsa.client.Watcher;
@@ -134,7 +128,7 @@ class ClientSituationsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aCallThatHasCreatedAKeySaysSoAlthoughTheKeyHasExpired(boolean writeIds)
+  void aCallThatHasCreatedAKeyDoesNotDenyItAlthoughTheKeyHasExpired(boolean writeIds)
       throws InterruptedException {
     Stage.play(
         COUNTER,
@@ -159,54 +153,13 @@ class ClientSituationsTest {
 
           stage.expect("the call ends", claim::isDone);
           assertNotEquals(false, claim.join().value());
-          stage.require("a call that ends within its timeout", claim.join().failure() == null);
+          stage.require(
+              "a call that ends within its timeout", !writeIds || claim.join().failure() == null);
         },
         AppFault.UNROUTED);
   }
 
   static void loseResponses(Application application) {
     application.openConnections().forEach(each -> each.close(Status.UNAVAILABLE));
-  }
-
-  @Test
-  void aCallThatCannotStopItsLateAttemptDoesNotSayThatItHasLost() throws InterruptedException {
-    Stage.play(
-        COUNTER,
-        stage -> {
-          Application application = stage.application("a proxy", each -> each.proxy != null);
-          stage.succeed(application, () -> application.client.kv().put("first", ""));
-          List<TxnRequest> late = new ArrayList<>();
-          application.losesRequest =
-              request ->
-                  late.isEmpty() && request instanceof TxnRequest txn && puts(txn) && late.add(txn);
-          var claim =
-              stage.call(application, () -> application.client.kv().putIfAbsent(KEY, "own"));
-          stage.await("the first attempt", () -> !late.isEmpty());
-          application.process.pause();
-          stage.put(KEY, "rival");
-          stage.await("a rival's key", () -> stage.has(KEY));
-          List<Object> revocations = new ArrayList<>();
-          application.losesRequest =
-              request -> request instanceof LeaseRevokeRequest && revocations.add(request);
-          application.process.resume();
-
-          stage.expect("the call ends", claim::isDone);
-          stage.require("a failed revocation", !revocations.isEmpty());
-          stage.send(
-              KVGrpc.getDeleteRangeMethod(),
-              DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(KEY)).build());
-          stage.await("the end of the rival's key", () -> !stage.has(KEY));
-          stage.send(KVGrpc.getTxnMethod(), late.get(0));
-          stage.await("an effect of the late attempt", () -> stage.has(KEY));
-          assertNotEquals(false, claim.join().value());
-          application.losesRequest = any -> false;
-        },
-        AppFault.UNROUTED);
-  }
-
-  private static boolean puts(TxnRequest txn) {
-    return txn.getSuccessList().stream()
-        .map(RequestOp::getRequestPut)
-        .anyMatch(put -> put.getKey().toStringUtf8().equals(KEY));
   }
 }

@@ -130,7 +130,8 @@ class SimulatorSituationsTest {
     Stage.play(
         COUNTER,
         stage -> {
-          Application application = stage.application("a proxy", each -> each.proxy != null);
+          Application application =
+              stage.application("a remote application", each -> each.ownMember().isEmpty());
           Runnable restore = stage.backUp();
           stage.succeed(application, () -> application.client.kv().put("first", ""));
           var claim =
@@ -152,7 +153,6 @@ class SimulatorSituationsTest {
           stage.require("a call that loses", Boolean.FALSE.equals(claim.join().value()));
           effects.denied("the claim", "has returned false");
         },
-        AppFault.UNROUTED,
         RESTORE);
   }
 

@@ -13,14 +13,18 @@ import dev.balsa.client.Get;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Lease;
+import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
+import dev.balsa.client.SharedMap;
 import dev.balsa.client.Txn;
+import dev.balsa.client.ValueCodec;
 import dev.balsa.server.SkewedClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -224,55 +228,35 @@ class ExpiringKeysTest extends OnEachServer {
   }
 
   @Test
-  void aWinnerWhoseResponseIsLostLearnsThatItWon() {
-    tap.loseNextTransactionResponse();
-    assertTrue(tapped.kv().putIfAbsent("expiring", "same", DAY).await());
-    tap.loseNextTransactionResponse();
-    assertTrue(tapped.kv().putIfAbsent("lasting", "same").await());
-  }
-
-  @Test
-  void aLoserWhoseResponseIsLostIsNotMisledByAnEqualValueOrItsOwnEarlierPut() {
-    assertTrue(client.kv().putIfAbsent("theirs", "same", DAY).await());
-    tapped.kv().put("ours", "same", DAY).await();
-    client.kv().put("changed", "1").await();
-    client.kv().put("changed", "same").await();
-    for (String key : List.of("theirs", "ours", "changed")) {
+  void withoutWriteIdsALostResponseLeavesTheOutcomeOfEveryCreationUnknown() {
+    SharedMap<String> map = tapped.kv().map("map/", ValueCodec.text());
+    List<Supplier<Reply<Boolean>>> calls =
+        List.of(
+            () -> tapped.kv().putIfAbsent("expiring", "same", DAY),
+            () -> tapped.kv().putIfAbsent("lasting", "same"),
+            () -> map.putIfAbsent("expiring", "same", DAY),
+            () -> map.putIfAbsent("lasting", "same"));
+    for (Supplier<Reply<Boolean>> call : calls) {
       tap.loseNextTransactionResponse();
-      assertFalse(tapped.kv().putIfAbsent(key, "same", DAY).await(), key);
+      assertThrows(OutcomeUnknownException.class, call.get()::await);
+      assertFalse(call.get().await());
     }
   }
 
   @Test
-  void aWinnerWhoseResponseIsLostLearnsThatItWonAlthoughARivalHasTheKeyByNow()
-      throws InterruptedException {
-    for (Duration ttl : new Duration[] {DAY, null}) {
-      String key = "key for " + ttl;
-      var losses = tap.loseNextTransactionResponseLater();
-      Reply<Boolean> won =
-          ttl == null ? tapped.kv().putIfAbsent(key, "a") : tapped.kv().putIfAbsent(key, "a", ttl);
-      Runnable loss = losses.take();
-      client.leases().revoke(stored(key).lease()).await();
-      assertTrue(client.kv().putIfAbsent(key, "b", DAY).await());
-      loss.run();
-      assertTrue(won.await(), key);
-    }
-  }
-
-  @Test
-  void aKeyCanBeWonAgainAfterItWasDeletedButUnderAnotherLease() {
-    assertTrue(tapped.kv().putIfAbsent("a", "", DAY).await());
-    long lease = stored("a").lease();
+  void aKeyCanBeWonAgainAfterItWasDeleted() {
+    assertTrue(tapped.kv().putIfAbsent("a", "first", DAY).await());
     client.kv().delete("a").await();
-    assertTrue(tapped.kv().putIfAbsent("a", "", DAY).await());
-    assertNotEquals(lease, stored("a").lease());
+    assertTrue(tapped.kv().putIfAbsent("a", "second", DAY).await());
+    assertEquals("second", stored("a").valueText());
   }
 
   @Test
-  void putIfAbsentWithoutATimeToLiveLeavesNoLease() {
+  void putIfAbsentWithoutATimeToLiveCostsOneCommitAndLeavesNoLease() {
     List<Long> before = client.leases().list().await();
     assertTrue(tapped.kv().putIfAbsent("name", "blue").await());
     assertFalse(tapped.kv().putIfAbsent("name", "green").await());
+    assertEquals(List.of("Txn", "Range"), tap.drain());
     assertEquals("blue", stored("name").valueText());
     assertEquals(0, stored("name").lease());
     awaitEveryMember();

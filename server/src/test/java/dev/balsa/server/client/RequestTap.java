@@ -27,7 +27,6 @@ final class RequestTap implements ClientInterceptor {
   private final AtomicInteger holderChecks = new AtomicInteger();
   private final AtomicReference<Status> lostResponse = new AtomicReference<>();
   private final AtomicReference<Status> readFailure = new AtomicReference<>();
-  private final AtomicReference<BlockingQueue<Runnable>> delayedLoss = new AtomicReference<>();
   private final AtomicReference<BlockingQueue<Runnable>> delayedRead = new AtomicReference<>();
   private volatile Status refusal;
   private volatile Status everyResponse;
@@ -73,14 +72,6 @@ final class RequestTap implements ClientInterceptor {
   /** The next transaction takes effect, but ends like one whose connection broke. */
   void loseNextTransactionResponse() {
     lostResponse.set(Status.UNAVAILABLE);
-  }
-
-  /** Like {@link #loseNextTransactionResponse}; the result receives the task that ends the call. */
-  BlockingQueue<Runnable> loseNextTransactionResponseLater() {
-    BlockingQueue<Runnable> delayed = new LinkedBlockingQueue<>();
-    delayedLoss.set(delayed);
-    loseNextTransactionResponse();
-    return delayed;
   }
 
   /** Transactions take effect, but end with this status. */
@@ -130,8 +121,7 @@ final class RequestTap implements ClientInterceptor {
     Status refused = name.equals("Txn") ? refusal : null;
     Status lost = name.equals("Txn") && refused == null ? nextResponse() : refused;
     boolean reads = name.equals("Range");
-    BlockingQueue<Runnable> delayedEnd =
-        reads ? delayedRead.getAndSet(null) : lost == null ? null : delayedLoss.getAndSet(null);
+    BlockingQueue<Runnable> delayedEnd = reads ? delayedRead.getAndSet(null) : null;
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
       private volatile Status replaced = lost;
       private long lastWatchId;

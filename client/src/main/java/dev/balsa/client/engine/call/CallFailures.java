@@ -58,10 +58,6 @@ final class CallFailures {
     return new Failure(Kind.RETRY_LATER, "too many queued requests", null);
   }
 
-  static Failure noWriteId() {
-    return new Failure(Kind.INVALID, "the cluster has issued no write ID", null);
-  }
-
   static Failure tooManyAwaitConnection() {
     return new Failure(Kind.RETRY_LATER, "too many requests are waiting for a connection", null);
   }

@@ -362,10 +362,6 @@ final class DispatchCore {
     if (attempt == null) {
       return false;
     }
-    if (call.request.needsId() && attempt.writeId == null) {
-      fail(call, Ending.FINAL, CallFailures.noWriteId(), step);
-      return false;
-    }
     if (call.isUnsentWrite()) {
       order.sending(attempt);
     }

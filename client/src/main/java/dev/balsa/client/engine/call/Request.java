@@ -15,7 +15,6 @@ import java.time.Duration;
  * @param target the server to send to; null for any
  * @param limited whether it counts towards the limits of the {@link RequestQueue}
  * @param token null for the client's current one; empty for none
- * @param needsId whether this is a write that fails instead of being sent without a write ID
  * @param maxResponseBytes beyond this size, a response from the network fails it; 0 for no limit
  * @param <Q> the type of the request message
  * @param <A> the type of the response message
@@ -28,42 +27,32 @@ public record Request<Q, A>(
     Endpoint target,
     boolean limited,
     String token,
-    boolean needsId,
     int maxResponseBytes) {
 
   /** Returns an ordinary request, which any server may get. */
   public static <Q, A> Request<Q, A> of(
       MethodDescriptor<Q, A> method, Q message, RetrySafety safety, Duration timeout) {
-    return new Request<>(method, message, safety, timeout, null, true, null, false, 0);
+    return new Request<>(method, message, safety, timeout, null, true, null, 0);
   }
 
   /** Returns this request for one that has to pass those which wait for room. */
   public Request<Q, A> unlimited() {
-    return new Request<>(
-        method, message, safety, timeout, target, false, token, needsId, maxResponseBytes);
+    return new Request<>(method, message, safety, timeout, target, false, token, maxResponseBytes);
   }
 
   /** Returns this request for one server. It does not wait for room. */
   public Request<Q, A> at(Endpoint server) {
-    return new Request<>(
-        method, message, safety, timeout, server, false, token, needsId, maxResponseBytes);
-  }
-
-  /** Returns this request for a write whose caller has another way if there are no write IDs. */
-  public Request<Q, A> onlyWithId() {
-    return new Request<>(
-        method, message, safety, timeout, target, limited, token, true, maxResponseBytes);
+    return new Request<>(method, message, safety, timeout, server, false, token, maxResponseBytes);
   }
 
   /** Returns this request for a read whose caller can ask for less. */
   public Request<Q, A> withMaxResponse(int bytes) {
-    return new Request<>(method, message, safety, timeout, target, limited, token, needsId, bytes);
+    return new Request<>(method, message, safety, timeout, target, limited, token, bytes);
   }
 
   /** Returns this request with a fixed token. It waits neither for a login nor for room. */
   Request<Q, A> presenting(String fixed) {
-    return new Request<>(
-        method, message, safety, timeout, target, false, fixed, needsId, maxResponseBytes);
+    return new Request<>(method, message, safety, timeout, target, false, fixed, maxResponseBytes);
   }
 
   /** Whether it needs a login first, and takes the caller's context along. */
