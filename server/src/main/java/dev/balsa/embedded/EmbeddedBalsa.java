@@ -52,8 +52,9 @@ import java.util.function.Consumer;
  * that runs elsewhere.
  *
  * <p>Clients in this JVM need no port: {@link #client()} uses gRPC's in-process transport. The
- * members also communicate within the JVM. By default their heartbeat interval (50 ms) and election
- * timeout (500 ms) are shorter than etcd's; flags change that.
+ * members also communicate within the JVM. Without {@code join} or {@code observerOf}, their
+ * heartbeat interval (50 ms) and election timeout (500 ms) are shorter than etcd's; flags change
+ * that.
  *
  * <p>Thread-safe. Any number of instances may run in one JVM. All threads are daemons; after {@link
  * #close()} none of the instance's threads, ports, file handles or native memory is left, and no
@@ -242,8 +243,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * Makes this a member of a cluster of application instances, which all start with the same
      * settings. They found the cluster when all addresses answer; later instances join it. The
      * member opens a {@linkplain #port peer port} and a {@linkplain #clientPort client port}, and
-     * keeps ten minutes of history. It requires either a {@link #directory} or a {@link
-     * #temporaryDirectory}.
+     * keeps 10 to 20 minutes of history, or less if space runs short. It requires either a {@link
+     * #directory} or a {@link #temporaryDirectory}.
      *
      * @param addresses {@code host} or {@code host:port}, also separated by commas; a DNS name may
      *     stand for several instances
@@ -420,9 +421,10 @@ public final class EmbeddedBalsa implements AutoCloseable {
     }
 
     /**
-     * Keeps all data in this directory, so that the next start finds it again; on the heap by
-     * default. With several members, each has its own subdirectory. With {@link #join}, the
-     * directory must outlast the instance: the cluster waits for a stopped voter to return with it.
+     * Keeps all data in this directory, so that the next start finds it again. Without a directory,
+     * a member that does not {@link #join} keeps its data on the heap. With several members, each
+     * has its own subdirectory. With {@link #join}, the directory must outlast the instance: the
+     * cluster waits for a stopped voter to return with it.
      */
     public Builder directory(Path where) {
       draft.directory = Optional.of(where);

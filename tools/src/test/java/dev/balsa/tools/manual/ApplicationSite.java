@@ -53,8 +53,34 @@ final class ApplicationSite implements AutoCloseable {
 
   /** Follows a section of the runbook for embedded members. */
   void follow(String heading) throws Exception {
+    take(heading, Runbook.of("embedded-runbook.md", heading).steps());
+  }
+
+  /** Follows a procedure for servers, with the replacements that the runbook lists. */
+  void followAdapted(String page, String heading) throws Exception {
+    take(
+        heading, Runbook.of(page, heading).steps().stream().map(ApplicationSite::adapted).toList());
+  }
+
+  private static Runbook.Step adapted(Runbook.Step step) {
+    if (step instanceof Runbook.Setting setting) {
+      return new Runbook.Setting(
+          step.machine(), "balsa.embedded.flags." + setting.key(), setting.value());
+    }
+    Runbook.Command command = (Runbook.Command) step;
+    String line =
+        command
+            .line()
+            .replaceFirst("^(systemctl \\w+) (--no-block )?balsa$", "$1 orders")
+            .replace("/var/lib/balsa", "/var/lib/orders")
+            .replace("--endpoints 10.0.0.1:2379", "--endpoints unix:///var/lib/orders/balsa.sock");
+    int machine = step.machine() == Runbook.WORKSTATION ? 1 : step.machine();
+    return new Runbook.Command(machine, line, command.comment());
+  }
+
+  private void take(String heading, List<Runbook.Step> steps) throws Exception {
     System.out.println("following: " + heading);
-    for (Runbook.Step step : Runbook.of("embedded-runbook.md", heading).steps()) {
+    for (Runbook.Step step : steps) {
       if (step instanceof Runbook.Setting setting) {
         set(step.machine(), setting.key(), setting.value());
       } else if (step instanceof Runbook.Command command) {
@@ -103,6 +129,7 @@ final class ApplicationSite implements AutoCloseable {
     own.put("server.address", "127.0.0.1");
     own.put("management.server.address", "127.0.0.1");
     own.put("server.port", port(machine, "127.0.0.1:8080"));
+    own.put("balsa.embedded.name", "m" + number);
     own.put("balsa.embedded.port", port(machine, "10.0.0." + number + ":2380"));
     Path etc = Files.createDirectories(machine.root().resolve("etc/orders"));
     Files.writeString(etc.resolve("join-secret"), "the secret of this test");

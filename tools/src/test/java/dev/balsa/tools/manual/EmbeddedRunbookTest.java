@@ -54,19 +54,22 @@ class EmbeddedRunbookTest {
 
   @Test
   void theClusterReturnsFromScheduledAndManualBackupsAndFromOneSurvivor() throws Exception {
-    site.follow("Take a backup");
+    site.followAdapted("backup.md", "Take a backup");
     assertOrder(2, 2);
     awaitArchive();
     site.lose(1, 2, 3);
-    site.follow("All disks are lost");
+    site.followAdapted("backup.md", "When all disks are lost");
     assertOrder(3, 3);
 
-    site.follow("Restore a backup");
+    site.followAdapted("backup.md", "Restore a cluster");
     assertOrder(2, 1); // issued again, as the page warns
 
     site.lose(2, 3);
     site.eventually(1, STATUS_HAS + "'\"failuresTolerated\":-1'");
-    site.follow("The majority is lost");
+    site.followAdapted("operations.md", "Recover from the loss of a majority");
+    site.start(2);
+    site.start(3);
+    site.eventually(1, STATUS_HAS + "'\"failuresTolerated\":1'");
     assertOrder(3, 2);
   }
 

@@ -35,8 +35,12 @@ final class FlagDefaults {
           entry("--heartbeat-interval", "`100`, or `50` without `join` or `observerOf`"),
           entry("--election-timeout", "`3000`, or `500` without `join` or `observerOf`"),
           entry("--balsa-ephemeral", "true with a `temporaryDirectory`"),
-          entry("--quota-backend-bytes", "[a quarter of the heap](memory.md#disk)"),
-          entry("--balsa-auto-disarm", "`true`, also on the heap unless you set a quota"),
+          entry(
+              "--quota-backend-bytes",
+              "[a quarter of the heap](embedding.md#what-it-takes-from-its-host)"),
+          entry(
+              "--balsa-auto-disarm",
+              "`true`; also for a member without a directory, unless you set a quota"),
           entry("--balsa-memory-budget-bytes", "[half of the heap](memory.md#the-budget)"),
           entry("--balsa-heap-share-bytes", "[a quarter of the heap](memory.md#the-budget)"),
           entry("--enable-grpc-gateway", "`false`, unless you turn `--balsa-console` on"),
@@ -44,8 +48,7 @@ final class FlagDefaults {
           entry("--auto-compaction-retention", "`10m`, unless you set a mode"),
           entry(
               "--balsa-early-compaction",
-              "`true`, unless you set a retention or a mode; on the heap, too, unless you set a"
-                  + " retention or a quota"),
+              "`true`, unless you [choose how much history to keep](undo.md#how-long-history-is-kept)"),
           entry("--warning-apply-duration", "`2s`"),
           entry("--warning-unary-request-duration", "`2s`"));
 

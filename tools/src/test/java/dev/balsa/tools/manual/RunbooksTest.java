@@ -416,6 +416,10 @@ class RunbooksTest {
       site.follow("encryption.md", "Enable");
       assertTrue(isEncrypted(3));
       site.follow("credentials.md", "The encryption key");
+      for (int machine = 1; machine <= 3; machine++) {
+        // encryption.md calls the current key key-1.txt.
+        site.eventually(machine, "cp /etc/balsa/key-2.txt /etc/balsa/key-1.txt");
+      }
       site.follow("encryption.md", "Disable");
       assertFalse(isEncrypted(3));
       for (int machine = 1; machine <= 3; machine++) {
