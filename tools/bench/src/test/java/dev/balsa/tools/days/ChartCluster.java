@@ -31,7 +31,7 @@ final class ChartCluster implements AutoCloseable {
     List<String> peers =
         Arrays.stream(ports, size, 2 * size).mapToObj(port -> "https://127.0.0.1:" + port).toList();
     List<String> flags = new ArrayList<>(chartFlags(checkout));
-    flags.addAll(PeerCertificate.create(directory.resolve("data/tls")));
+    flags.addAll(PeerCertificate.create(directory.resolve("data/tls"), "ip:127.0.0.1"));
     if (program.endsWith("etcd")) {
       flags.add(
           IntStream.range(0, size)

@@ -12,19 +12,20 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** A self-signed certificate for loopback, which all members show and trust. */
+/** A self-signed certificate, which all members show and trust. */
 final class PeerCertificate {
   private static final String OPTIONS =
-      "-genkeypair -alias peer -keyalg EC -dname CN=peer -ext san=ip:127.0.0.1 -ext bc:c -storepass secret -J-XX:TieredStopAtLevel=1";
+      "-genkeypair -alias peer -keyalg EC -dname CN=peer -ext bc:c -storepass secret -J-XX:TieredStopAtLevel=1";
 
   private PeerCertificate() {}
 
-  /** Creates its files, and returns the flags that name them. */
-  static List<String> create(Path directory) throws IOException {
+  /** Creates its files for names such as {@code ip:127.0.0.1}, and returns their flags. */
+  static List<String> create(Path directory, String names) throws IOException {
     Path store = Files.createDirectories(directory).resolve("peer.p12");
     List<String> command =
         new ArrayList<>(List.of(ChildJvm.tool("keytool"), "-keystore", store.toString()));
     command.addAll(List.of(OPTIONS.split(" ")));
+    command.addAll(List.of("-ext", "san=" + names));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (process.onExit().join().exitValue() != 0) {

@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,8 +45,17 @@ public final class SlowDays implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description =
-          "Some of ${COMPLETION-CANDIDATES} (default: all). The numbers are the milliseconds of a round trip or a sync.")
-  private List<SlowCondition> conditions = List.of(SlowCondition.values());
+          "Some of ${COMPLETION-CANDIDATES} (default: all, or none with --networks). The numbers are the milliseconds of a round trip or a sync.")
+  private List<SlowCondition> conditions = List.of();
+
+  @Option(
+      names = "--networks",
+      split = ",",
+      arity = "0..1",
+      paramLabel = "NAME",
+      description =
+          "Some of ${COMPLETION-CANDIDATES}, or without a name all of them (default: all, or none with --conditions).")
+  private List<NetworkDay> networks;
 
   @Option(
       names = "--clusters",
@@ -99,12 +109,31 @@ public final class SlowDays implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
+    if (networks == null && conditions.isEmpty()) {
+      conditions = List.of(SlowCondition.values());
+      networks = List.of();
+    }
     checkPrerequisites();
+    SlowTable table = new SlowTable(spec.commandLine().getOut());
+    if (!conditions.isEmpty()) {
+      runConditions(table);
+    }
+    if (networks != null) {
+      Set<Kind> clusters = EnumSet.of(Kind.ETCD, kinds.toArray(Kind[]::new));
+      Set<NetworkDay> days =
+          networks.isEmpty() ? EnumSet.allOf(NetworkDay.class) : EnumSet.copyOf(networks);
+      var programs = new NetworkCluster.Programs(etcd, tested.toAbsolutePath());
+      table.addNetworks(new NetworkDays(programs, spec.commandLine().getErr()).run(days, clusters));
+    }
+    return table.finish();
+  }
+
+  private void runConditions(SlowTable table)
+      throws IOException, InterruptedException, ExecutionException {
     if (conditions.stream().anyMatch(SlowCondition::slowsDisks)) {
       buildSlowDisk();
     }
     String goDriver = Library.buildGoDriver(home);
-    SlowTable table = new SlowTable(spec.commandLine().getOut());
     ExecutorService threads = Executors.newFixedThreadPool(parallel);
     try {
       Map<SlowCondition, Future<Map<Kind, Map<String, SlowResult>>>> running =
@@ -122,7 +151,6 @@ public final class SlowDays implements Callable<Integer> {
     } finally {
       threads.shutdownNow();
     }
-    return table.finish();
   }
 
   private void checkPrerequisites() {
@@ -135,6 +163,12 @@ public final class SlowDays implements Callable<Integer> {
     require(
         !conditions.contains(SlowCondition.FIFTH_OF_A_CORE) || CpuQuota.isAvailable(),
         "fifth-of-a-core needs root, to create cgroups; choose others with --conditions");
+    require(
+        networks == null
+            || ("root".equals(System.getProperty("user.name"))
+                && Stream.of(Program.SOCAT, Program.DNSMASQ, Program.CURL, Program.IP)
+                    .allMatch(program -> program.find().isPresent())),
+        "the networks need root, socat, dnsmasq, curl and ip; leave them out with --conditions");
   }
 
   private void buildSlowDisk() throws IOException, InterruptedException {

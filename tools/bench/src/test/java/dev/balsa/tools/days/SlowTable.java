@@ -19,10 +19,14 @@ final class SlowTable {
   private final List<String> onlyBalsa = new ArrayList<>();
   private final List<String> alsoEtcd = new ArrayList<>();
   private boolean lacksReference;
+  private boolean hasHeading;
 
-  /** Prints the heading. */
   SlowTable(PrintWriter out) {
     this.out = out;
+  }
+
+  private void printHeading() {
+    hasHeading = true;
     out.println("The longest step in seconds, with Balsa's Java client / with etcd's Go client");
     List<Object> columns = new ArrayList<>(List.of(SlowWork.values()));
     columns.add(JOIN);
@@ -35,6 +39,9 @@ final class SlowTable {
 
   /** Prints the lines of one condition. The results of each cluster are keyed by their names. */
   void add(SlowCondition condition, Map<Kind, Map<String, SlowResult>> clusters) {
+    if (!hasHeading) {
+      printHeading();
+    }
     Map<String, SlowResult> ofEtcd = clusters.get(Kind.ETCD);
     lacksReference |= ofEtcd.containsKey(START);
     clusters.forEach(
@@ -52,6 +59,25 @@ final class SlowTable {
                     }
                   });
         });
+  }
+
+  /** Prints the table of the days on a network. */
+  void addNetworks(Map<NetworkDay, Map<Kind, SlowResult>> days) {
+    out.printf("%nThe seconds that each day has taken%n%-18s", "network");
+    days.values().iterator().next().keySet().forEach(kind -> out.printf(" %13s", kind));
+    days.forEach(
+        (day, results) -> {
+          out.printf("%n%-18s", day);
+          results.forEach(
+              (kind, result) -> {
+                out.printf(" %13s", cell(result, true));
+                if (!result.isServed()) {
+                  (results.get(Kind.ETCD).isServed() ? onlyBalsa : alsoEtcd)
+                      .add(day + ", " + kind + ": " + result.failure());
+                }
+              });
+        });
+    out.println();
   }
 
   private static List<Object> cells(Map<String, SlowResult> results) {
