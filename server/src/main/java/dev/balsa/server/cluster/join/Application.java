@@ -20,7 +20,7 @@ final class Application {
 
   private static final Log LOG = Log.of(Application.class);
 
-  /** Until the second attempt. With a long election timeout, the first one goes on beside it. */
+  /** Until the second attempt. The first one goes on beside it. */
   private static final long TIMEOUT_MILLIS = 3_000;
 
   /** Beyond this, the member that was asked has given up on its read and its write. */
@@ -153,7 +153,7 @@ final class Application {
             .setFrom(self)
             .setAdmit(id)
             .setVotersGiven(context.config().votersGiven()),
-        context.config().scaledMillis(timeoutMillis),
+        context.config().callMillis(timeoutMillis),
         answer -> {
           boolean awaited = pending && attempt == current;
           if (awaited) {

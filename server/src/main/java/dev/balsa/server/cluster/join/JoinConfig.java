@@ -78,6 +78,15 @@ public record JoinConfig(
         usualMillis, usualMillis * TimeUnit.NANOSECONDS.toMillis(electionNanos) / 1_000);
   }
 
+  /**
+   * The timeout of a call, which may go on after its caller has stopped waiting. A call opens a
+   * connection, which takes up to six round trips with a join secret.
+   */
+  long callMillis(long usualMillis) {
+    long longestRoundTripMillis = 2_000;
+    return Math.max(6 * longestRoundTripMillis, scaledMillis(usualMillis));
+  }
+
   /** What is wrong with these settings if authentication is enabled; empty if nothing is. */
   public static String authWarning(BalsaConfig config) {
     boolean open =

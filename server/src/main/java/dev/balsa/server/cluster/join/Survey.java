@@ -84,12 +84,12 @@ final class Survey {
       return;
     }
     long askedNanos = context.now();
-    long waitMillis = patient ? timeouts.longMillis() : timeouts.waitMillis(url);
+    long waitMillis = timeouts.waitMillis(url, patient);
     pending.put(url, askedNanos + TimeUnit.MILLISECONDS.toNanos(waitMillis));
     context.call(
         url,
         Request.newBuilder().setFrom(self),
-        Math.max(waitMillis, timeouts.callMillis(url)),
+        timeouts.callMillis(),
         answer -> {
           timeouts.note(url, answer.reply() != null, context.now() - askedNanos);
           pending.remove(url);

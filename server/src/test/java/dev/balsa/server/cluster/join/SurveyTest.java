@@ -23,8 +23,10 @@ class SurveyTest {
 
   private static final long SECOND = 1_000_000_000L;
   private static final String ALIVE = "http://m2:2380";
-  private static final JoinConfig CONFIG =
-      new JoinConfig(
+  private static final JoinConfig CONFIG = config(3 * SECOND);
+
+  private static JoinConfig config(long electionNanos) {
+    return new JoinConfig(
           "cluster",
           "m1",
           List.of("http://m1:2380"),
@@ -35,13 +37,14 @@ class SurveyTest {
           true,
           false,
           10 * SECOND,
-          3 * SECOND,
+          electionNanos,
           JoinSecret.NONE,
           false,
           false,
           false,
           Path.of("/data"),
           Path.of("/data/member/wal"));
+  }
 
   private final ManualEnvironment environment = new ManualEnvironment(new MemoryDisk(), 1);
   private final Peers peers = new Peers();
@@ -93,6 +96,21 @@ class SurveyTest {
       assertFalse(joiner.outcome().isCompletedExceptionally());
     }
     assertEquals(5, (peers.nowNanos - admissionNanos.get(0)) / SECOND);
+  }
+
+  @Test
+  void withTheElectionTimeoutOfAServerAMemberJoinsOverRoundTripsOfMoreThanASecond()
+      throws Exception {
+    peers.delayNanos = 6 * 13 * SECOND / 10;
+    peers.verdict = Reply.Verdict.ADMITTED;
+    try (Joiner joiner =
+        Joiner.start(config(SECOND), environment, peers, Backups.NONE, JoinRules.SAFE)) {
+      while (!joiner.outcome().isDone()) {
+        assertTrue(peers.nowNanos < 30 * SECOND, joiner::waitingFor);
+        peers.pass();
+      }
+      assertFalse(joiner.outcome().isCompletedExceptionally());
+    }
   }
 
   /** One running member; all other addresses are silent. */
