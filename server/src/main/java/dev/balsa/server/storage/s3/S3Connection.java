@@ -29,9 +29,6 @@ final class S3Connection implements AutoCloseable {
 
   private static final int MAX_ATTEMPTS = 5;
 
-  /** Ends an attempt that makes progress, but too little. */
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(5);
-
   private final S3Location location;
   private final AwsSettings settings;
   private final AwsHttpClient http;
@@ -150,7 +147,6 @@ final class S3Connection implements AutoCloseable {
     calls
         .defaultProfileFile(settings.profiles())
         .defaultProfileName(settings.profileName())
-        .apiCallAttemptTimeout(ATTEMPT_TIMEOUT)
         .retryStrategy(
             AwsRetryStrategy.standardRetryStrategy().toBuilder()
                 .retryOnException(failure -> is(failure, S3Error::isTransient))
