@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.api.calls.SocketProgress;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
@@ -9,8 +10,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes an HTTP connection on which a request takes too long to arrive, or that is idle for too
- * long. There is no timeout while a request is being served.
+ * Closes an HTTP connection on which a request has stalled, or that is idle for too long. There is
+ * no timeout while a request is being served, or while its response is leaving.
  *
  * <p>It also delays the closing of the connection until the response to the current request is
  * sent: grpc-java's server closes all its connections when it starts to stop, and does not know
@@ -19,13 +20,21 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("FutureReturnValueIgnored") // a channel that fails closes, and that is noticed
 final class HttpTimeouts extends ChannelDuplexHandler {
 
-  /** From the first byte of a request to the last one. */
+  /** For the next {@link #PROGRESS_BYTES} of a request, or for its end. */
   static final long REQUEST_MILLIS = 30_000;
+
+  /** Less than a packet. With single bytes, a client could hold its memory for years. */
+  private static final int PROGRESS_BYTES = 512;
 
   /** Between two requests. */
   static final long IDLE_MILLIS = 120_000;
 
+  private final SocketProgress socket;
   private Future<?> timer;
+
+  /** What has arrived since the timer was started. */
+  private int arrivedBytes;
+
   private boolean idle;
 
   /** Whether a request has arrived whose response was not written yet. */
@@ -35,6 +44,10 @@ final class HttpTimeouts extends ChannelDuplexHandler {
   private ChannelPromise closing;
 
   private ChannelHandlerContext own;
+
+  HttpTimeouts(SocketProgress socket) {
+    this.socket = socket;
+  }
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
@@ -59,7 +72,10 @@ final class HttpTimeouts extends ChannelDuplexHandler {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    if (idle) {
+    if (timer != null && message instanceof ByteBuf bytes) {
+      arrivedBytes += bytes.readableBytes();
+    }
+    if (idle || arrivedBytes >= PROGRESS_BYTES) {
       idle = false;
       start(ctx, REQUEST_MILLIS);
     }
@@ -125,10 +141,19 @@ final class HttpTimeouts extends ChannelDuplexHandler {
 
   private void start(ChannelHandlerContext ctx, long millis) {
     stop();
-    timer = ctx.executor().schedule(() -> ctx.close(), millis, TimeUnit.MILLISECONDS);
+    timer = ctx.executor().schedule(() -> expire(ctx, millis), millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void expire(ChannelHandlerContext ctx, long millis) {
+    if (socket.isDraining(TimeUnit.MILLISECONDS.toNanos(millis))) {
+      start(ctx, millis);
+    } else {
+      ctx.close();
+    }
   }
 
   private void stop() {
+    arrivedBytes = 0;
     if (timer != null) {
       timer.cancel(false);
       timer = null;

@@ -223,7 +223,7 @@ final class PortSniffer extends ByteToMessageDecoder {
       pipeline.removeLast(); // gRPC's buffer, which waits for a handshake that will not happen
     }
     security.prepareHttp(rules, ctx.channel());
-    HttpTimeouts timeouts = new HttpTimeouts();
+    HttpTimeouts timeouts = new HttpTimeouts(new TcpProgress(ctx.channel()));
     HttpAdmission admission =
         new HttpAdmission(
             new ConnectionMemory(rules.connections(), security.caller()), ctx.channel(), timeouts);

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Limits for the size and duration of requests, and for the number of connections. */
@@ -35,7 +36,7 @@ class LimitsTest {
 
   @Test
   void timesOutARequestThatTricklesIn() {
-    EmbeddedChannel connection = frozen(new HttpTimeouts());
+    EmbeddedChannel connection = frozen(new HttpTimeouts(withinNanos -> false));
     for (int i = 0; i < 29; i++) {
       after(connection, 1_000);
       connection.writeInbound(Unpooled.wrappedBuffer(new byte[] {'G'}));
@@ -47,8 +48,21 @@ class LimitsTest {
   }
 
   @Test
+  void aRequestMayTakeAnyTimeWhileItMakesProgress() {
+    EmbeddedChannel connection = frozen(new HttpTimeouts(withinNanos -> false));
+    for (int i = 0; i < 100; i++) {
+      after(connection, HttpTimeouts.REQUEST_MILLIS - 1);
+      assertTrue(connection.isOpen(), "before packet " + i);
+      connection.writeInbound(Unpooled.wrappedBuffer(new byte[1_200]));
+    }
+    after(connection, HttpTimeouts.REQUEST_MILLIS);
+    assertFalse(connection.isOpen());
+    connection.finishAndReleaseAll();
+  }
+
+  @Test
   void aRequestThatIsServedIsNotTimedAndAnIdleConnectionLasts() {
-    HttpTimeouts timeouts = new HttpTimeouts();
+    HttpTimeouts timeouts = new HttpTimeouts(withinNanos -> false);
     EmbeddedChannel connection = frozen(timeouts);
     timeouts.requestArrived();
     after(connection, 10 * HttpTimeouts.IDLE_MILLIS);
@@ -57,6 +71,21 @@ class LimitsTest {
     after(connection, HttpTimeouts.IDLE_MILLIS - 1);
     assertTrue(connection.isOpen());
     after(connection, 1);
+    assertFalse(connection.isOpen());
+    connection.finishAndReleaseAll();
+  }
+
+  @Test
+  void aConnectionIsNotIdleWhileItsLastResponseIsLeaving() {
+    AtomicBoolean draining = new AtomicBoolean(true);
+    HttpTimeouts timeouts = new HttpTimeouts(withinNanos -> draining.get());
+    EmbeddedChannel connection = frozen(timeouts);
+    timeouts.requestArrived();
+    timeouts.answered(connection.pipeline().context(timeouts));
+    after(connection, HttpTimeouts.IDLE_MILLIS);
+    assertTrue(connection.isOpen());
+    draining.set(false);
+    after(connection, HttpTimeouts.IDLE_MILLIS);
     assertFalse(connection.isOpen());
     connection.finishAndReleaseAll();
   }
