@@ -7,6 +7,7 @@ import static dev.balsa.tools.days.NetworkCluster.value;
 import dev.balsa.tools.days.PacketNetwork.Host;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -102,7 +103,7 @@ enum NetworkDay {
   }
 
   private Step prepareClient(NetworkCluster cluster) throws IOException {
-    int from = SLOW + ordinal();
+    int from = SLOW + List.of(values()).indexOf(this);
     boolean isDistant = this == DISTANT_CLIENT;
     cluster.host(from).link(isDistant ? DISTANT : NEAR, isDistant ? 0 : CLIENT_KILOBITS);
     boolean own = this != ETCDCTL_PUT && this != ETCDCTL_BACKUP;

@@ -53,7 +53,9 @@ final class PacketNetwork implements AutoCloseable {
   private final Path resolver;
 
   PacketNetwork(Path directory) throws IOException {
-    resolver = Files.writeString(directory.resolve("resolv.conf"), "nameserver " + address(NAME_SERVER) + "\n");
+    resolver =
+        Files.writeString(
+            directory.resolve("resolv.conf"), "nameserver " + address(NAME_SERVER) + "\n");
   }
 
   static String address(int number) {
@@ -119,6 +121,8 @@ final class PacketNetwork implements AutoCloseable {
     ProcessBuilder command(List<String> words) {
       List<String> all =
           new ArrayList<>(List.of("nsenter", "--target=" + socat.pid(), "--net", "--mount"));
+      // Where Linux shares processors by session, starting members then cannot starve the others.
+      all.add("setsid");
       all.addAll(words);
       return new ProcessBuilder(all);
     }
