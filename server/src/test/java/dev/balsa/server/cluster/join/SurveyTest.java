@@ -27,23 +27,23 @@ class SurveyTest {
 
   private static JoinConfig config(long electionNanos) {
     return new JoinConfig(
-          "cluster",
-          "m1",
-          List.of("http://m1:2380"),
-          "",
-          3,
-          false,
-          0,
-          true,
-          false,
-          10 * SECOND,
-          electionNanos,
-          JoinSecret.NONE,
-          false,
-          false,
-          false,
-          Path.of("/data"),
-          Path.of("/data/member/wal"));
+        "cluster",
+        "m1",
+        List.of("http://m1:2380"),
+        "",
+        3,
+        false,
+        0,
+        true,
+        false,
+        10 * SECOND,
+        electionNanos,
+        JoinSecret.NONE,
+        false,
+        false,
+        false,
+        Path.of("/data"),
+        Path.of("/data/member/wal"));
   }
 
   private final ManualEnvironment environment = new ManualEnvironment(new MemoryDisk(), 1);
