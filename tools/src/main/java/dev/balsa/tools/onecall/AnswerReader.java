@@ -69,7 +69,9 @@ final class AnswerReader {
         }
         case CallFrames.HEADERS -> {
           if (last) {
-            return isGood(payload, flags, size) && isComplete()
+            return isComplete()
+                    && (flags & CallFrames.END_HEADERS) != 0
+                    && isGood(payload, flags, size)
                 ? Arrays.copyOf(message, length)
                 : NOTHING;
           }

@@ -12,7 +12,7 @@ final class HeaderBlock {
 
   /** The same, Huffman-coded. */
   private static final byte[] STATUS_SHORT = {
-    (byte) 0x9a, (byte) 0xca, (byte) 0xca, (byte) 0xb2, 0x12, 0x34, (byte) 0xda, (byte) 0x8f
+    (byte) 0x9a, (byte) 0xca, (byte) 0xc8, (byte) 0xb2, 0x12, 0x34, (byte) 0xda, (byte) 0x8f
   };
 
   private static final byte[] OK = {'0'};
@@ -28,9 +28,13 @@ final class HeaderBlock {
     this.end = end;
   }
 
-  /** Whether there is a gRPC status and it is 0. */
+  /**
+   * Whether the gRPC status is 0.
+   *
+   * @throws IllegalStateException if there is none. gRPC requires one, so to repeat the request
+   *     would only hide a fault of the server or of this class
+   */
   boolean isStatusOk() {
-    boolean ok = false;
     while (at < end) {
       int first = block[at] & 0xff;
       if ((first & 0x80) != 0) {
@@ -40,10 +44,13 @@ final class HeaderBlock {
       } else {
         int name = number((first & 0x40) == 0 ? 0x0f : 0x3f);
         boolean status = name == 0 && isText(STATUS, STATUS_SHORT);
-        ok |= isText(OK, OK_SHORT) && status;
+        boolean ok = isText(OK, OK_SHORT);
+        if (status) {
+          return ok;
+        }
       }
     }
-    return ok;
+    throw new IllegalStateException("the server's answer has no gRPC status");
   }
 
   private boolean isText(byte[] plain, byte[] code) {

@@ -82,7 +82,7 @@ public final class OneCall implements AutoCloseable {
                       response.length - CallFrames.PREFIX_BYTES)));
     } catch (InterruptedIOException e) {
       throw new LateException(endpoint);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException e) {
       return Optional.empty();
     }
   }

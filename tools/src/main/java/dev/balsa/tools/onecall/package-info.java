@@ -10,7 +10,8 @@
  * received  | SETTINGS | HEADERS, ignored | DATA: 0, length, message | HEADERS: status 0 |
  * </pre>
  *
- * <p>Only this sequence counts as an answer. After anything else the caller repeats the request
- * with the regular client, which handles and reports errors.
+ * <p>Only this sequence counts as an answer. After an error or a lost connection the caller repeats
+ * the request with the regular client, which handles and reports errors. A complete answer that
+ * cannot be decoded fails the command.
  */
 package dev.balsa.tools.onecall;

@@ -1,6 +1,8 @@
 package dev.balsa.tools.onecall;
 
+import static io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2HeadersEncoder.NEVER_SENSITIVE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
@@ -8,7 +10,16 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.KeyValue;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
+import dev.balsa.programs.ServerProcess;
 import dev.balsa.tools.onecall.OneCall.LateException;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,6 +28,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -24,16 +36,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Only a complete answer counts; everything else is left to the regular client. */
 class OneCallTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Trailers with status 0, plain and Huffman-coded. */
   private static final String GOOD = "000b" + hex("grpc-status") + "0130";
-
-  private static final String GOOD_SHORT = "40889acacab21234da8f01" + "30" + "40" + "8207078107";
   private static final String REFUSED = "000b" + hex("grpc-status") + "0137";
 
   private static final RangeResponse ANSWER =
@@ -114,9 +124,42 @@ class OneCallTest {
     assertEquals(Optional.of(ANSWER), send(response(GOOD), TIMEOUT));
   }
 
+  /** Trailers from Netty's encoder, with Huffman codes wherever they are shorter. */
+  private static String coded(String name, String value) throws Http2Exception {
+    ByteBuf block = Unpooled.buffer();
+    try (var encoder = new DefaultHttp2HeadersEncoder(NEVER_SENSITIVE, true, 16, 0)) {
+      encoder.maxHeaderTableSize(0);
+      encoder.encodeHeaders(
+          CallFrames.CALL, new DefaultHttp2Headers().add("other", "0").add(name, value), block);
+    }
+    return ByteBufUtil.hexDump(block);
+  }
+
   @Test
-  void acceptsAHuffmanCodedStatus() throws IOException {
-    assertEquals(Optional.of(ANSWER), send(response(GOOD_SHORT), TIMEOUT));
+  void understandsAHuffmanCodedStatus() throws Exception {
+    assertFalse(coded("grpc-status", "0").contains(hex("grpc-status")));
+    assertEquals(Optional.of(ANSWER), send(response(coded("grpc-status", "0")), TIMEOUT));
+    assertEquals(Optional.empty(), send(response(coded("grpc-status", "14")), TIMEOUT));
+  }
+
+  @Test
+  void anAnswerWithoutAStatusFailsAndIsNotRepeated() {
+    Exception failure =
+        assertThrows(
+            IllegalStateException.class, () -> send(response(coded("grpe-status", "0")), TIMEOUT));
+    assertEquals("the server's answer has no gRPC status", failure.getMessage());
+  }
+
+  @Test
+  @Needs(Program.ETCD)
+  void understandsTheAnswerOfEtcd(@TempDir Path data) throws Exception {
+    try (ServerProcess etcd =
+            ServerProcess.etcd(data, "--heartbeat-interval=20", "--election-timeout=200");
+        OneCall call = OneCall.to(List.of("127.0.0.1:" + etcd.clientPort())).orElseThrow()) {
+      RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+      RangeResponse answer = call.call(KVGrpc.getRangeMethod(), get, TIMEOUT).orElseThrow();
+      assertEquals(1, answer.getHeader().getRevision());
+    }
   }
 
   @Test
