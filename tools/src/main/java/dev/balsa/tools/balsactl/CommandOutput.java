@@ -16,17 +16,17 @@ record CommandOutput(
     Message message,
     Supplier<List<String>> simple,
     Supplier<FieldsOutput> fields,
-    Supplier<JsonElement> json,
+    Supplier<String> json,
     Supplier<Table> table) {
 
   /** A server's message; its JSON form is derived from it. */
   static CommandOutput of(Message message) {
-    return new CommandOutput(message, null, null, () -> GoJson.of(message), null);
+    return new CommandOutput(message, null, null, () -> GoJson.text(message), null);
   }
 
   /** Output that is not a single protobuf message. */
   static CommandOutput of(Supplier<JsonElement> json) {
-    return new CommandOutput(null, null, null, json, null);
+    return new CommandOutput(null, null, null, () -> GoJson.text(json.get()), null);
   }
 
   /** The simple format: lines of octets. */
@@ -57,6 +57,11 @@ record CommandOutput(
   }
 
   CommandOutput json(Supplier<JsonElement> other) {
+    return jsonText(() -> GoJson.text(other.get()));
+  }
+
+  /** For output with values, which is too large to build a tree first. */
+  CommandOutput jsonText(Supplier<String> other) {
     return new CommandOutput(message, simple, fields, other, table);
   }
 
@@ -68,7 +73,7 @@ record CommandOutput(
     switch (format) {
       case simple -> supported(simple, format).get().forEach(terminal::println);
       case fields -> supported(fields, format).get().lines(hex).forEach(terminal::println);
-      case json -> terminal.println(RawBytes.of(GoJson.text(supported(json, format).get())));
+      case json -> terminal.println(RawBytes.of(supported(json, format).get()));
       case table ->
           supported(table, format)
               .get()

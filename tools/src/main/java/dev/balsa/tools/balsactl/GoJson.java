@@ -1,14 +1,13 @@
 package dev.balsa.tools.balsactl;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import java.math.BigInteger;
 import java.util.Base64;
@@ -25,48 +24,60 @@ final class GoJson {
   private GoJson() {}
 
   static String text(JsonElement json) {
-    Gson gson = new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
-    return gson.toJson(json)
-        .replace("<", "\\u003c")
-        .replace(">", "\\u003e")
-        .replace("&", "\\u0026");
+    return json.toString().replace("<", "\\u003c").replace(">", "\\u003e").replace("&", "\\u0026");
   }
 
+  static String text(Message message) {
+    StringBuilder out = new StringBuilder();
+    writeMessage(message, out);
+    return out.toString();
+  }
+
+  /** A small message as a tree, for a command that changes or embeds it. */
   static JsonObject of(Message message) {
-    JsonObject json = new JsonObject();
+    return JsonParser.parseString(text(message)).getAsJsonObject();
+  }
+
+  private static void writeMessage(Message message, StringBuilder out) {
+    int empty = out.append('{').length();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
       if (field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field)) {
-        add(json, field, message.getField(field));
+        writeField(field, message.getField(field), out.length() > empty ? out.append(',') : out);
       }
     }
-    return json;
+    out.append('}');
   }
 
-  private static void add(JsonObject json, FieldDescriptor field, Object value) {
-    if (field.getRealContainingOneof() != null) {
-      JsonObject choice = new JsonObject();
-      choice.add(field.getName(), one(field, value));
-      json.add(camel(field.getRealContainingOneof().getName()), choice);
-    } else if (field.isRepeated()) {
-      JsonArray array = new JsonArray();
-      ((List<?>) value).forEach(each -> array.add(one(field, each)));
-      json.add(field.getName(), array);
+  private static void writeField(FieldDescriptor field, Object value, StringBuilder out) {
+    OneofDescriptor oneof = field.getRealContainingOneof();
+    if (oneof != null) {
+      out.append('"').append(camel(oneof.getName())).append("\":{");
+    }
+    out.append('"').append(field.getName()).append("\":");
+    if (field.isRepeated()) {
+      int empty = out.append('[').length();
+      for (Object each : (List<?>) value) {
+        writeValue(field, each, out.length() > empty ? out.append(',') : out);
+      }
+      out.append(']');
     } else {
-      json.add(field.getName(), one(field, value));
+      writeValue(field, value, out);
+    }
+    if (oneof != null) {
+      out.append('}');
     }
   }
 
-  private static JsonElement one(FieldDescriptor field, Object value) {
-    return switch (field.getType()) {
-      case MESSAGE -> of((Message) value);
-      case BYTES -> base64((ByteString) value);
-      case ENUM -> new JsonPrimitive(((EnumValueDescriptor) value).getNumber());
-      case BOOL -> new JsonPrimitive((Boolean) value);
-      case STRING -> new JsonPrimitive((String) value);
-      case UINT64, FIXED64 -> unsigned((Long) value);
-      case UINT32, FIXED32 -> new JsonPrimitive(Integer.toUnsignedLong((Integer) value));
-      default -> new JsonPrimitive((Number) value);
-    };
+  private static void writeValue(FieldDescriptor field, Object value, StringBuilder out) {
+    switch (field.getType()) {
+      case MESSAGE -> writeMessage((Message) value, out);
+      case BYTES -> out.append('"').append(encoded((ByteString) value)).append('"');
+      case ENUM -> out.append(((EnumValueDescriptor) value).getNumber());
+      case STRING -> out.append(text(new JsonPrimitive((String) value)));
+      case UINT64, FIXED64 -> out.append(Long.toUnsignedString((Long) value));
+      case UINT32, FIXED32 -> out.append(Integer.toUnsignedLong((Integer) value));
+      default -> out.append(value);
+    }
   }
 
   static JsonPrimitive unsigned(long value) {
@@ -74,7 +85,11 @@ final class GoJson {
   }
 
   static JsonPrimitive base64(ByteString bytes) {
-    return new JsonPrimitive(Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    return new JsonPrimitive(encoded(bytes));
+  }
+
+  private static String encoded(ByteString bytes) {
+    return Base64.getEncoder().encodeToString(bytes.toByteArray());
   }
 
   /** Converts {@code target_union} to {@code TargetUnion}. */

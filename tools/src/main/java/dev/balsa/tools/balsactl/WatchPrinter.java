@@ -1,8 +1,6 @@
 package dev.balsa.tools.balsactl;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.Event;
 import dev.balsa.api.WatchResponse;
@@ -17,6 +15,7 @@ import dev.balsa.server.platform.env.UserEnvironment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 
 /** Prints the events of a watch, and runs a command for each if one is given. */
@@ -52,7 +51,7 @@ final class WatchPrinter implements WatchListener {
         CommandOutput.of(response)
             .simple(() -> simple(response))
             .fields(() -> fields(response))
-            .json(() -> json(response));
+            .jsonText(() -> json(response));
     try {
       ctl.terminal().runListener(() -> ctl.print(output));
     } catch (UserError unsupportedFormat) {
@@ -133,17 +132,17 @@ final class WatchPrinter implements WatchListener {
     return fields;
   }
 
-  private static JsonObject json(WatchResponse response) {
-    JsonObject json = new JsonObject();
-    json.add("Header", GoJson.of(response.getHeader()));
-    JsonArray events = new JsonArray();
-    response.getEventsList().forEach(each -> events.add(GoJson.of(each)));
-    json.add("Events", response.getCanceled() ? JsonNull.INSTANCE : events);
-    json.addProperty("CompactRevision", response.getCompactRevision());
-    json.addProperty("Canceled", response.getCanceled());
-    json.addProperty("Created", false);
-    json.addProperty("CancelReason", response.getCancelReason());
-    return json;
+  private static String json(WatchResponse response) {
+    StringJoiner events = new StringJoiner(",", "[", "]");
+    response.getEventsList().forEach(each -> events.add(GoJson.text(each)));
+    return "{\"Header\":"
+        + GoJson.text(response.getHeader())
+        + (",\"Events\":" + (response.getCanceled() ? "null" : events))
+        + (",\"CompactRevision\":" + response.getCompactRevision())
+        + (",\"Canceled\":" + response.getCanceled())
+        + ",\"Created\":false,\"CancelReason\":"
+        + GoJson.text(new JsonPrimitive(response.getCancelReason()))
+        + "}";
   }
 
   private void run(long revision, WatchEvent event) {
