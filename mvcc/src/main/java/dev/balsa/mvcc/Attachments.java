@@ -272,6 +272,7 @@ final class Attachments {
 
   private void unlinkIfUnused(IndexLeaf leaf) {
     if (maskOf(leaf.leases, null) == -1L) {
+      leaf.markLeased(); // first, because readers look at the leases first
       leaf.leases = null;
       leaf.link = null;
       heapBytes -= LEAF_BYTES;

@@ -44,7 +44,7 @@ final class IndexLeaf extends IndexNode {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   /** This object, and its place in a branch that is two thirds full. */
-  private static final int OBJECT_BYTES = HeapSizes.object(7, 50) + 16;
+  private static final int OBJECT_BYTES = HeapSizes.object(7, 58) + 16;
 
   private final byte[] bytes;
   private volatile int recordsEnd;
@@ -74,14 +74,21 @@ final class IndexLeaf extends IndexNode {
   /** By slot, the lease of each key; null if no key has one. See {@link Attachments}. */
   volatile LeaseKeys[] leases;
 
+  /** See {@link #leasedUntil()}; counts only while the leaf has no leases. */
+  private volatile long leasedUntil;
+
   /** What these leases know this leaf by. */
   LeaseKeys.Link link;
 
   /** Packs entries that are in key order and fit into one leaf. */
   IndexLeaf(List<IndexEntry> entries) {
     this(recordsOf(entries));
+    long leased = 0;
     for (int slot = 0; slot < size; slot++) {
       IndexEntry entry = entries.get(slot);
+      if (entry.leaf() != null) {
+        leased = Math.max(leased, Math.min(entry.leaf().leasedUntil(), entry.leaf().newest));
+      }
       LeaseKeys lease = entry.lease();
       if (lease != null) {
         if (leases == null) {
@@ -95,6 +102,7 @@ final class IndexLeaf extends IndexNode {
         setLocation(slot, entry.history().entryHash(last), location);
       }
     }
+    leasedUntil = leased;
   }
 
   private static LeafRecords recordsOf(List<IndexEntry> entries) {
@@ -184,6 +192,11 @@ final class IndexLeaf extends IndexNode {
     return all == null ? null : all[slot];
   }
 
+  /** No version in this leaf that was replaced or deleted after this revision had a lease. */
+  long leasedUntil() {
+    return leases != null ? Long.MAX_VALUE : leasedUntil;
+  }
+
   /** Adds the keys of some slots to a list, given as one bit for each slot. */
   void addKeys(long slots, List<byte[]> keys) {
     IndexDecoder in = new IndexDecoder(bytes, 0, recordsEnd);
@@ -270,6 +283,11 @@ final class IndexLeaf extends IndexNode {
   }
 
   // ---- Apply thread.
+
+  /** Notes that any version that has been replaced so far may have had a lease. */
+  void markLeased() {
+    leasedUntil = newest;
+  }
 
   /** Adds a key that the leaf does not have; false if there is no space. */
   boolean tryAdd(byte[] key, KeyHistory history) {

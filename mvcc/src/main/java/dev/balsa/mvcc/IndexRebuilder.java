@@ -56,6 +56,7 @@ final class IndexRebuilder {
 
   void run(Backend backend) {
     backend.scan(Space.KEY, from, null, this::addRecord);
+    index.markAllLeased();
     progress.accept(records);
   }
 

@@ -124,6 +124,21 @@ final class KeyIndex {
     }
   }
 
+  /** Ends loading, which tells only the leases of current versions. */
+  void markAllLeased() {
+    markLeased(root);
+  }
+
+  private static void markLeased(IndexNode node) {
+    if (node instanceof IndexBranch branch) {
+      for (int i = 0; i < branch.size(); i++) {
+        markLeased(branch.child(i));
+      }
+    } else {
+      ((IndexLeaf) node).markLeased();
+    }
+  }
+
   /** The history of a key, or null. */
   KeyHistory get(byte[] key) {
     return snapshot().get(key);

@@ -104,13 +104,20 @@ record RangeReader(IndexSnapshot index, long revision, long compactRevision, Val
     }
     KeyHistory history = entry.history();
     long lease = attachedLease(entry, position);
+    boolean isKnown = lease != 0 || wasReplacedUnleased(entry, position) || isLast(entry, position);
     return KeyValue.of(
         entry.key(),
         history.createRevision(position),
         history.main(position),
         history.version(position),
         NOTHING,
-        lease != 0 || isLast(entry, position) ? lease : values.value(entry, position).lease());
+        isKnown ? lease : values.value(entry, position).lease());
+  }
+
+  /** Whether the index can tell that an old version had no lease. */
+  private static boolean wasReplacedUnleased(IndexEntry entry, int position) {
+    KeyHistory history = entry.history();
+    return position < history.last() && history.main(position + 1) > entry.leaf().leasedUntil();
   }
 
   /**

@@ -52,7 +52,9 @@
  * <p>{@code main} counts operations that changed something; {@code sub} counts the changes inside
  * one. A get is one lookup in the index and, unless the version is among the recent ones, one read
  * of the backend. Counts, revision filters, sorts by anything but the value, and keys-only lists of
- * current versions never leave the index.
+ * current versions never leave the index. A keys-only list reads an old version for its lease, but
+ * only if it was replaced before the store was opened, or if its leaf has had leases since it was
+ * replaced.
  *
  * <p>A plain list ({@link dev.balsa.mvcc.View#list}) is encoded leaf by leaf, directly in wire
  * format. The second list that reads an unchanged leaf of the index caches the versions of all its
