@@ -1,5 +1,6 @@
 package dev.balsa.mvcc;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
@@ -53,12 +54,20 @@ public final class ResultReader implements AutoCloseable {
     return read(view -> result.load(view.reader(), maxBytes));
   }
 
+  /** The first versions of the result of one range: at least one, and then up to these limits. */
+  public List<KeyValue> firstVersions(long maxKeys, long maxBytes) {
+    return read(view -> cursor(outline(), maxBytes).versions(view.reader(), maxKeys, maxBytes));
+  }
+
   /** Whether the result is that of one {@linkplain Op.Range#isPlainList plain list}. */
   public boolean isPlainList() {
     return outline() instanceof OpResult.RangeResult && result.readOf(outline()).op().isPlainList();
   }
 
-  /** The same as {@link #load} for a plain list, in wire format. */
+  /**
+   * A plain list in wire format; {@linkplain EncodedRange#isPartial its start} if it is longer than
+   * about this.
+   */
   public EncodedRange loadList(long maxBytes) {
     return read(view -> view.list(result.readOf(outline()), outline().revision(), maxBytes));
   }

@@ -3,14 +3,16 @@ package dev.balsa.server.api.console;
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.Op;
-import dev.balsa.mvcc.OpResult;
 import dev.balsa.mvcc.ResultReader;
 import dev.balsa.mvcc.SortOrder;
 import dev.balsa.mvcc.SortTarget;
 import dev.balsa.mvcc.View;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads keys as a tree, one level at a time. It skips from one branch to the next, and the index
@@ -66,7 +68,6 @@ final class KeyTree {
   /** A page, and one step of a search, end at about this many bytes of keys. */
   private static final int MAX_BYTES = 512 << 10;
 
-  private static final int MIN_SCAN_PAGE = 16;
   private static final int MAX_SCAN_PAGE = 1_024;
 
   private final View view;
@@ -96,29 +97,13 @@ final class KeyTree {
    * @param from the key to start from; if it is before the prefix, the level is read from its start
    */
   Level read(byte[] from, int limit) {
-    KeyRange whole = KeyRange.prefix(prefix);
-    List<Entry> entries = new ArrayList<>();
-    byte[] at = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
-    while (at != null && hasRoom(entries, limit)) {
-      KeyValue first = end(new KeyRange(at, whole.end()), SortOrder.NONE);
-      if (first == null) {
-        at = null;
-      } else {
-        int fork = indexOf(separator, first.key(), afterSeparator(first.key(), prefix.length));
-        if (fork < 0) {
-          entries.add(new Leaf(first));
-          at = successor(first.key());
-        } else {
-          KeyRange branch = KeyRange.prefix(Arrays.copyOf(first.key(), fork + separator.length));
-          entries.add(branch(branch, first.key()));
-          at = branch.isUnbounded() ? null : branch.end();
-        }
-      }
-    }
-    if (at != null && end(new KeyRange(at, whole.end()), SortOrder.NONE) == null) {
-      at = null;
-    }
-    return new Level(entries, at, count(whole));
+    return collect(from, limit, this::entryOf);
+  }
+
+  private Entry entryOf(KeyValue first) {
+    byte[] key = first.key();
+    int fork = indexOf(separator, key, afterSeparator(key, prefix.length));
+    return fork < 0 ? new Leaf(first) : branch(keysBelow(key, fork), key);
   }
 
   /**
@@ -129,49 +114,72 @@ final class KeyTree {
    * @return up to {@code limit} entries; fewer, with a next page, if many keys had to be searched
    */
   Level search(byte[] text, byte[] from, int limit) {
+    return collect(from, limit, each -> matchOf(text, each));
+  }
+
+  /** Null if the key does not contain the text. */
+  private Entry matchOf(byte[] text, KeyValue candidate) {
+    byte[] key = candidate.key();
+    int found = indexOfIgnoringCase(text, key, prefix.length);
+    if (found < 0) {
+      return null;
+    }
+    int fork = indexOf(separator, key, found + Math.max(0, text.length - separator.length));
+    if (fork < 0) {
+      return new Leaf(candidate);
+    }
+    KeyRange branch = keysBelow(key, fork);
+    return new Branch(branch.key(), count(branch));
+  }
+
+  private KeyRange keysBelow(byte[] key, int fork) {
+    return KeyRange.prefix(Arrays.copyOf(key, fork + separator.length));
+  }
+
+  /**
+   * Reads the keys in growing pages, and starts with a small one again behind each branch.
+   *
+   * @param entryOf the entry that begins with a key; null for none
+   */
+  private Level collect(byte[] from, int limit, Function<KeyValue, Entry> entryOf) {
     KeyRange whole = KeyRange.prefix(prefix);
     List<Entry> entries = new ArrayList<>();
+    long bytes = 0;
     byte[] at = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
-    int page = MIN_SCAN_PAGE;
-    for (int scanned = 0; at != null && hasRoom(entries, limit) && scanned < MAX_SCANNED; ) {
-      List<KeyValue> keys = firstKeys(new KeyRange(at, whole.end()), page);
-      if (keys == null) {
-        page /= 2;
-        continue;
+    Iterator<KeyValue> keys = Collections.emptyIterator();
+    int page = 1;
+    for (int scanned = 0; at != null; scanned++) {
+      if (!keys.hasNext()) {
+        keys = firstKeys(new KeyRange(at, whole.end()), page).iterator();
+        page = Math.min(page * 4, MAX_SCAN_PAGE);
       }
-      at = keys.size() < page ? null : successor(keys.get(keys.size() - 1).key());
-      page = Math.min(page * 2, MAX_SCAN_PAGE);
-      for (KeyValue each : keys) {
-        scanned++;
-        int found = indexOfIgnoringCase(text, each.key(), prefix.length);
-        if (found >= 0) {
-          int fork =
-              indexOf(separator, each.key(), found + Math.max(0, text.length - separator.length));
-          if (fork < 0) {
-            entries.add(new Leaf(each));
-            at = successor(each.key());
-          } else {
-            KeyRange branch = KeyRange.prefix(Arrays.copyOf(each.key(), fork + separator.length));
-            entries.add(new Branch(branch.key(), count(branch)));
-            at = branch.isUnbounded() ? null : branch.end();
-          }
-          page = MIN_SCAN_PAGE;
-          break;
+      if (!keys.hasNext()) {
+        at = null;
+      } else if (entries.size() >= limit || bytes >= MAX_BYTES || scanned >= MAX_SCANNED) {
+        break;
+      } else {
+        KeyValue key = keys.next();
+        Entry entry = entryOf.apply(key);
+        at = successor(key.key());
+        if (entry != null) {
+          entries.add(entry);
+          bytes += entry.bytes();
+        }
+        if (entry instanceof Branch branch) {
+          KeyRange skipped = KeyRange.prefix(branch.prefix());
+          at = skipped.isUnbounded() ? null : skipped.end();
+          keys = Collections.emptyIterator();
+          page = 1;
         }
       }
     }
     return new Level(entries, at, count(whole));
   }
 
-  private static boolean hasRoom(List<Entry> entries, int limit) {
-    return entries.size() < limit && entries.stream().mapToLong(Entry::bytes).sum() < MAX_BYTES;
-  }
-
-  /** Null if that many keys are too long together. */
+  /** Fewer if that many keys are too long together. */
   private List<KeyValue> firstKeys(KeyRange range, int count) {
-    try (ResultReader reader = view.read(rangeOp(range, count, SortOrder.NONE, false))) {
-      OpResult result = reader.load(count == 1 ? Long.MAX_VALUE : MAX_BYTES);
-      return result == null ? null : ((OpResult.RangeResult) result).kvs();
+    try (ResultReader reader = view.read(rangeOp(range, 0, SortOrder.NONE, false))) {
+      return reader.firstVersions(count, MAX_BYTES);
     }
   }
 
@@ -180,7 +188,7 @@ final class KeyTree {
   }
 
   private Branch branch(KeyRange range, byte[] first) {
-    byte[] last = end(range, SortOrder.DESCEND).key();
+    byte[] last = view.range(rangeOp(range, 1, SortOrder.DESCEND, false)).kvs().get(0).key();
     int commonLength = Arrays.mismatch(first, last);
     int end = range.key().length;
     int next = indexOf(separator, first, end);
@@ -190,12 +198,6 @@ final class KeyTree {
       next = indexOf(separator, first, end);
     }
     return new Branch(Arrays.copyOf(first, end), count(range));
-  }
-
-  /** The first key of a range, or the last one; null if there is none. */
-  private KeyValue end(KeyRange range, SortOrder order) {
-    List<KeyValue> found = view.range(rangeOp(range, 1, order, false)).kvs();
-    return found.isEmpty() ? null : found.get(0);
   }
 
   private long count(KeyRange range) {
