@@ -23,6 +23,11 @@ import java.util.List;
 public record EncodedRange(
     List<Part> parts, long bytes, long keys, boolean more, long count, long revision, byte[] next) {
 
+  /** Whether this is only the start of a list that was too long, and has no count. */
+  public boolean isPartial() {
+    return next != null && !more;
+  }
+
   /**
    * A slice of an array.
    *

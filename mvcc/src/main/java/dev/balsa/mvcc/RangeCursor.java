@@ -103,6 +103,11 @@ public final class RangeCursor {
         : framedBytes(versions(view.reader(), Long.MAX_VALUE, maxBytes));
   }
 
+  /** Moves a new cursor behind the start of its list, from {@link ResultReader#loadList}. */
+  public void skip(EncodedRange start) {
+    advance(start.keys(), start.next());
+  }
+
   private static long framedBytes(List<KeyValue> kvs) {
     long sum = 0;
     for (KeyValue kv : kvs) {

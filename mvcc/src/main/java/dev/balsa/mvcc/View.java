@@ -164,22 +164,18 @@ public final class View {
     return retrying(view -> view.list(view.reader.plan(op), view.revision(), Long.MAX_VALUE));
   }
 
-  /** A whole plain list; null if it is longer than about this. */
+  /** A plain list, or its start if it is longer than about this. */
   EncodedRange list(RangeRead read, long headerRevision, long maxBytes) {
     RangeCursor cursor = new RangeCursor(read, 0);
     ListParts page = cursor.list(this, Long.MAX_VALUE, new ListParts(maxBytes, true));
-    if (!cursor.isDone()) {
-      return null;
-    }
-    byte[] next = cursor.more() ? cursor.nextKey() : null;
     return new EncodedRange(
         page.parts(),
         page.bytes(),
         cursor.keys(),
         cursor.more(),
-        cursor.count(this),
+        cursor.isDone() ? cursor.count(this) : 0,
         headerRevision,
-        next);
+        cursor.isDone() && !cursor.more() ? null : cursor.nextKey());
   }
 
   /**

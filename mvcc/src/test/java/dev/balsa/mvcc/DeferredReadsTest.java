@@ -212,7 +212,7 @@ class DeferredReadsTest {
         put(store, "b" + i, new byte[300_000]);
       }
       try (ResultReader reader = store.view().read(Op.Range.of(ALL, 0))) {
-        assertNull(reader.loadList(1 << 20));
+        assertTrue(reader.loadList(1 << 20).isPartial());
         var unused = inBatch(store, () -> store.apply(new Op.Delete(ALL, false)));
         RangeCursor before = reader.cursor(reader.outline(), 0);
         assertTrue(reader.<Long>read(view -> before.skip(view, 500_000)) < 700_000);

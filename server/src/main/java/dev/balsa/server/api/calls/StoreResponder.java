@@ -82,6 +82,9 @@ final class StoreResponder {
   }
 
   private void admit(Response response, long reservedBytes) {
+    if (response instanceof PiecewiseMessage message && !isRoomPlentiful(message.memoryBytes())) {
+      message.dropReadAhead();
+    }
     long bytes = response.memoryBytes();
     // A response that grows all the time must not wait for ever.
     if (bytes > 2 * reservedBytes && !call.takeRoom(bytes)) {
@@ -96,6 +99,11 @@ final class StoreResponder {
     } else {
       call.deliver((WireMessage) response);
     }
+  }
+
+  /** A large response may take long, and must not make others wait just to save itself a read. */
+  private boolean isRoomPlentiful(long bytes) {
+    return call.unread() != null && bytes <= call.unread().roomOfAll() / 4;
   }
 
   private void inBackground(long reservedBytes) {

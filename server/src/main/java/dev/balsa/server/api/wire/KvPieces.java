@@ -51,12 +51,23 @@ final class KvPieces implements PiecewiseMessage {
   /** Of the part that is being measured or sent; null between two parts. */
   private RangeCursor cursor;
 
+  /** What was read before the list turned out to be long; null once it is being sent. */
+  private EncodedRange start;
+
+  /** The versions of the start that have not been sent. */
+  private final ArrayDeque<EncodedRange.Part> unsent = new ArrayDeque<>();
+
   private long partBytes;
   private long allBytes;
   private long entries;
 
-  /** Takes ownership of the reader. */
-  KvPieces(ResponseHeaderBytes header, ResultReader reader, long sortBytes) {
+  /**
+   * Takes ownership of the reader.
+   *
+   * @param start of a plain list, which is then not read again; null for none
+   */
+  KvPieces(ResponseHeaderBytes header, ResultReader reader, long sortBytes, EncodedRange start) {
+    this.start = start;
     this.sortBytes = sortBytes;
     this.header = header;
     this.reader = reader;
@@ -88,7 +99,13 @@ final class KvPieces implements PiecewiseMessage {
   }
 
   private void measurePage(OpResult part) {
-    cursor = cursor != null ? cursor : reader.unorderedCursor(part, sortBytes);
+    if (cursor == null) {
+      cursor = reader.unorderedCursor(part, sortBytes);
+      if (start != null) {
+        cursor.skip(start);
+        partBytes = allBytes = start.bytes();
+      }
+    }
     if (cursor == null) {
       unmeasured.remove();
       return;
@@ -169,8 +186,15 @@ final class KvPieces implements PiecewiseMessage {
       if (cursor == null) {
         piece.add(section.head);
         cursor = section.part == null ? null : reader.cursor(section.part, sortBytes);
+        if (start != null) {
+          cursor.skip(start);
+          unsent.addAll(start.parts());
+          start = null;
+        }
       }
-      if (cursor != null) {
+      if (!unsent.isEmpty()) {
+        piece.add(unsent.remove());
+      } else if (cursor != null) {
         long room = PIECE_BYTES - piece.size();
         for (EncodedRange.Part versions :
             read(view -> cursor.next(view, section.field, Long.MAX_VALUE, room))) {
@@ -192,7 +216,14 @@ final class KvPieces implements PiecewiseMessage {
 
   @Override
   public long memoryBytes() {
-    return PiecewiseMessage.super.memoryBytes() + (reader.sorts() ? sortBytes : 0);
+    return PiecewiseMessage.super.memoryBytes()
+        + (reader.sorts() ? sortBytes : 0)
+        + (start == null ? 0 : start.bytes());
+  }
+
+  @Override
+  public void dropReadAhead() {
+    start = null;
   }
 
   @Override

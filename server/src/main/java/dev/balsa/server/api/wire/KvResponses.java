@@ -46,12 +46,14 @@ public final class KvResponses {
       ResponseHeaderBytes header, ResultReader reader, long wholeBytes, long sortBytes) {
     if (reader.isPlainList()) {
       EncodedRange list = PinnedReads.repeatable(() -> reader.loadList(wholeBytes));
-      return list != null
-          ? new EncodedList(header, list)
-          : new KvPieces(header, reader.retain(), sortBytes);
+      return list.isPartial()
+          ? new KvPieces(header, reader.retain(), sortBytes, list)
+          : new EncodedList(header, list);
     }
     OpResult result = PinnedReads.repeatable(() -> reader.load(wholeBytes));
-    return result != null ? of(header, result) : new KvPieces(header, reader.retain(), sortBytes);
+    return result != null
+        ? of(header, result)
+        : new KvPieces(header, reader.retain(), sortBytes, null);
   }
 
   /** The response to an operation that the store executed. */

@@ -51,6 +51,9 @@ public non-sealed interface PiecewiseMessage extends Response, AutoCloseable {
     return 8L * PIECE_BYTES;
   }
 
+  /** Frees what has been read already, to read it again later. Only before {@link #measure}. */
+  default void dropReadAhead() {}
+
   @Override
   default void describe(JsonLine line) {}
 
