@@ -53,14 +53,14 @@ public final class MapCache<V> implements AutoCloseable {
   private final boolean skipsUnreadable;
   private final RangeFollower<Cached<V>> follower;
 
-  MapCache(SharedMap<V> map, ClientContext context, Kv kv, OwnWrites ownWrites) {
+  MapCache(SharedMap<V> map) {
     this.map = map;
-    this.context = context;
-    this.ownWrites = ownWrites;
+    context = map.calls.context();
+    ownWrites = map.writes.ownWrites;
     skipsUnreadable = false;
     BiPredicate<Cached<V>, KeyValue> isSame =
         (kept, now) -> kept.stamp() == RangeFollower.stamp(now);
-    follower = kv.follower(map.range(), new FollowerCore.Form<>(this::decoded, isSame, true));
+    follower = map.kv.follower(map.range(), new FollowerCore.Form<>(this::decoded, isSame, true));
   }
 
   private MapCache(MapCache<V> strict) {

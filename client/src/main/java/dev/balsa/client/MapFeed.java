@@ -8,6 +8,7 @@ import dev.balsa.client.env.Recovery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,9 @@ public final class MapFeed<V> implements AutoCloseable {
 
   /**
    * Receives a feed, by one thread at a time, as a {@link WatchListener} does. It may block. If it
-   * throws, the feed ends, because the listener would otherwise have missed that revision.
+   * throws, the feed ends, because the listener would otherwise have missed that revision. Only the
+   * exception of an unreadable {@link Change} leads to {@link #reset} instead, because every feed
+   * that resumed would end at the same revision.
    *
    * @param <V> the type of the values
    */
@@ -43,17 +46,16 @@ public final class MapFeed<V> implements AutoCloseable {
     void changed(long revision, List<Change<V>> changes) throws IOException;
 
     /**
-     * Called if the feed was started afresh, if the changes that it needs next are compacted, or if
-     * the cluster was restored. Forget what you know, and read the records again. All changes after
-     * this revision follow, so your read may already show the first of them.
+     * Called if the feed was started afresh, if the changes that it needs next are compacted or
+     * unreadable, or if the cluster was restored. Forget what you know, and read the records again.
+     * All changes after this revision follow, so your read may already show the first of them.
      */
     void reset(long revision) throws IOException;
 
     /** Called last if the feed ends for another reason than {@link #close}. By default, it logs. */
     default void onEnd(RuntimeException reason) {
       if (!(reason instanceof ClientClosedException)) {
-        System.getLogger(MapFeed.class.getName())
-            .log(System.Logger.Level.WARNING, "a map's feed has ended: " + reason);
+        warn("a map's feed has ended: " + reason);
       }
     }
   }
@@ -67,6 +69,7 @@ public final class MapFeed<V> implements AutoCloseable {
   public static final class Change<V> {
     private final MapFeed<V> feed;
     private final WatchEvent event;
+    private boolean unreadable;
 
     private Change(MapFeed<V> feed, WatchEvent event) {
       this.feed = feed;
@@ -80,12 +83,21 @@ public final class MapFeed<V> implements AutoCloseable {
 
     /** Returns the old value; empty if the record was created. */
     public Optional<V> before() {
-      return event.previous().flatMap(feed.reader).map(Entry::value);
+      return event.previous().flatMap(this::value);
     }
 
     /** Returns the new value; empty if the record was removed or has expired. */
     public Optional<V> after() {
-      return event.isPut() ? feed.reader.apply(event.kv()).map(Entry::value) : Optional.empty();
+      return event.isPut() ? value(event.kv()) : Optional.empty();
+    }
+
+    private Optional<V> value(KeyValue stored) {
+      try {
+        return feed.reader.apply(stored).map(Entry::value);
+      } catch (InvalidRequestException failure) {
+        unreadable = true;
+        throw failure;
+      }
     }
   }
 
@@ -154,7 +166,7 @@ public final class MapFeed<V> implements AutoCloseable {
       Recovery.whenDone(never, (none, reason) -> end(Failures.toException(reason)), first);
       var unused = ended.whenComplete((none, reason) -> never.cancel(false));
     }
-    Recovery.guard(Pass::begin, first, first);
+    first.start();
     return this;
   }
 
@@ -167,6 +179,10 @@ public final class MapFeed<V> implements AutoCloseable {
   @Override
   public void close() {
     ended.complete(null);
+  }
+
+  private static void warn(String message) {
+    System.getLogger(MapFeed.class.getName()).log(System.Logger.Level.WARNING, message);
   }
 
   private void listenerFailed(Throwable thrown) {
@@ -188,13 +204,14 @@ public final class MapFeed<V> implements AutoCloseable {
   }
 
   /** One check that the history is there, with the watch after it. */
-  private final class Pass implements WatchListener, Consumer<Throwable> {
-    private final long epoch = context.epoch();
-    private volatile boolean over;
-    private volatile Watcher watcher;
+  private final class Pass extends WatchPass {
+    Pass() {
+      super(context);
+    }
 
     /** A watch alone would wait silently for a revision that this cluster has never had. */
-    private void begin() {
+    @Override
+    void begin() {
       long from = position == 0 && cache != null ? cache.revision() : position;
       Recovery.whenDone(
           probe.apply(from),
@@ -227,11 +244,7 @@ public final class MapFeed<V> implements AutoCloseable {
     }
 
     @Override
-    public void onBatch(WatchBatch batch) {
-      Recovery.guard(Pass::receive, this, batch, this);
-    }
-
-    private void receive(WatchBatch batch) {
+    void report(WatchBatch batch) {
       whenCached(batch.revision(), () -> deliver(batch.events()));
     }
 
@@ -246,9 +259,20 @@ public final class MapFeed<V> implements AutoCloseable {
             .computeIfAbsent(each.revision(), first -> new ArrayList<>())
             .add(new Change<>(MapFeed.this, each));
       }
-      revisions.forEach(
-          (revision, changes) -> tell(revision, () -> listener.changed(revision, changes)));
+      revisions.forEach((revision, changes) -> tell(revision, () -> changed(revision, changes)));
       watcher.request(1);
+    }
+
+    private void changed(long revision, List<Change<V>> changes) throws IOException {
+      try {
+        listener.changed(revision, Collections.unmodifiableList(changes));
+      } catch (InvalidRequestException failure) {
+        if (changes.stream().noneMatch(each -> each.unreadable)) {
+          throw failure;
+        }
+        warn("a feed's listener starts afresh: " + failure.getMessage());
+        listener.reset(revision);
+      }
     }
 
     private void whenCached(long revision, Runnable step) {
@@ -286,20 +310,7 @@ public final class MapFeed<V> implements AutoCloseable {
     }
 
     @Override
-    public void accept(Throwable thrown) {
-      fail(
-          thrown instanceof BalsaException known
-              ? known
-              : new UnavailableException("the client failed: " + thrown, thrown));
-    }
-
-    @Override
-    public void onEnd(RuntimeException reason) {
-      Recovery.run(Pass::fail, this, reason);
-    }
-
-    /** May be repeated. */
-    private void fail(RuntimeException reason) {
+    void fail(RuntimeException reason) {
       boolean gone = reason instanceof CompactedException || ServerError.FUTURE_REV.is(reason);
       synchronized (order) {
         if (current != this || ended.isDone()) {
@@ -309,23 +320,14 @@ public final class MapFeed<V> implements AutoCloseable {
         position = gone ? 0 : position;
       }
       if (gone || (Failures.isTemporary(reason, context) && !context.isClosed())) {
-        context.pause(
-            RETRY_NANOS, () -> context.execute(CallbackExecutor.URGENT, null, this::next));
+        nextAfter(context, RETRY_NANOS);
       } else {
         end(reason);
       }
     }
 
-    private void stop() {
-      over = true;
-      Watcher own = watcher;
-      if (own != null) {
-        own.close();
-      }
-    }
-
-    /** A handler may run twice, but only one pass may follow. */
-    private void next() {
+    @Override
+    void next() {
       Pass next = new Pass();
       synchronized (order) {
         if (current != this || ended.isDone()) {
@@ -334,7 +336,7 @@ public final class MapFeed<V> implements AutoCloseable {
         current = next;
         position = next.epoch == epoch ? position : 0;
       }
-      Recovery.guard(Pass::begin, next, next);
+      next.start();
     }
   }
 }

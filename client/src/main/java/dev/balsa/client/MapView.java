@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.ServerError;
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.QueuedWrite.Change;
 import dev.balsa.client.QueuedWrite.Updater;
@@ -27,6 +28,8 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   /** Without a size, because a stream fails if the size changes while it runs. */
   private static final int STREAMED = Spliterator.CONCURRENT | Spliterator.NONNULL;
+
+  private static final int DELETES_AT_ONCE = 5_000;
 
   private final SharedMap<V> map;
 
@@ -92,7 +95,30 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   @Override
   public void clear() {
-    map.clear();
+    map.writes.stm.requireOutside("tx.delete(map, id)");
+    try {
+      delete(map.range());
+    } catch (InvalidRequestException refused) {
+      if (!ServerError.DELETION_TOO_LARGE.is(refused)) {
+        throw refused;
+      }
+      Pager rest = Pager.of(Get.range(map.range()).keysOnly().request(), false, DELETES_AT_ONCE);
+      while (rest != null) {
+        GetResult page = map.kv.readPage(rest.request(), read -> read).await();
+        if (!page.kvs().isEmpty()) {
+          Bytes last = page.kvs().get(page.kvs().size() - 1).key();
+          delete(KeyRange.between(page.kvs().get(0).key(), last.plus("\0")));
+        }
+        rest = rest.after(page);
+      }
+    }
+  }
+
+  private void delete(KeyRange records) {
+    DeleteResult result = map.kv.delete(Delete.range(records)).await();
+    if (result.deleted() > 0) {
+      map.writes.ownWrites.cleared(map.prefix(), map.calls.context().epoch(), result.revision());
+    }
   }
 
   @Override

@@ -5,7 +5,6 @@ import dev.balsa.client.FollowerCore.Commit;
 import dev.balsa.client.FollowerCore.Form;
 import dev.balsa.client.FollowerCore.Step;
 import dev.balsa.client.engine.ClientContext;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.Recovery;
 import java.util.ArrayList;
@@ -41,9 +40,6 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   // Created early, because the first use of a lambda needs memory.
-  private final Consumer<Pass> begin = Pass::begin;
-  private final BiConsumer<Pass, WatchBatch> report = Pass::report;
-  private final BiConsumer<Pass, RuntimeException> fail = Pass::fail;
   private final BiConsumer<Consumer<Change<V>>, Change<V>> tell = Consumer::accept;
   private final BiConsumer<Change<V>, Throwable> listenerFailed = this::listenerFailed;
 
@@ -84,7 +80,7 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
   }
 
   RangeFollower<V> start() {
-    Recovery.guard(begin, current, current);
+    current.start();
     return this;
   }
 
@@ -229,13 +225,14 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
     ready.completeExceptionally(reason);
   }
 
-  /** One load with the watch after it, and the one handler for a step of theirs that throws. */
-  private final class Pass implements WatchListener, Consumer<Throwable> {
-    private final long epoch = context.epoch();
-    private volatile boolean over;
-    private volatile Watcher watcher;
+  /** One load with the watch after it. */
+  private final class Pass extends WatchPass {
+    Pass() {
+      super(context);
+    }
 
-    private void begin() {
+    @Override
+    void begin() {
       handle(() -> core.began(epoch));
     }
 
@@ -248,16 +245,12 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
     }
 
     @Override
-    public void onBatch(WatchBatch batch) {
-      Recovery.guard(report, this, batch, this);
-    }
-
-    @Override
     public void onProgress(long revision) {
       onBatch(new WatchBatch(revision, List.of()));
     }
 
-    private void report(WatchBatch batch) {
+    @Override
+    void report(WatchBatch batch) {
       handle(() -> core.changed(batch.events(), batch.revision(), content.keys()));
     }
 
@@ -278,20 +271,7 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
     }
 
     @Override
-    public void accept(Throwable thrown) {
-      fail(
-          thrown instanceof BalsaException known
-              ? known
-              : new UnavailableException("the client failed: " + thrown, thrown));
-    }
-
-    @Override
-    public void onEnd(RuntimeException reason) {
-      Recovery.run(fail, this, reason); // a watch reports its end only once
-    }
-
-    /** May be repeated. */
-    private void fail(RuntimeException reason) {
+    void fail(RuntimeException reason) {
       boolean hopeless = context.isClosed() || context.permanentOutage() != null;
       Step<V> step;
       synchronized (order) {
@@ -331,14 +311,6 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
       ready.complete(null);
     }
 
-    private void stop() {
-      over = true;
-      Watcher own = watcher;
-      if (own != null) {
-        own.close();
-      }
-    }
-
     private void retry(long delayNanos, RuntimeException failure) {
       stop();
       if (failure != null) {
@@ -354,11 +326,11 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
           LOG.log(System.Logger.Level.WARNING, name + " cannot load; it keeps trying: " + failure);
         }
       }
-      context.pause(delayNanos, () -> context.execute(CallbackExecutor.URGENT, null, this::next));
+      nextAfter(context, delayNanos);
     }
 
-    /** A handler may run twice, but only one pass may follow. */
-    private void next() {
+    @Override
+    void next() {
       Pass next = new Pass();
       synchronized (order) {
         if (current != this) {
@@ -366,7 +338,7 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
         }
         current = next;
       }
-      Recovery.guard(begin, next, next);
+      next.start();
     }
   }
 }

@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.api.ServerError;
 import dev.balsa.client.QueuedWrite.Change;
 import dev.balsa.client.QueuedWrite.Plain;
 import dev.balsa.client.QueuedWrite.Update;
@@ -16,8 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The records under a prefix, as objects. Thread-safe; it needs no setup and no closing.
  *
  * <pre>{@code
- * SharedMap<Item> items = client.kv().map("items/", ValueCodec.ofText(Item::toJson, Item::parse));
+ * SharedMap<Item> items = client.kv().map("items/", ValueCodec.ofJson(Item::toJson, Item::parse));
  * items.put("sku-1", new Item("Bolt", 10)).await();
  * Item now = items.compute("sku-1", (id, old) -> old.restock(5)).await();
  * }</pre>
@@ -65,7 +66,6 @@ public final class SharedMap<V> {
   public record Page<V>(List<Entry<V>> entries, @Nullable String next) {}
 
   /** Receives the changes of a map in order, as a {@link WatchListener} does. */
-  @FunctionalInterface
   public interface Listener<V> {
 
     /**
@@ -75,25 +75,22 @@ public final class SharedMap<V> {
      */
     void changed(String id, Optional<V> value);
 
-    /** Called for a change that the codec cannot read. By default, it logs a warning. */
-    default void onUnreadable(String id, InvalidRequestException failure) {
-      warn("a listener misses a change: " + failure.getMessage());
-    }
+    /**
+     * Called instead of {@link #changed} if the codec cannot read a record's new value. What you
+     * know of that record is then out of date. Later changes still follow.
+     */
+    void onUnreadable(String id, InvalidRequestException failure);
 
     /** Called last if the watch cannot continue; see {@link WatchListener#onEnd}. */
     default void onEnd(RuntimeException reason) {
-      if (!(reason instanceof ClientClosedException)) {
-        warn("a map's listener receives no more changes: " + reason);
-      }
+      warnOfEnd(reason);
     }
   }
 
-  private static final int DELETES_AT_ONCE = 5_000;
-
-  private final Calls calls;
-  private final Kv kv;
+  final Calls calls;
+  final Kv kv;
   private final Watches watches;
-  private final KeyWrites writes;
+  final KeyWrites writes;
   private final Bytes prefix;
   private final ValueCodec<V> codec;
 
@@ -115,6 +112,12 @@ public final class SharedMap<V> {
     this.writes = writes;
     this.prefix = prefix;
     this.codec = Objects.requireNonNull(codec, "codec");
+  }
+
+  private static void warnOfEnd(RuntimeException reason) {
+    if (!(reason instanceof ClientClosedException)) {
+      warn("a map's listener receives no more changes: " + reason);
+    }
   }
 
   static void warn(String message) {
@@ -158,9 +161,15 @@ public final class SharedMap<V> {
    * without a record are left out.
    */
   public Reply<Map<String, V>> getAll(Collection<String> ids) {
+    Kv reader = reader();
     return MultiGet.read(
         calls,
-        reader(),
+        (keys, revision) ->
+            reader.commit(
+                Txn.of(
+                    keys.stream()
+                        .map(key -> Get.key(key).atRevision(revision))
+                        .toArray(Op[]::new))),
         ids.stream().distinct().map(this::key).toList(),
         found -> {
           Map<String, V> values = new LinkedHashMap<>();
@@ -220,26 +229,46 @@ public final class SharedMap<V> {
    * first, and keeps each ID in memory.
    */
   public Watcher listen(Listener<V> listener) {
+    return listen(listener::changed, listener::onUnreadable, listener::onEnd);
+  }
+
+  /** Like {@link #listen(Listener)}, with a function for each of the listener's two methods. */
+  public Watcher listen(
+      BiConsumer<? super String, ? super Optional<V>> changed,
+      BiConsumer<? super String, ? super InvalidRequestException> onUnreadable) {
+    return listen(changed, onUnreadable, SharedMap::warnOfEnd);
+  }
+
+  private Watcher listen(
+      BiConsumer<? super String, ? super Optional<V>> changed,
+      BiConsumer<? super String, ? super InvalidRequestException> onUnreadable,
+      Consumer<RuntimeException> onEnd) {
     BiPredicate<Long, KeyValue> isSame = (stamp, now) -> stamp == RangeFollower.stamp(now);
     var follower =
         kv.follower(range(), new FollowerCore.Form<>(RangeFollower::stamp, isSame, false));
-    follower.onChange(change -> report(listener, change));
+    follower.onChange(
+        change -> {
+          String id = change.key().from(prefix.size()).utf8();
+          Optional<V> value;
+          try {
+            value =
+                Optional.ofNullable(change.after()).map(exists -> entry(change.stored()).value());
+          } catch (InvalidRequestException unreadable) {
+            onUnreadable.accept(id, unreadable);
+            return;
+          }
+          changed.accept(id, value);
+        });
     Watcher handle = watches.prepare(Watch.range(range()), batch -> {}, 0);
-    handle.standFor(follower, follower.firstRevision(), listener::onEnd);
+    handle.standFor(follower, follower.firstRevision(), onEnd);
     follower.start();
     return handle;
   }
 
-  private void report(Listener<V> listener, FollowerCore.Change<Long> change) {
-    String id = change.key().from(prefix.size()).utf8();
-    Optional<V> value;
-    try {
-      value = Optional.ofNullable(change.after()).map(exists -> entry(change.stored()).value());
-    } catch (InvalidRequestException unreadable) {
-      listener.onUnreadable(id, unreadable);
-      return;
-    }
-    listener.changed(id, value);
+  /** Like {@link #listen(Listener)}, but only logs the changes that the codec cannot read. */
+  public Watcher listenSkippingUnreadable(BiConsumer<? super String, ? super Optional<V>> changed) {
+    return listen(
+        changed, (id, failure) -> warn("a listener skips a change: " + failure.getMessage()));
   }
 
   /**
@@ -266,7 +295,7 @@ public final class SharedMap<V> {
 
   /** Loads all records into a cache that stays up to date until it is closed. */
   public Reply<MapCache<V>> cache() {
-    return new MapCache<>(this, calls.context(), kv, writes.ownWrites).start();
+    return new MapCache<>(this).start();
   }
 
   /**
@@ -416,34 +445,6 @@ public final class SharedMap<V> {
     return codec.merge(key(id), stored, encoded);
   }
 
-  /** Blocks until all records are deleted. */
-  void clear() {
-    writes.stm.requireOutside("tx.delete(map, id)");
-    try {
-      delete(range());
-    } catch (InvalidRequestException refused) {
-      if (!ServerError.DELETION_TOO_LARGE.is(refused)) {
-        throw refused;
-      }
-      Pager rest = Pager.of(Get.range(range()).keysOnly().request(), false, DELETES_AT_ONCE);
-      while (rest != null) {
-        GetResult page = kv.readPage(rest.request(), read -> read).await();
-        if (!page.kvs().isEmpty()) {
-          Bytes last = page.kvs().get(page.kvs().size() - 1).key();
-          delete(KeyRange.between(page.kvs().get(0).key(), last.plus("\0")));
-        }
-        rest = rest.after(page);
-      }
-    }
-  }
-
-  private void delete(KeyRange records) {
-    DeleteResult result = kv.delete(Delete.range(records)).await();
-    if (result.deleted() > 0) {
-      writes.ownWrites.cleared(prefix, calls.context().epoch(), result.revision());
-    }
-  }
-
   <T> Reply<T> write(Bytes key, int valueBytes, Op op, Function<OpResult, T> result) {
     return writes.submit(
         new Plain<>(calls, key, valueBytes, op, (outcome, revision) -> result.apply(outcome)));
@@ -548,67 +549,5 @@ public final class SharedMap<V> {
 
   Entry<V> entry(KeyValue stored) {
     return new Entry<>(id(stored.key()), value(stored), stored.modRevision());
-  }
-
-  /**
-   * A read of any number of keys at one revision, in as many transactions as the server needs.
-   *
-   * @param <T> the type of the result
-   */
-  private static final class MultiGet<T> {
-
-    /** The servers' default limit. */
-    private static final int MAX_OPS = 128;
-
-    private final Kv kv;
-    private final List<Bytes> keys;
-    private final Function<List<KeyValue>, T> result;
-    private final ReplyChain<T> chain = new ReplyChain<>();
-    private final List<KeyValue> found = new ArrayList<>();
-    private int keysAtOnce = MAX_OPS;
-
-    private MultiGet(Kv kv, List<Bytes> keys, Function<List<KeyValue>, T> result) {
-      this.kv = kv;
-      this.keys = keys;
-      this.result = result;
-    }
-
-    /** Reads the keys, and passes those that exist to the function, in the same order. */
-    static <T> Reply<T> read(
-        Calls calls, Kv kv, List<Bytes> keys, Function<List<KeyValue>, T> result) {
-      MultiGet<T> get = new MultiGet<>(kv, keys, result);
-      get.chain.reply().readsOnly();
-      get.chain.reply().completesIn(calls.context());
-      get.readFrom(0, 0);
-      return get.chain.reply();
-    }
-
-    private void readFrom(int start, long revision) {
-      if (start == keys.size()) {
-        chain.complete(result.apply(found));
-        return;
-      }
-      Op[] gets =
-          keys.subList(start, Math.min(keys.size(), start + keysAtOnce)).stream()
-              .map(key -> Get.key(key).atRevision(revision))
-              .toArray(Op[]::new);
-      chain.step(
-          () -> kv.commit(Txn.of(gets)),
-          read -> {
-            read.results().forEach(each -> found.addAll(((GetResult) each).kvs()));
-            readFrom(start + gets.length, revision == 0 ? read.revision() : revision);
-          },
-          failure -> {
-            if (gets.length > 1 && ServerError.TOO_MANY_OPS.is(failure)) {
-              keysAtOnce = gets.length / 2;
-              readFrom(start, revision);
-            } else if (failure instanceof CompactedException) {
-              found.clear();
-              readFrom(0, 0);
-            } else {
-              chain.fail(failure);
-            }
-          });
-    }
   }
 }

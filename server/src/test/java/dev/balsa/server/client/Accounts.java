@@ -100,7 +100,7 @@ final class Accounts implements AutoCloseable {
               throws IOException {
             List<String> ids =
                 changes.stream()
-                    .filter(it -> it.after().or(it::before).orElseThrow().tenant().equals(tenant))
+                    .filter(it -> isOurs(it.before()) || isOurs(it.after()))
                     .map(MapFeed.Change::id)
                     .toList();
             if (!ids.isEmpty()) {
@@ -111,6 +111,10 @@ final class Accounts implements AutoCloseable {
           @Override
           public void reset(long revision) throws IOException {
             send(revision, "reset", "load the list again");
+          }
+
+          private boolean isOurs(Optional<User> user) {
+            return user.isPresent() && user.get().tenant().equals(tenant);
           }
 
           private void send(long revision, String event, String data) throws IOException {

@@ -7,19 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.Gson;
-import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Cluster;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
+import dev.balsa.embedded.Crash;
 import dev.balsa.embedded.EmbeddedBalsa;
-import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.programs.Eventually;
+import dev.balsa.programs.Ports;
 import dev.balsa.server.client.Accounts.User;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,42 +32,52 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The service of "Storing records" on three instances, each with a member of its own. */
+/** The service of "Storing records" on three instances, whose members join with a secret. */
 @Timeout(120)
 class AccountsTest {
 
   /** The class in the application's next version. */
   private record NewUser(String tenant, String email, String name, long created, String phone) {}
 
-  private final EmbeddedBalsa balsa =
-      EmbeddedBalsa.builder().members(3).listen().breakable().start();
-  private final List<BalsaClient> clients = new ArrayList<>();
-  private final EmbeddedMember leader = Eventually.present("a leader", balsa::leader);
-  private final List<EmbeddedMember> followers =
-      balsa.members().stream().filter(each -> !each.equals(leader)).toList();
-  private final Accounts doomed = instanceOn(leader);
-  private final Accounts second = instanceOn(followers.get(0));
-  private final Accounts third = instanceOn(followers.get(1));
+  /** The instance whose member leads comes first. */
+  private final List<EmbeddedBalsa> instances = new ArrayList<>();
 
-  private Accounts instanceOn(EmbeddedMember member) {
-    clients.add(
-        BalsaClient.builder()
-            .endpoints(member.endpoint())
-            .requestTimeout(Duration.ofSeconds(60))
-            .build());
-    return new Accounts(clients.get(clients.size() - 1));
+  @TempDir private Path directory;
+  private Accounts doomed;
+  private Accounts second;
+  private Accounts third;
+
+  private void deploy() {
+    int[] ports = Ports.free(3);
+    for (int port : ports) {
+      instances.add(
+          EmbeddedBalsa.builder()
+              .join(Arrays.stream(ports).mapToObj(it -> "127.0.0.1:" + it).toArray(String[]::new))
+              .port(port)
+              .joinSecretValue("0123456789abcdef".repeat(4))
+              .directory(directory.resolve("app-" + port))
+              .startAsync());
+    }
+    instances.forEach(each -> each.ready().join());
+    Cluster cluster = instances.get(0).client().cluster();
+    Eventually.equal(
+        3L, () -> cluster.members().await().stream().filter(it -> !it.learner()).count());
+    Collections.swap(instances, 0, instances.indexOf(leader()));
+    doomed = new Accounts(instances.get(0).client());
+    second = new Accounts(instances.get(1).client());
+    third = new Accounts(instances.get(2).client());
   }
 
-  private void killAnInstance() {
-    balsa.faults().kill(leader);
-    clients.get(0).close();
+  private EmbeddedBalsa leader() {
+    return Eventually.present(
+        "a leader", () -> instances.stream().filter(it -> it.leader().isPresent()).findAny());
   }
 
   @AfterEach
   void close() {
-    clients.forEach(BalsaClient::close);
-    balsa.close();
+    instances.parallelStream().forEach(EmbeddedBalsa::close);
   }
 
   private static User user(String tenant, String email, long created) {
@@ -84,6 +98,7 @@ class AccountsTest {
 
   @Test
   void usersAddressesPagesAndEventsOutliveAnInstance() throws IOException {
+    deploy();
     StringWriter browser = new StringWriter();
     var unused = doomed.events("acme", 0, browser);
     Eventually.contains("event: reset", browser::toString);
@@ -104,7 +119,7 @@ class AccountsTest {
     long lastEventId = etag(eve);
     long beforeTheChange = etag(ada);
 
-    killAnInstance();
+    Crash.of(instances.get(0));
     assertThrows(IllegalStateException.class, () -> second.changeEmail(ada, "BOB@x"));
     second.changeEmail(ada, "lovelace@x");
     String missed = event(ada);
@@ -126,7 +141,15 @@ class AccountsTest {
         Map.of(ada, new User("acme", "lovelace@x", "Ada", 2)),
         third.users.getAll(List.of(ada, "unknown")).await());
 
-    balsa.faults().compact();
+    long readable = etag(ada);
+    long spoiled = instances.get(1).client().kv().put("users/bad", "[").await().revision();
+    assertTrue(second.rename(bob, etag(bob), "Bob"));
+    StringWriter resumed = new StringWriter();
+    unused = third.events("acme", readable, resumed);
+    String reset = "id: " + spoiled + "\nevent: reset\ndata: load the list again\n\n";
+    Eventually.equal(reset + event(bob), resumed::toString);
+
+    instances.get(1).client().kv().compact(etag(bob)).await();
     StringWriter late = new StringWriter();
     unused = third.events("acme", lastEventId, late);
     Eventually.contains("event: reset", late::toString);
@@ -136,11 +159,13 @@ class AccountsTest {
   }
 
   @Test
-  void keysLastWhileTheyAreUsedAndOldInstancesKeepNewFields() {
+  void keysOutliveAnInstanceAndOldInstancesKeepNewFields() {
+    deploy();
     Gson gson = new Gson();
     SharedMap<NewUser> upgraded =
-        clients
+        instances
             .get(2)
+            .client()
             .kv()
             .map("users/", ValueCodec.ofJson(gson::toJson, it -> gson.fromJson(it, NewUser.class)));
     String ada = doomed.register(user("acme", "ada@x", 1));
@@ -148,10 +173,9 @@ class AccountsTest {
         .compute(ada, (id, it) -> new NewUser(it.tenant(), it.email(), "", it.created(), "555"))
         .await();
     String used = doomed.issueKey(ada);
-    String idle = doomed.issueKey(ada);
     String revoked = doomed.issueKey(ada);
 
-    killAnInstance();
+    Crash.of(instances.get(0));
     second.changeEmail(ada, "lovelace@x");
     assertTrue(second.rename(ada, etag(ada), "Ada"));
     assertEquals(
@@ -159,12 +183,24 @@ class AccountsTest {
 
     third.keys.remove(revoked).await();
     assertEquals(Optional.empty(), second.authenticate(revoked));
-    for (Accounts each : List.of(second, third)) {
-      balsa.faults().advanceClock(Duration.ofMinutes(20));
-      assertEquals(Optional.of(ada), each.authenticate(used));
+    assertEquals(Optional.of(ada), second.authenticate(used));
+    assertEquals(1, third.keys.count().await());
+  }
+
+  /** Members that have joined have no clock that a test could advance. */
+  @Test
+  void keysLastWhileTheyAreUsed() {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().breakable().start();
+        Accounts accounts = new Accounts(balsa.client())) {
+      String used = accounts.issueKey("ada");
+      String idle = accounts.issueKey("ada");
+      for (int i = 0; i < 2; i++) {
+        balsa.faults().advanceClock(Duration.ofMinutes(20));
+        assertEquals(Optional.of("ada"), accounts.authenticate(used));
+      }
+      assertEquals(Optional.empty(), accounts.authenticate(idle));
+      balsa.faults().advanceClock(Duration.ofMinutes(32));
+      assertEquals(0, accounts.keys.count().await());
     }
-    assertEquals(Optional.empty(), second.authenticate(idle));
-    balsa.faults().advanceClock(Duration.ofMinutes(32));
-    assertEquals(0, third.keys.count().await());
   }
 }

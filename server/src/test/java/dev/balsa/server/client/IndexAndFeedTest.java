@@ -12,11 +12,6 @@ import dev.balsa.client.MapFeed;
 import dev.balsa.client.MapIndex;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
-import dev.balsa.embedded.EmbeddedBalsa;
-import dev.balsa.programs.Needs;
-import dev.balsa.programs.Program;
-import dev.balsa.server.interop.Subjects;
-import dev.balsa.testkit.BalsaTest;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -39,18 +34,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The corners of a cache's indexes and of feeds. */
-@BalsaTest
 @Timeout(60)
-class IndexAndFeedTest {
+class IndexAndFeedTest extends OnEachServer {
 
-  private BalsaClient client;
   private SharedMap<Integer> stock;
   private MapCache<Integer> cache;
-  private final FeedLog<Integer> log = new FeedLog<>();
+  private FeedLog<Integer> log;
 
   @BeforeEach
-  void open(BalsaClient injected) {
-    client = injected;
+  void open() {
+    log = new FeedLog<>();
     stock = Stock.of(client);
     cache = stock.cache().await();
   }
@@ -196,11 +189,12 @@ class IndexAndFeedTest {
   }
 
   @Test
-  void aFeedWorksOnAnExecutorWithOneThreadAndEndsWithItsClient(EmbeddedBalsa balsa) {
+  void aFeedWorksOnAnExecutorWithOneThreadAndEndsWithItsClient() {
     ExecutorService thread = Executors.newSingleThreadExecutor();
     try {
       MapFeed<Integer> feed;
-      try (BalsaClient own = balsa.clientBuilder().executor(thread).build()) {
+      try (BalsaClient own =
+          BalsaClient.builder().endpoints(server.endpoints()).executor(thread).build()) {
         feed = Stock.of(own).cache().await().feed(0, log);
         log.await("reset");
         put("bolt", 1);
@@ -214,24 +208,11 @@ class IndexAndFeedTest {
 
   @Test
   void aFeedResumesOrStartsAfresh() {
-    resumesOrStartsAfresh(client);
-  }
-
-  @Test
-  @Needs(Program.ETCD)
-  void aFeedResumesOrStartsAfreshOnEtcd() {
-    try (var etcd = Subjects.etcdWithQuota(10_000_000);
-        BalsaClient other = BalsaClient.builder().endpoints(etcd.endpoints()).build()) {
-      resumesOrStartsAfresh(other);
-    }
-  }
-
-  private static void resumesOrStartsAfresh(BalsaClient owner) {
-    SharedMap<Integer> map = Stock.of(owner);
+    SharedMap<Integer> map = Stock.of(client);
     long first = map.put("bolt", 1).await();
     long second = map.put("bolt", 2).await();
     map.remove("bolt").await();
-    owner.kv().compact(second).await();
+    client.kv().compact(second).await();
     Map<Long, String> firstCalls =
         Map.of(first, "reset", second, "[bolt:2>null]", Long.MAX_VALUE, "reset", -1L, "reset");
     firstCalls.forEach(

@@ -150,7 +150,9 @@ class LargeMapsTest extends OnEachServer {
     List<String> heard = new CopyOnWriteArrayList<>();
     try (Relay relay = new Relay(server.clientPort());
         BalsaClient far = clientAt(relay.endpoint()).build();
-        Watcher watcher = mapOf(far).listen((id, now) -> heard.add(id + "=" + now.orElse(null)))) {
+        Watcher watcher =
+            mapOf(far)
+                .listenSkippingUnreadable((id, now) -> heard.add(id + "=" + now.orElse(null)))) {
       watcher.started().await();
       relay.cut();
       changeAndCompact();

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.Gson;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.Reply;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.Txn;
+import dev.balsa.client.ValueCodec;
 import dev.balsa.client.recipes.Stm;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,6 +130,28 @@ class MapCallsTest extends OnEachServer {
     unused = daily.compute("kept", (id, old) -> null);
     assertEquals(1, stock.compute("kept", Stock::plusOne).await());
     assertEquals(0, hours("kept"));
+  }
+
+  @Test
+  void everyUpdateKeepsTheFieldsThatTheClassDoesNotKnow() {
+    record Item(int stock) {}
+    Gson gson = new Gson();
+    SharedMap<Item> items =
+        client
+            .kv()
+            .map("items/", ValueCodec.ofJson(gson::toJson, it -> gson.fromJson(it, Item.class)));
+    long revision = client.kv().put("items/1", "{\"stock\":1,\"price\":1.10}").await().revision();
+    assertTrue(items.replace("1", revision, new Item(2)).await());
+    items.compute("1", (id, old) -> new Item(old.stock() + 1)).await();
+    Stm.with(client)
+        .run(
+            tx -> {
+              tx.put(items, "1", new Item(tx.get(items, "1").orElseThrow().stock() + 1));
+              return null;
+            });
+    assertEquals(
+        "{\"stock\":4,\"price\":1.10}",
+        client.kv().get("items/1").await().orElseThrow().valueText());
   }
 
   @Test

@@ -6,13 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Compare;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.Txn;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.client.recipes.Stm;
-import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,15 +19,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Obvious code on a {@link SharedMap} is either right or fails. */
-@BalsaTest
-class MapMistakesTest {
+class MapMistakesTest extends OnEachServer {
 
-  private BalsaClient client;
   private SharedMap<Integer> stock;
 
   @BeforeEach
-  void storeAnExpiringRecord(BalsaClient injected) {
-    client = injected;
+  void storeAnExpiringRecord() {
     stock = Stock.of(client);
     stock.put("bolt", 1, Duration.ofDays(1)).await();
   }

@@ -168,7 +168,7 @@ class RestoredClusterTest {
     config.put("mode", "lost").await();
     restored.client().kv().put("config/mode", "of the same revision").await();
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-    closeLater(config.listen((id, now) -> heard.add(id + "=" + now.orElse(null))))
+    closeLater(config.listenSkippingUnreadable((id, now) -> heard.add(id + "=" + now.orElse(null))))
         .started()
         .await();
     config.put("new", "lost").await();

@@ -1,10 +1,11 @@
 package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Bytes;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.MapCache;
 import dev.balsa.client.MapFeed;
@@ -12,7 +13,6 @@ import dev.balsa.client.MapIndex;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.Watcher;
 import dev.balsa.programs.Eventually;
-import dev.balsa.testkit.BalsaTest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,16 +23,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 
 /** No read leaves out a record that it cannot read, unless its caller has asked for that. */
-@BalsaTest
 @Timeout(60)
-class UnreadableRecordsTest {
+class UnreadableRecordsTest extends OnEachServer {
 
-  private BalsaClient client;
   private SharedMap<Integer> stock;
 
   @BeforeEach
-  void storeOneRecord(BalsaClient injected) {
-    client = injected;
+  void storeOneRecord() {
     stock = Stock.of(client);
     stock.put("bolt", 1).await();
   }
@@ -63,16 +60,21 @@ class UnreadableRecordsTest {
   }
 
   @Test
-  void aFeedEndsUnlessItsListenerHandlesThem() {
+  void aFeedStartsAfreshAtAChangeThatItsListenerCannotRead() {
     long before = spoil() - 1;
     stock.put("nut", 2).await();
+    stock.remove("bad").await();
     FeedLog<Integer> log = new FeedLog<>();
-    assertNamesTheRecord(stock.feed(before, log).ended()::await);
-    log.await("InvalidRequestException");
+    stock.feed(before, log);
+    log.await("reset", "[nut:null>2]", "reset");
+
+    FeedLog<Integer> failing = new FeedLog<>(it -> "" + stock.decode("bad", Bytes.of("other")));
+    assertNamesTheRecord(stock.feed(before, failing).ended()::await);
+    failing.await("InvalidRequestException");
 
     FeedLog<Integer> ids = new FeedLog<>(MapFeed.Change::id);
     stock.feed(before, ids);
-    ids.await("[bad]", "[nut]");
+    ids.await("[bad]", "[nut]", "[bad]");
   }
 
   @Test
@@ -90,9 +92,26 @@ class UnreadableRecordsTest {
   }
 
   @Test
-  void aListenerThatDoesNotHandleThemStillGetsLaterChanges() {
+  void aListenerCannotBeWrittenWithoutAChoiceAboutThem() throws NoSuchMethodException {
+    var method =
+        SharedMap.Listener.class.getMethod(
+            "onUnreadable", String.class, InvalidRequestException.class);
+    assertFalse(method.isDefault());
+
     List<String> heard = new CopyOnWriteArrayList<>();
-    try (Watcher watcher = stock.listen((id, value) -> heard.add(id))) {
+    try (Watcher watcher =
+        stock.listen((id, value) -> heard.add(id), (id, failure) -> heard.add(id + "?"))) {
+      watcher.started().await();
+      spoil();
+      stock.put("nut", 1).await();
+      Eventually.equal(List.of("bad?", "nut"), () -> List.copyOf(heard));
+    }
+  }
+
+  @Test
+  void aListenerThatSkipsThemGetsLaterChanges() {
+    List<String> heard = new CopyOnWriteArrayList<>();
+    try (Watcher watcher = stock.listenSkippingUnreadable((id, value) -> heard.add(id))) {
       watcher.started().await();
       spoil();
       stock.put("nut", 1).await();
