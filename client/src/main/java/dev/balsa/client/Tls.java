@@ -15,7 +15,6 @@ import dev.balsa.client.tls.TlsLibrary;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
@@ -61,23 +60,18 @@ public final class Tls {
 
   private static final String HTTP_2 = "h2";
 
-  /** The trusted authorities, read again for each connection; null to accept every server. */
+  /** Reads files or key stores, again for each connection. */
   @FunctionalInterface
-  private interface Trust {
-    X509ExtendedTrustManager read() throws IOException, GeneralSecurityException;
-  }
-
-  /** The client certificate and its key, read again for each connection; null for none. */
-  @FunctionalInterface
-  private interface Identity {
-    X509ExtendedKeyManager read() throws IOException, GeneralSecurityException;
+  private interface Source<T> {
+    T read() throws IOException, GeneralSecurityException;
   }
 
   /** The application's context; protocols and cipher suites are null if not restricted. */
   private record ReadyContext(
       Supplier<SSLContext> latest, String[] protocols, String[] cipherSuites) {}
 
-  private final Trust trust;
+  /** The trusted authorities; it reads null to accept every server. */
+  private final Source<X509ExtendedTrustManager> trust;
 
   /**
    * Whether the application chose the authorities, whose keys then suggest which kind of keys its
@@ -86,13 +80,16 @@ public final class Tls {
   private final boolean ownAuthorities;
 
   private final boolean ofSecret;
-  private final Identity identity;
+
+  /** The client certificate and its key; it reads null for none. */
+  private final Source<X509ExtendedKeyManager> identity;
+
   private final Optional<ReadyContext> context;
 
   private Tls(
-      Trust trust,
+      Source<X509ExtendedTrustManager> trust,
       boolean ownAuthorities,
-      Identity identity,
+      Source<X509ExtendedKeyManager> identity,
       Optional<ReadyContext> context,
       boolean ofSecret) {
     this.ofSecret = ofSecret;
@@ -102,7 +99,7 @@ public final class Tls {
     this.context = context;
   }
 
-  private static Tls trusting(Trust trust, boolean ownAuthorities) {
+  private static Tls trusting(Source<X509ExtendedTrustManager> trust, boolean ownAuthorities) {
     return new Tls(trust, ownAuthorities, () -> null, Optional.empty(), false);
   }
 
@@ -223,7 +220,7 @@ public final class Tls {
         });
   }
 
-  private Tls withIdentity(Identity presented) {
+  private Tls withIdentity(Source<X509ExtendedKeyManager> presented) {
     if (ofSecret) {
       throw new IllegalStateException("cannot combine a client certificate with a secret");
     } else if (context.isPresent()) {
@@ -239,7 +236,13 @@ public final class Tls {
     return new Credentials() {
       @Override
       public ChannelCredentials read(Optional<OddServers> odd) {
-        return odd.isPresent() ? credentials(odd.get()) : credentials();
+        try {
+          return context.isPresent() ? credentialsOf(context.get()) : credentials(odd);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        } catch (GeneralSecurityException e) {
+          throw new IllegalArgumentException("invalid keys or certificates", e);
+        }
       }
 
       @Override
@@ -249,83 +252,47 @@ public final class Tls {
     };
   }
 
-  /** Returns credentials that work with every gRPC transport. */
-  ChannelCredentials credentials() {
-    if (context.isPresent()) {
-      return credentialsOf(context.get());
-    }
-    return read(
-        () -> {
-          X509ExtendedTrustManager authorities = trust.read();
-          TlsChannelCredentials.Builder builder =
-              TlsChannelCredentials.newBuilder()
-                  .trustManager(
-                      new OutgoingTrust(() -> authorities, server -> {}, new OddServers()));
-          X509ExtendedKeyManager keys = identity.read();
-          return (keys == null ? builder : builder.keyManager(keys)).build();
-        });
-  }
-
   /**
-   * Returns credentials for the client's own transport.
+   * Returns credentials for the client's own transport, or else some that work with every one.
    *
-   * @param oddServers the servers that are known from earlier connections to need one TLS library
+   * @param odd the servers that are known from earlier connections to need one TLS library; empty
+   *     for another transport
    */
-  ChannelCredentials credentials(OddServers oddServers) {
-    if (context.isPresent()) {
-      return credentialsOf(context.get());
+  private ChannelCredentials credentials(Optional<OddServers> odd)
+      throws IOException, GeneralSecurityException {
+    X509ExtendedTrustManager authorities = trust.read();
+    X509ExtendedKeyManager keys = identity.read();
+    OutgoingTrust checks =
+        new OutgoingTrust(() -> authorities, server -> {}, odd.orElseGet(OddServers::new));
+    if (odd.isEmpty()) {
+      TlsChannelCredentials.Builder builder =
+          TlsChannelCredentials.newBuilder().trustManager(checks);
+      return (keys == null ? builder : builder.keyManager(keys)).build();
     }
-    return read(
-        () -> {
-          X509ExtendedTrustManager authorities = trust.read();
-          X509ExtendedKeyManager keys = identity.read();
-          ContextRecipe recipe =
-              new ContextRecipe(
-                  true,
-                  keys,
-                  new OutgoingTrust(() -> authorities, server -> {}, oddServers),
-                  false,
-                  ContextRecipe.ALL_VERSIONS,
-                  ContextRecipe.suites(List.of()),
-                  List.of(HTTP_2));
-          List<X509Certificate> examples =
-              ownAuthorities ? List.of(authorities.getAcceptedIssuers()) : List.of();
-          List<X509Certificate> own = keys instanceof OwnKeys files ? files.chain() : List.of();
-          return NettySslContextChannelCredentials.create(
-              new CallingContext(recipe, TlsLibrary.forPeersLike(own, examples), oddServers));
-        });
-  }
-
-  /** Reads credentials from files or key stores. */
-  @FunctionalInterface
-  private interface Reading {
-    ChannelCredentials read() throws IOException, GeneralSecurityException;
-  }
-
-  private static ChannelCredentials read(Reading reading) {
-    try {
-      return reading.read();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("invalid keys or certificates", e);
-    }
+    ContextRecipe recipe =
+        new ContextRecipe(
+            true,
+            keys,
+            checks,
+            false,
+            ContextRecipe.ALL_VERSIONS,
+            ContextRecipe.suites(List.of()),
+            List.of(HTTP_2));
+    List<X509Certificate> examples =
+        ownAuthorities ? List.of(authorities.getAcceptedIssuers()) : List.of();
+    List<X509Certificate> own = keys instanceof OwnKeys files ? files.chain() : List.of();
+    return NettySslContextChannelCredentials.create(
+        new CallingContext(recipe, TlsLibrary.forPeersLike(own, examples), odd.get()));
   }
 
   private static ChannelCredentials credentialsOf(ReadyContext context) {
-    ApplicationProtocolConfig http2 =
-        new ApplicationProtocolConfig(
-            ApplicationProtocolConfig.Protocol.ALPN,
-            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-            HTTP_2);
     return NettySslContextChannelCredentials.create(
         new JdkSslContext(
             context.latest().get(),
             true,
             context.cipherSuites() == null ? null : List.of(context.cipherSuites()),
             IdentityCipherSuiteFilter.INSTANCE,
-            http2,
+            ContextRecipe.negotiation(List.of(HTTP_2)),
             ClientAuth.NONE,
             context.protocols(),
             false));

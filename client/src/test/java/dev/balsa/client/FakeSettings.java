@@ -17,7 +17,7 @@ public final class FakeSettings {
     Duration timeout = Duration.ofSeconds(10);
     return new ClientSettings(
         List.of(cluster.urls()),
-        odd -> Tls.system().credentials(),
+        Tls.system().forEngine(),
         Optional.empty(),
         Optional.of("ada"),
         "secret",

@@ -164,7 +164,7 @@ class GivenUpRequestTest {
   private static ClientSettings settings(String endpoint, Executor executor) {
     return new ClientSettings(
         List.of(endpoint),
-        odd -> Tls.system().credentials(),
+        Tls.system().forEngine(),
         Optional.empty(),
         Optional.empty(),
         "",

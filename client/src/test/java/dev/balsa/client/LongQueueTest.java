@@ -68,7 +68,7 @@ class LongQueueTest {
   private ClientSettings settings() {
     return new ClientSettings(
         List.of(FakeCluster.URLS[0]),
-        odd -> Tls.system().credentials(),
+        Tls.system().forEngine(),
         Optional.empty(),
         Optional.empty(),
         "",

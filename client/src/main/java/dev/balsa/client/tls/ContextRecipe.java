@@ -92,7 +92,7 @@ public record ContextRecipe(
             .clientAuth(clientAuth())
             .protocols(versions)
             .ciphers(cipherSuites, SupportedCipherSuiteFilter.INSTANCE)
-            .applicationProtocolConfig(negotiation())
+            .applicationProtocolConfig(negotiation(inside))
             .build();
     minimizeSessionCache(context.sessionContext());
     return context;
@@ -116,7 +116,7 @@ public record ContextRecipe(
           calls,
           cipherSuites,
           SupportedCipherSuiteFilter.INSTANCE,
-          negotiation(),
+          negotiation(inside),
           clientAuth(),
           versions.toArray(String[]::new),
           false);
@@ -139,7 +139,8 @@ public record ContextRecipe(
     return asks ? ClientAuth.REQUIRE : ClientAuth.NONE;
   }
 
-  private ApplicationProtocolConfig negotiation() {
+  /** Returns the settings of ALPN for these protocols; none disable it. */
+  public static ApplicationProtocolConfig negotiation(List<String> inside) {
     if (inside.isEmpty()) {
       return ApplicationProtocolConfig.DISABLED;
     }
