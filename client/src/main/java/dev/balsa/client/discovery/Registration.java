@@ -2,7 +2,6 @@ package dev.balsa.client.discovery;
 
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.BalsaClient;
-import dev.balsa.client.BalsaException;
 import dev.balsa.client.ClientClosedException;
 import dev.balsa.client.CompactedException;
 import dev.balsa.client.Lease;
@@ -14,6 +13,7 @@ import dev.balsa.client.Watcher;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -189,12 +189,14 @@ public final class Registration implements AutoCloseable {
     }
   }
 
+  /** Prevents further attempts, and returns the last lease. */
+  private synchronized Optional<Lease> stop() {
+    closed = true;
+    return Optional.ofNullable(lease);
+  }
+
   private CompletionStage<Void> end() {
-    Lease last;
-    synchronized (this) {
-      closed = true;
-      last = lease;
-    }
+    Lease last = stop().orElse(null);
     return last == null ? CompletableFuture.completedFuture(null) : last.revokeEventually();
   }
 
@@ -204,21 +206,6 @@ public final class Registration implements AutoCloseable {
    */
   @Override
   public void close() {
-    Lease last;
-    synchronized (this) {
-      closed = true;
-      last = lease;
-    }
-    try {
-      if (last != null) {
-        last.close();
-      }
-    } catch (BalsaException e) {
-      System.getLogger(Registration.class.getName())
-          .log(
-              System.Logger.Level.DEBUG,
-              "failed to deregister endpoint; it is removed when its lease expires",
-              e);
-    }
+    stop().ifPresent(Lease::close);
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.client.discovery;
 
+import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.env.Recovery;
 import dev.balsa.client.recipes.KeyRangeCache;
 import io.grpc.EquivalentAddressGroup;
@@ -11,13 +12,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Resolves a service name for a gRPC channel and reports every change of its endpoints. */
 final class ServiceResolver extends NameResolver {
 
   /** Other programs may have registered invalid addresses. */
-  private static final Pattern ADDRESS = Pattern.compile(".+:\\d{1,5}");
+  private static final Pattern ADDRESS = Pattern.compile("(.+):(\\d{1,5})");
 
   private static final int MAX_PORT = 65_535;
 
@@ -104,8 +107,8 @@ final class ServiceResolver extends NameResolver {
     List<EquivalentAddressGroup> addresses =
         endpoints.all().stream()
             .map(ServiceEndpoint::address)
-            .filter(ServiceResolver::isValid)
-            .map(each -> new EquivalentAddressGroup(socketAddress(each)))
+            .flatMap(ServiceResolver::socketAddressIfValid)
+            .map(EquivalentAddressGroup::new)
             .toList();
     context.execute(
         () -> {
@@ -120,7 +123,7 @@ final class ServiceResolver extends NameResolver {
     if (addresses.isEmpty()) {
       fail(Status.UNAVAILABLE.withDescription("no address is registered for " + service));
     } else {
-      listener.onResult(resultOf(addresses));
+      listener.onResult(FreshDns.resultOf(addresses));
     }
   }
 
@@ -128,25 +131,12 @@ final class ServiceResolver extends NameResolver {
     context.execute(() -> listener.onError(reason));
   }
 
-  /**
-   * Uses a deprecated method, because it exists in every gRPC version that an application may have.
-   */
-  @SuppressWarnings("deprecation")
-  private static ResolutionResult resultOf(List<EquivalentAddressGroup> addresses) {
-    return ResolutionResult.newBuilder().setAddresses(addresses).build();
-  }
-
-  private static boolean isValid(String address) {
-    return ADDRESS.matcher(address).matches() && port(address) <= MAX_PORT;
-  }
-
-  private static int port(String address) {
-    return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-  }
-
-  private static InetSocketAddress socketAddress(String address) {
-    String host = address.substring(0, address.lastIndexOf(':'));
-    return new InetSocketAddress(host.replaceAll("[\\[\\]]", ""), port(address));
+  private static Stream<InetSocketAddress> socketAddressIfValid(String address) {
+    Matcher parts = ADDRESS.matcher(address);
+    int port = parts.matches() ? Integer.parseInt(parts.group(2)) : Integer.MAX_VALUE;
+    return port > MAX_PORT
+        ? Stream.empty()
+        : Stream.of(new InetSocketAddress(parts.group(1).replaceAll("[\\[\\]]", ""), port));
   }
 
   @Override

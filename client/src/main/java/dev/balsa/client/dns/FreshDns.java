@@ -3,6 +3,7 @@ package dev.balsa.client.dns;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolver;
+import io.grpc.NameResolver.ResolutionResult;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
@@ -29,7 +30,7 @@ import java.util.function.LongSupplier;
  * of six letters or more, and two seconds for four.
  *
  * <pre>{@code
- * FreshDns.in(NettyChannelBuilder.forTarget("dns:///etcd-0.etcd:2379")).build()
+ * new FreshDns().into(NettyChannelBuilder.forTarget("dns:///etcd-0.etcd:2379")).build()
  * }</pre>
  */
 public final class FreshDns extends NameResolverProvider {
@@ -89,14 +90,6 @@ public final class FreshDns extends NameResolverProvider {
   }
 
   /**
-   * Makes a channel use a new instance of this resolver, unless the application has registered its
-   * own for {@code dns}.
-   */
-  public static <B extends ManagedChannelBuilder<B>> B in(B channel) {
-    return new FreshDns().into(channel);
-  }
-
-  /**
    * Makes a channel use this resolver, unless the application has registered its own for {@code
    * dns}.
    */
@@ -113,6 +106,14 @@ public final class FreshDns extends NameResolverProvider {
     InetAddress[] found = lookup.addresses(host).clone();
     Collections.rotate(Arrays.asList(found), -firstAddress);
     return found;
+  }
+
+  /**
+   * Uses a deprecated method, because it exists in every gRPC version that an application may have.
+   */
+  @SuppressWarnings("deprecation")
+  public static ResolutionResult resultOf(List<EquivalentAddressGroup> addresses) {
+    return ResolutionResult.newBuilder().setAddresses(addresses).build();
   }
 
   @Override
@@ -218,15 +219,6 @@ public final class FreshDns extends NameResolverProvider {
             Status.UNAVAILABLE.withDescription("Unable to resolve host " + host).withCause(e);
         return () -> listener.onError(failed);
       }
-    }
-
-    /**
-     * Uses a deprecated method, because it exists in every gRPC version that an application may
-     * have.
-     */
-    @SuppressWarnings("deprecation")
-    private static ResolutionResult resultOf(List<EquivalentAddressGroup> addresses) {
-      return ResolutionResult.newBuilder().setAddresses(addresses).build();
     }
 
     @Override

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** One execution of an STM function, with its reads and its pending writes. */
-final class Attempt {
+abstract class Attempt {
 
   /** What an isolation level protects. */
   record Rules(boolean checksReads, boolean oneRevision, boolean checksWrites) {}
@@ -51,12 +51,12 @@ final class Attempt {
     this.rules = rules;
   }
 
-  Optional<Bytes> getBytes(Bytes key) {
+  public Optional<Bytes> getBytes(Bytes key) {
     Write written = writes.get(key);
     return written != null ? written.value() : read(key).map(KeyValue::value);
   }
 
-  long leaseOfBytes(Bytes key) {
+  public long leaseOfBytes(Bytes key) {
     Write written = writes.get(key);
     return written != null ? written.lease() : read(key).map(KeyValue::lease).orElse(0L);
   }
@@ -80,7 +80,7 @@ final class Attempt {
     return known;
   }
 
-  void putBytes(Bytes key, Bytes value, long lease) {
+  public void putBytes(Bytes key, Bytes value, long lease) {
     Put put = Put.of(key, value);
     // A put that names a lease needs the permission for all of that lease's keys.
     long stored = reads.getOrDefault(key, Optional.empty()).map(KeyValue::lease).orElse(0L);
@@ -110,11 +110,11 @@ final class Attempt {
     }
   }
 
-  void deleteBytes(Bytes key) {
+  public void deleteBytes(Bytes key) {
     writes.put(key, new Write(Optional.empty(), 0, false, Optional.empty(), Delete.key(key)));
   }
 
-  void require(Compare condition) {
+  public void require(Compare condition) {
     required.add(condition);
   }
 

@@ -7,8 +7,6 @@ import dev.balsa.client.KeyRange;
 import dev.balsa.client.Lease;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Op;
-import dev.balsa.client.Reply;
-import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
 import dev.balsa.client.env.Recovery;
@@ -26,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -319,22 +316,15 @@ final class GroupSession {
   private void write(List<Txn> changes) {
     resendNanos = now() + RESEND_NANOS;
     writing =
-        send(() -> client.kv().commit(Txn.of(changes.toArray(Op[]::new)).idempotent()))
+        client
+            .kv()
+            .commit(Txn.of(changes.toArray(Op[]::new)).idempotent())
             .thenCompose(
                 result ->
                     result.results().stream().anyMatch(each -> ((TxnResult) each).succeeded())
                         ? cache.awaitRevision(result.revision())
                         : CompletableFuture.completedFuture(null));
     thread.wakeup.wakeAfter(writing);
-  }
-
-  /** A busy client may refuse a request, which is no reason to stop the partitions. */
-  private static <T> CompletableFuture<T> send(Supplier<Reply<T>> request) {
-    try {
-      return request.get();
-    } catch (RetryLaterException e) {
-      return CompletableFuture.failedFuture(e);
-    }
   }
 
   /** Returns whether no write is under way, and reports the outcome of the last one. */
@@ -365,7 +355,7 @@ final class GroupSession {
     }
     auditNanos = now() + AUDIT_NANOS;
     Recovery.whenDone(
-        send(() -> client.kv().get(Get.prefix(keys.prefix()))),
+        client.kv().get(Get.prefix(keys.prefix())),
         (found, failure) -> {
           if (failure == null) {
             List<Long> sums = List.of(GroupTable.checksumOf(found.kvs()), table.checksum());

@@ -9,6 +9,7 @@ import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.Waits;
 import dev.balsa.client.recipes.JobState.Field;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -162,7 +163,7 @@ final class JobRunner {
     if (isCalledByTask()) {
       return false;
     }
-    boolean inTime = Wakeup.await(ended, TimeUnit.NANOSECONDS.convert(timeout));
+    boolean inTime = Waits.isDoneWithin(ended, TimeUnit.NANOSECONDS.convert(timeout));
     aborted = true;
     ActiveRun current = run;
     if (current != null) {

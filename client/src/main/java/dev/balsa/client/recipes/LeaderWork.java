@@ -36,9 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderWork implements AutoCloseable {
 
-  private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
   private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
   private final BalsaClient client;
   private final String election;
@@ -93,7 +91,7 @@ public final class LeaderWork implements AutoCloseable {
    * @param proposal a value that observers see, such as the leader's address
    */
   public static LeaderWork start(BalsaClient client, String election, String proposal, Work work) {
-    return start(client, election, proposal, DEFAULT_TTL, work);
+    return start(client, election, proposal, RecipeRules.DEFAULT_TTL, work);
   }
 
   /**
@@ -258,7 +256,7 @@ public final class LeaderWork implements AutoCloseable {
   /** Like {@link #close(Duration)}, with a timeout of 30 s. */
   @Override
   public void close() {
-    if (!close(CLOSE_TIMEOUT) && Thread.currentThread() != thread) {
+    if (!close(RecipeRules.CLOSE_TIMEOUT) && Thread.currentThread() != thread) {
       System.getLogger(LeaderWork.class.getName())
           .log(
               System.Logger.Level.WARNING,

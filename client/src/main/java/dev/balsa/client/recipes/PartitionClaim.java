@@ -155,7 +155,7 @@ final class PartitionClaim {
     Ownership last = end();
     if (wanted) {
       fail((failure == null ? "has returned unasked from " : "failed on ") + last, failure);
-    } else if (failure != null && !isInterrupt(failure)) {
+    } else if (failure != null && !RecipeReporter.isInterrupt(failure)) {
       failedToStop(last, failure);
     }
   }
@@ -163,11 +163,6 @@ final class PartitionClaim {
   private void failedToStop(Ownership last, Throwable failure) {
     String message = "failed to stop " + last + ", which counts as stopped";
     thread.reporter.log(Level.ERROR, message, failure);
-  }
-
-  private static boolean isInterrupt(Throwable failure) {
-    return failure instanceof InterruptedException
-        || failure.getCause() instanceof InterruptedException;
   }
 
   private void fail(String what, Throwable failure) {

@@ -148,10 +148,12 @@ final class RecipeReporter {
    * would tell nothing. False for null.
    */
   static boolean isExpected(Throwable thrown) {
-    return thrown != null
-        && (thrown instanceof InterruptedException
-            || thrown.getCause() instanceof InterruptedException
-            || isTemporary(thrown));
+    return thrown != null && (isInterrupt(thrown) || isTemporary(thrown));
+  }
+
+  static boolean isInterrupt(Throwable thrown) {
+    return thrown instanceof InterruptedException
+        || thrown.getCause() instanceof InterruptedException;
   }
 
   /** Fails {@link #ready} for good. */

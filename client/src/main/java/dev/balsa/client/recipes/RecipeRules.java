@@ -3,7 +3,7 @@ package dev.balsa.client.recipes;
 import dev.balsa.api.WellFormedText;
 import java.time.Duration;
 
-/** The defaults and limits that jobs and partition groups share. */
+/** The defaults and limits that the recipes share. */
 final class RecipeRules {
 
   static final Duration DEFAULT_TTL = Duration.ofSeconds(10);

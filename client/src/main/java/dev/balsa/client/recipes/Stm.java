@@ -5,6 +5,7 @@ import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
 import dev.balsa.client.Compare;
 import dev.balsa.client.KeyValue;
+import dev.balsa.client.Kv;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.TxnResult;
 import dev.balsa.client.env.ClientEnvironment;
@@ -112,9 +113,9 @@ public final class Stm {
           known = Snapshot.NONE; // the winners have changed it meanwhile
         }
         long beganNanos = environment.nanoTime();
-        Attempt tx = new Attempt(client.kv(), rules(), known);
+        AttemptTx tx = new AttemptTx(client.kv(), rules(), known);
         try {
-          T result = scope.run(() -> body.apply(new AttemptTx(tx)));
+          T result = scope.run(() -> body.apply(tx));
           TxnResult committed = client.kv().commit(tx.commit()).await();
           if (committed.succeeded()) {
             return new Committed<>(result, committed.revision());
@@ -232,19 +233,17 @@ public final class Stm {
     void require(Compare condition);
   }
 
-  /** Shows an attempt to the function, and converts its text. */
-  private static final class AttemptTx implements Tx {
+  /** An attempt as the function sees it, which also takes text and records. */
+  private static final class AttemptTx extends Attempt implements Tx {
 
     /** What decoding puts in place of bytes that are not UTF-8. */
     private static final char REPLACEMENT = '\ufffd';
 
-    private final Attempt attempt;
-
     /** A key whose binary value was read as text; null if there is none. */
     private Bytes readLossily;
 
-    AttemptTx(Attempt attempt) {
-      this.attempt = attempt;
+    AttemptTx(Kv kv, Rules rules, Snapshot earlier) {
+      super(kv, rules, earlier);
     }
 
     @Override
@@ -258,7 +257,7 @@ public final class Stm {
 
     @Override
     public long modRevision(String key) {
-      return attempt.read(Bytes.of(key)).map(KeyValue::modRevision).orElse(0L);
+      return read(Bytes.of(key)).map(KeyValue::modRevision).orElse(0L);
     }
 
     @Override
@@ -279,37 +278,12 @@ public final class Stm {
 
     @Override
     public <V> void put(SharedMap<V> map, String id, V value) {
-      attempt.update(map.key(id), map.ttl(), stored -> map.encode(id, value, stored.orElse(null)));
+      update(map.key(id), map.ttl(), stored -> map.encode(id, value, stored.orElse(null)));
     }
 
     @Override
     public void delete(String key) {
       deleteBytes(Bytes.of(key));
-    }
-
-    @Override
-    public long leaseOfBytes(Bytes key) {
-      return attempt.leaseOfBytes(key);
-    }
-
-    @Override
-    public Optional<Bytes> getBytes(Bytes key) {
-      return attempt.getBytes(key);
-    }
-
-    @Override
-    public void putBytes(Bytes key, Bytes value, long lease) {
-      attempt.putBytes(key, value, lease);
-    }
-
-    @Override
-    public void deleteBytes(Bytes key) {
-      attempt.deleteBytes(key);
-    }
-
-    @Override
-    public void require(Compare condition) {
-      attempt.require(condition);
     }
   }
 

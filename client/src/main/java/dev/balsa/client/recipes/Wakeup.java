@@ -25,17 +25,12 @@ final class Wakeup {
   /** Waits for {@link #wake}, at most for this time or a tick. */
   void park(long nanos) {
     try {
-      if (await(signal, Math.min(nanos, TICK_NANOS))) {
+      if (Waits.isDoneWithin(signal, Math.min(nanos, TICK_NANOS))) {
         signal = new CompletableFuture<>();
       }
       boolean unused = Thread.interrupted(); // a recipe ends only when it is closed
     } catch (OutOfMemoryError e) {
       Waits.forMemory(TICK_NANOS / 50);
     }
-  }
-
-  /** Returns whether a future completes in time. An interrupt ends the wait, and stays set. */
-  static boolean await(CompletableFuture<?> future, long nanos) {
-    return Waits.isDoneWithin(future, nanos);
   }
 }
