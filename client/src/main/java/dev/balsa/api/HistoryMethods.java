@@ -1,10 +1,8 @@
 package dev.balsa.api;
 
 import com.google.protobuf.Int64Value;
-import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import io.grpc.MethodDescriptor;
-import io.grpc.protobuf.ProtoUtils;
 
 /**
  * The gRPC service {@code balsa.History}, which Balsa servers offer in addition to etcd's API. Java
@@ -23,20 +21,16 @@ public final class HistoryMethods {
   public static final String SERVICE_NAME = "balsa.History";
 
   private static final MethodDescriptor<Timestamp, Int64Value> REVISION_AT =
-      method("RevisionAt", Timestamp.getDefaultInstance(), Int64Value.getDefaultInstance());
+      WireExtension.method(
+          SERVICE_NAME,
+          "RevisionAt",
+          Timestamp.getDefaultInstance(),
+          Int64Value.getDefaultInstance());
   private static final MethodDescriptor<Int64Value, Timestamp> TIME_OF =
-      method("TimeOf", Int64Value.getDefaultInstance(), Timestamp.getDefaultInstance());
+      WireExtension.method(
+          SERVICE_NAME, "TimeOf", Int64Value.getDefaultInstance(), Timestamp.getDefaultInstance());
 
   private HistoryMethods() {}
-
-  private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> method(
-      String name, Q request, A response) {
-    return MethodDescriptor.<Q, A>newBuilder(
-            ProtoUtils.marshaller(request), ProtoUtils.marshaller(response))
-        .setType(MethodDescriptor.MethodType.UNARY)
-        .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE_NAME, name))
-        .build();
-  }
 
   /** Returns the revision that was current at a point in time. */
   public static MethodDescriptor<Timestamp, Int64Value> getRevisionAtMethod() {

@@ -3,7 +3,6 @@ package dev.balsa.api;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Empty;
 import io.grpc.MethodDescriptor;
-import io.grpc.protobuf.ProtoUtils;
 
 /**
  * The gRPC service {@code balsa.Move}, which finishes a cluster's move from etcd. Both methods need
@@ -30,12 +29,8 @@ public final class MoveMethods {
   private MoveMethods() {}
 
   private static MethodDescriptor<Empty, BoolValue> method(String name) {
-    return MethodDescriptor.newBuilder(
-            ProtoUtils.marshaller(Empty.getDefaultInstance()),
-            ProtoUtils.marshaller(BoolValue.getDefaultInstance()))
-        .setType(MethodDescriptor.MethodType.UNARY)
-        .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE_NAME, name))
-        .build();
+    return WireExtension.method(
+        SERVICE_NAME, name, Empty.getDefaultInstance(), BoolValue.getDefaultInstance());
   }
 
   /** Checks that the move can be finished; returns false if there is nothing to finish. */

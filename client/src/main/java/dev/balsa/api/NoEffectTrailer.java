@@ -11,9 +11,6 @@ import java.util.OptionalLong;
  */
 public final class NoEffectTrailer {
 
-  /** The description of the status. */
-  public static final String NO_SPACE = ServerError.NO_SPACE.text();
-
   private static final Metadata.Key<String> KEY =
       Metadata.Key.of("balsa-no-effect", Metadata.ASCII_STRING_MARSHALLER);
 

@@ -1,7 +1,6 @@
 package dev.balsa.api;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.protobuf.ProtoUtils;
 
 /**
  * The gRPC service {@code balsa.Observers}, which Balsa servers offer in addition to etcd's API.
@@ -19,12 +18,11 @@ public final class ObserverMethods {
   public static final String SERVICE_NAME = "balsa.Observers";
 
   private static final MethodDescriptor<MemberAddRequest, MemberAddResponse> ADD =
-      MethodDescriptor.<MemberAddRequest, MemberAddResponse>newBuilder(
-              ProtoUtils.marshaller(MemberAddRequest.getDefaultInstance()),
-              ProtoUtils.marshaller(MemberAddResponse.getDefaultInstance()))
-          .setType(MethodDescriptor.MethodType.UNARY)
-          .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE_NAME, "MemberAdd"))
-          .build();
+      WireExtension.method(
+          SERVICE_NAME,
+          "MemberAdd",
+          MemberAddRequest.getDefaultInstance(),
+          MemberAddResponse.getDefaultInstance());
 
   private ObserverMethods() {}
 

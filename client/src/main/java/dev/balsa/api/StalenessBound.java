@@ -1,6 +1,7 @@
 package dev.balsa.api;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * How stale the data may be from which a member answers a {@link RangeRequest}. etcd has no such
@@ -12,15 +13,8 @@ public final class StalenessBound {
 
   /** Sets the bound; replaces an earlier one. */
   public static void set(RangeRequest.Builder request, Duration bound) {
-    WireExtension.MAX_STALENESS_NANOS.set(request, Math.max(0, saturatedNanos(bound)));
-  }
-
-  private static long saturatedNanos(Duration bound) {
-    try {
-      return bound.toNanos();
-    } catch (ArithmeticException tooLong) {
-      return Long.MAX_VALUE;
-    }
+    WireExtension.MAX_STALENESS_NANOS.set(
+        request, Math.max(0, TimeUnit.NANOSECONDS.convert(bound)));
   }
 
   /** Returns the bound in nanoseconds; 0 if there is none. */

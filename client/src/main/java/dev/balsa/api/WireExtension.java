@@ -5,6 +5,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
 import java.util.List;
 import java.util.Optional;
 
@@ -99,6 +101,16 @@ public enum WireExtension {
   WireExtension(String carrier, int number) {
     this.carrier = carrier;
     this.number = number;
+  }
+
+  /** Describes a unary method of one of Balsa's own services. */
+  static <Q extends Message, A extends Message> MethodDescriptor<Q, A> method(
+      String service, String name, Q request, A response) {
+    return MethodDescriptor.<Q, A>newBuilder(
+            ProtoUtils.marshaller(request), ProtoUtils.marshaller(response))
+        .setType(MethodDescriptor.MethodType.UNARY)
+        .setFullMethodName(MethodDescriptor.generateFullMethodName(service, name))
+        .build();
   }
 
   /** The name of the message in {@code etcdserverpb} that has this field. */

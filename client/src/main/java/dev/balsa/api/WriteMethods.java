@@ -3,7 +3,6 @@ package dev.balsa.api;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Empty;
 import io.grpc.MethodDescriptor;
-import io.grpc.protobuf.ProtoUtils;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -27,16 +26,9 @@ public final class WriteMethods {
   /** The full name of the service. */
   public static final String SERVICE_NAME = "balsa.Writes";
 
-  /** The refusal of an attempt that might repeat a write which the cluster has forgotten. */
-  public static final String EXPIRED = ServerError.WRITE_ID_EXPIRED.text();
-
   private static final MethodDescriptor<Empty, BytesValue> TICKET =
-      MethodDescriptor.newBuilder(
-              ProtoUtils.marshaller(Empty.getDefaultInstance()),
-              ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
-          .setType(MethodDescriptor.MethodType.UNARY)
-          .setFullMethodName(SERVICE_NAME + "/Ticket")
-          .build();
+      WireExtension.method(
+          SERVICE_NAME, "Ticket", Empty.getDefaultInstance(), BytesValue.getDefaultInstance());
 
   private static final Map<MethodDescriptor<?, ?>, MethodDescriptor<?, ?>> ALIASES =
       Stream.<MethodDescriptor<?, ?>>of(

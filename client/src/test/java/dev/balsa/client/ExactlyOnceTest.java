@@ -10,7 +10,6 @@ import com.google.protobuf.Empty;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.ServerError;
 import dev.balsa.api.WriteId;
-import dev.balsa.api.WriteMethods;
 import dev.balsa.client.FakeCluster.Fault;
 import io.grpc.Status;
 import java.time.Duration;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 class ExactlyOnceTest {
   private static final Status EXPIRED =
-      Status.FAILED_PRECONDITION.withDescription(WriteMethods.EXPIRED);
+      Status.FAILED_PRECONDITION.withDescription(ServerError.WRITE_ID_EXPIRED.text());
 
   private final FakeCluster cluster = new FakeCluster();
   private final BalsaClient client = cluster.client(FakeCluster.URLS).build();

@@ -21,7 +21,6 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
 import dev.balsa.api.WriteId;
-import dev.balsa.api.WriteMethods;
 import dev.balsa.client.FakeCluster.Fault;
 import dev.balsa.client.engine.connection.GrpcCalls;
 import io.grpc.CallOptions;
@@ -195,7 +194,7 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
   private void apply(PutRequest put) {
     WriteId id = WriteId.in(put);
     if (id != null && id.position() < cluster.horizon) {
-      end(Status.FAILED_PRECONDITION.withDescription(WriteMethods.EXPIRED));
+      end(Status.FAILED_PRECONDITION.withDescription(ServerError.WRITE_ID_EXPIRED.text()));
       return;
     } else if (id == null || cluster.executed.add(id)) {
       cluster.revision++;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.api.NoEffectTrailer;
+import dev.balsa.api.ServerError;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Locks;
@@ -26,7 +26,7 @@ class FailedAcquisitionsTest extends OnEachServer {
 
   private static final Duration TTL = Duration.ofMinutes(10);
   private static final Status FULL =
-      Status.RESOURCE_EXHAUSTED.withDescription(NoEffectTrailer.NO_SPACE);
+      Status.RESOURCE_EXHAUSTED.withDescription(ServerError.NO_SPACE.text());
 
   private RequestTap tap;
   private BalsaClient mine;

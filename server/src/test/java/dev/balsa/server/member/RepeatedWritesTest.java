@@ -15,6 +15,7 @@ import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.PutResponse;
+import dev.balsa.api.ServerError;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.api.TxnResponse;
 import dev.balsa.api.WireExtension;
@@ -103,7 +104,7 @@ class RepeatedWritesTest {
     id = new WriteId(id.epoch(), id.position(), id.slot(), id.sequence() + 1);
     assertEquals(4, attempt(0, PUT, SWAP).getHeader().getRevision());
     id = first;
-    assertEquals(WriteMethods.EXPIRED, errorOf(() -> attempt(1, PUT, SWAP)));
+    assertEquals(ServerError.WRITE_ID_EXPIRED.text(), errorOf(() -> attempt(1, PUT, SWAP)));
   }
 
   @Test
@@ -155,8 +156,9 @@ class RepeatedWritesTest {
     attempt(0, KVGrpc.getTxnMethod(), txn.build());
     txn.addSuccessBuilder().setRequestPut(put("other", ""));
     assertEquals(
-        WriteMethods.EXPIRED, errorOf(() -> attempt(0, KVGrpc.getTxnMethod(), txn.build())));
-    assertEquals(WriteMethods.EXPIRED, errorOf(() -> attempt(0, PUT, SWAP)));
+        ServerError.WRITE_ID_EXPIRED.text(),
+        errorOf(() -> attempt(0, KVGrpc.getTxnMethod(), txn.build())));
+    assertEquals(ServerError.WRITE_ID_EXPIRED.text(), errorOf(() -> attempt(0, PUT, SWAP)));
   }
 
   @Test
@@ -164,7 +166,7 @@ class RepeatedWritesTest {
       throws Exception {
     cluster = ClusterFormatTest.upgraded(1, 3);
     assertNull(ticket());
-    assertEquals(WriteMethods.EXPIRED, errorOf(() -> attempt(0, PUT, SWAP)));
+    assertEquals(ServerError.WRITE_ID_EXPIRED.text(), errorOf(() -> attempt(0, PUT, SWAP)));
     at(0).call(PUT, (PutRequest) id.addTo(SWAP));
     assertEquals(3, at(0).call(PUT, (PutRequest) id.addTo(SWAP)).getHeader().getRevision());
   }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.PutRequest;
+import dev.balsa.api.ServerError;
 import dev.balsa.api.WriteMethods;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
@@ -165,7 +166,7 @@ class ArchiveRestoreTest extends OwnDirectory {
     try (BalsaServer member = SingleServer.onFreePort(restored).start();
         BalsaClient client = BalsaClient.connect(member.endpoint())) {
       assertEquals(
-          WriteMethods.EXPIRED,
+          ServerError.WRITE_ID_EXPIRED.text(),
           assertThrows(BalsaException.class, client.raw().write(method, inBackup)::await)
               .getMessage());
       assertEquals(2, client.kv().get("key").await().orElseThrow().version());
