@@ -10,7 +10,6 @@ import dev.balsa.api.AuthRoleDeleteRequest;
 import dev.balsa.api.AuthRoleGetRequest;
 import dev.balsa.api.AuthRoleGrantPermissionRequest;
 import dev.balsa.api.AuthRoleListRequest;
-import dev.balsa.api.AuthRoleListResponse;
 import dev.balsa.api.AuthRoleRevokePermissionRequest;
 import dev.balsa.api.AuthStatusRequest;
 import dev.balsa.api.AuthStatusResponse;
@@ -20,7 +19,6 @@ import dev.balsa.api.AuthUserDeleteRequest;
 import dev.balsa.api.AuthUserGetRequest;
 import dev.balsa.api.AuthUserGrantRoleRequest;
 import dev.balsa.api.AuthUserListRequest;
-import dev.balsa.api.AuthUserListResponse;
 import dev.balsa.api.AuthUserRevokeRoleRequest;
 import dev.balsa.api.Permission;
 import dev.balsa.api.UserAddOptions;
@@ -123,11 +121,7 @@ public final class Auth {
         AuthGrpc.getUserListMethod(),
         AuthUserListRequest.getDefaultInstance(),
         RetrySafety.READ,
-        Auth::names);
-  }
-
-  private static List<String> names(AuthUserListResponse response) {
-    return List.copyOf(response.getUsersList());
+        response -> List.copyOf(response.getUsersList()));
   }
 
   /** Returns the roles of a user. */
@@ -179,11 +173,7 @@ public final class Auth {
         AuthGrpc.getRoleListMethod(),
         AuthRoleListRequest.getDefaultInstance(),
         RetrySafety.READ,
-        Auth::names);
-  }
-
-  private static List<String> names(AuthRoleListResponse response) {
-    return List.copyOf(response.getRolesList());
+        response -> List.copyOf(response.getRolesList()));
   }
 
   /** Returns the permissions of a role. */

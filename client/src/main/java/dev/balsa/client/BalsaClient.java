@@ -75,8 +75,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     leases = new Leases(calls, keys, kv, leaseRenewer);
     sessions = new SessionPool(engine, leases);
     queues = new QueueWatches(engine, kv, watches);
-    locks = new Locks(engine, kv, watches, queues, sessions);
-    elections = new Elections(engine, kv, watches, queues);
+    locks = new Locks(queues, sessions);
+    elections = new Elections(queues);
     cluster = new Cluster(calls);
     maintenance = new Maintenance(calls, engine);
     history = new History(calls);

@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -23,16 +22,12 @@ public final class Barrier {
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private final ClientContext engine;
-  private final Kv kv;
-  private final Watches watches;
+  private final QueueWatches queues;
   private final NamedLock holding;
   private final String name;
 
-  Barrier(ClientContext engine, Kv kv, Watches watches, NamedLock holding, String name) {
-    this.engine = engine;
-    this.kv = kv;
-    this.watches = watches;
+  Barrier(QueueWatches queues, NamedLock holding, String name) {
+    this.queues = queues;
     this.holding = holding;
     this.name = name;
   }
@@ -50,7 +45,7 @@ public final class Barrier {
   /** Waits until the barrier is open. */
   public Reply<@Nullable Void> pass() {
     Reply<Void> open = new Reply<>();
-    open.completesIn(engine);
+    open.completesIn(queues.engine);
     open.cancelHasNoEffect();
     open.onCancel(() -> {}); // so that a wait that times out cancels it
     check(open, open::completeExceptionally);
@@ -61,9 +56,9 @@ public final class Barrier {
     if (open.isDone()) {
       return;
     }
-    long contactLosses = watches.contactLosses();
+    long contactLosses = queues.watches.contactLosses();
     Recovery.whenDone(
-        QueueKeys.first(kv, Bytes.of(name + "/")),
+        QueueKeys.first(queues.kv, Bytes.of(name + "/")),
         (found, failure) -> {
           if (failure != null) {
             onFailure.accept(failure);
@@ -82,8 +77,9 @@ public final class Barrier {
     check(
         open,
         failure -> {
-          if (Failures.isTemporary(failure, engine)) {
-            engine.pause(RETRY_NANOS, () -> engine.execute(1, open, () -> checkAgain(open)));
+          if (Failures.isTemporary(failure, queues.engine)) {
+            queues.engine.pause(
+                RETRY_NANOS, () -> queues.engine.execute(1, open, () -> checkAgain(open)));
           } else {
             open.completeExceptionally(failure);
           }
@@ -93,7 +89,7 @@ public final class Barrier {
   private void await(Watch holder, Reply<Void> open) {
     Reply<Void> gone = new Reply<>();
     Watcher watcher =
-        watches.listen(
+        queues.watches.listen(
             holder,
             new WatchListener() {
               @Override

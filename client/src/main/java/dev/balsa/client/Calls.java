@@ -47,17 +47,7 @@ final class Calls {
   /** Sends a request to any server. */
   <Q, A, R> Reply<R> unary(
       MethodDescriptor<Q, A> method, Q message, RetrySafety safety, Function<A, R> result) {
-    return unary(method, message, safety, result, engine.settings().requestTimeout());
-  }
-
-  /** Sends a request to any server, with its own timeout. */
-  <Q, A, R> Reply<R> unary(
-      MethodDescriptor<Q, A> method,
-      Q message,
-      RetrySafety safety,
-      Function<A, R> result,
-      Duration timeout) {
-    return send(Request.of(method, message, safety, timeout), delivery(result));
+    return send(request(method, message, safety), delivery(result));
   }
 
   /**
@@ -96,7 +86,10 @@ final class Calls {
         request(method, message, RetrySafety.READ).withMaxResponse(maxBytes), delivery(result));
   }
 
-  /** Whether the client has an embedded member, or only one endpoint. */
+  /**
+   * Whether reads usually go to the member that has answered the client's writes: it is embedded,
+   * or the only endpoint.
+   */
   boolean usesOneMember() {
     return engine.settings().channels().isPresent() || engine.endpoints().size() == 1;
   }

@@ -35,12 +35,12 @@ public final class Cluster {
 
   /** Adds a voting member and returns it. Start it afterwards. */
   public Reply<MemberInfo> add(String... peerUrls) {
-    return add(false, peerUrls);
+    return add(ClusterGrpc.getMemberAddMethod(), false, peerUrls);
   }
 
   /** Adds a learner: a member that does not vote until it is promoted. */
   public Reply<MemberInfo> addLearner(String... peerUrls) {
-    return add(true, peerUrls);
+    return add(ClusterGrpc.getMemberAddMethod(), true, peerUrls);
   }
 
   /**
@@ -55,10 +55,6 @@ public final class Cluster {
                     Status.fromThrowable(refusal).getCode() == Status.Code.UNIMPLEMENTED
                         ? addLearner(peerUrls)
                         : CompletableFuture.failedFuture(refusal));
-  }
-
-  private Reply<MemberInfo> add(boolean learner, String... peerUrls) {
-    return add(ClusterGrpc.getMemberAddMethod(), learner, peerUrls);
   }
 
   private Reply<MemberInfo> add(

@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.engine.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -19,16 +18,10 @@ import java.util.function.Consumer;
  */
 public final class Elections {
 
-  private final ClientContext engine;
-  private final Kv kv;
-  private final Watches watches;
   private final QueueWatches queues;
 
-  Elections(ClientContext engine, Kv kv, Watches watches, QueueWatches queues) {
+  Elections(QueueWatches queues) {
     this.queues = queues;
-    this.engine = engine;
-    this.kv = kv;
-    this.watches = watches;
   }
 
   /**
@@ -47,7 +40,7 @@ public final class Elections {
    */
   public Reply<Leadership> campaign(String election, Lease lease, Bytes proposal) {
     return ticket(election, lease, proposal)
-        .acquire(WaitLimit.FOREVER, first -> new Leadership(kv, first));
+        .acquire(WaitLimit.FOREVER, first -> new Leadership(queues.kv, first));
   }
 
   private QueueTicket ticket(String election, Lease lease, Bytes proposal) {
@@ -63,14 +56,14 @@ public final class Elections {
       String election, Lease lease, String proposal, Duration timeout) {
     return ticket(election, lease, Bytes.of(proposal))
         .acquire(
-            WaitLimit.of(timeout, engine),
-            first -> Optional.ofNullable(first).map(it -> new Leadership(kv, it)));
+            WaitLimit.of(timeout, queues.engine),
+            first -> Optional.ofNullable(first).map(it -> new Leadership(queues.kv, it)));
   }
 
   /** Returns the leader's key, whose value is its proposal; empty if there is no leader. */
   public Reply<Optional<KeyValue>> leader(String election) {
     return (Reply<Optional<KeyValue>>)
-        QueueKeys.first(kv, Bytes.of(election + "/")).thenApply(GetResult::first);
+        QueueKeys.first(queues.kv, Bytes.of(election + "/")).thenApply(GetResult::first);
   }
 
   /**
@@ -78,6 +71,6 @@ public final class Elections {
    * changes; empty while there is no leader. Changes in quick succession may be reported as one.
    */
   public Observation observe(String election, Consumer<Optional<KeyValue>> observer) {
-    return new Observation(engine, this, watches, election, observer).begin();
+    return new Observation(queues.engine, this, queues.watches, election, observer).begin();
   }
 }

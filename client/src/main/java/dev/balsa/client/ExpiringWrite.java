@@ -52,7 +52,13 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   /** What is added to each time to live, because attempts took longer than their leases. */
   private long extraSeconds;
 
-  private ExpiringWrite(
+  /**
+   * Prepares a write of this many bytes.
+   *
+   * @param request gets the lease of each key, and must not wait for room, which this write holds
+   *     until it has ended
+   */
+  ExpiringWrite(
       Calls calls,
       ExpiryLeasePool pool,
       List<ExpiringKey> keys,
@@ -65,22 +71,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
     this.request = request;
   }
 
-  /**
-   * Sends a write of this many bytes.
-   *
-   * @param request gets the lease of each key, and must not wait for room, which this write holds
-   *     until it has ended
-   */
-  static <T> Reply<T> send(
-      Calls calls,
-      ExpiryLeasePool pool,
-      List<ExpiringKey> keys,
-      int bytes,
-      Function<List<Long>, Reply<T>> request) {
-    return new ExpiringWrite<>(calls, pool, keys, bytes, request).begin();
-  }
-
-  private Reply<T> begin() {
+  Reply<T> send() {
     chain.reply().completesIn(calls.context());
     chain.reply().onEnd(() -> Recovery.guard(ExpiringWrite::leave, this, false, abort));
     chain.reply().logIfIgnored(calls.ignoredFailures(), keys.get(0).key());
@@ -188,9 +179,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
 
   private void refused(List<SharedLease> leases, long beganNanos, Throwable failure) {
     boolean shared = false;
-    if (failure instanceof InvalidRequestException
-        || failure instanceof NotAllowedException
-        || failure instanceof RetryLaterException) {
+    if (Failures.isRefusal(failure)) {
       for (SharedLease lease : leases) {
         shared |= pool.refused(lease);
       }

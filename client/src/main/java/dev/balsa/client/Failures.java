@@ -37,6 +37,13 @@ final class Failures {
         : last;
   }
 
+  /** Whether the server has refused a write, perhaps only because of one part of it. */
+  static boolean isRefusal(Throwable failure) {
+    return failure instanceof InvalidRequestException
+        || failure instanceof NotAllowedException
+        || failure instanceof RetryLaterException;
+  }
+
   /** Whether a read that has failed for this reason may succeed later. */
   static boolean isTemporary(Throwable failure, ClientContext context) {
     return (failure instanceof UnavailableException || failure instanceof RetryLaterException)

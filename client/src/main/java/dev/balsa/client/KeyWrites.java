@@ -63,13 +63,6 @@ final class KeyWrites {
     timeouts = new WriteTimeouts(context);
   }
 
-  /** Whether the server has refused a write, perhaps only because of one part of it. */
-  static boolean isRefusal(Throwable failure) {
-    return failure instanceof InvalidRequestException
-        || failure instanceof NotAllowedException
-        || failure instanceof RetryLaterException;
-  }
-
   private Turn<?> newTurn(QueuedWrite<?> first, Turn<?> last) {
     Turn.Succession succession = last == null ? new Turn.Succession() : last.succession;
     return first instanceof Plain<?> plain
@@ -316,7 +309,7 @@ final class KeyWrites {
         for (int i = 0; i < parts.size(); i++) {
           parts.get(i).succeeded(unwrapped ? result : result.results().get(i), result.revision());
         }
-      } else if (parts.size() > 1 && isRefusal(failure)) {
+      } else if (parts.size() > 1 && Failures.isRefusal(failure)) {
         split(failure);
       } else {
         parts.forEach(each -> each.failed(failure));

@@ -42,7 +42,7 @@ public final class Kv {
   /** No limit of bytes applies to the response of an embedded member. */
   private static final int MAX_EMBEDDED_PAGE_KEYS = 500;
 
-  private final Calls calls;
+  final Calls calls;
   private final KeyPrefix keys;
   private final ProtoConverter wire;
   private final ExpiryLeasePool expiring;
@@ -136,11 +136,6 @@ public final class Kv {
     return new RangeFollower<>(calls.context(), this, watches, range, form);
   }
 
-  /** Whether reads usually go to the member that has answered the client's writes. */
-  boolean usesOneMember() {
-    return calls.usesOneMember();
-  }
-
   /**
    * Reads a range of any size at one revision, in pages of a few megabytes. The reply completes
    * with the first page. A {@link Get#limit} applies to all pages together.
@@ -171,12 +166,13 @@ public final class Kv {
   public Reply<PutResult> put(Put put) {
     List<ExpiringKey> expiringKeys = put.expiringKeys();
     if (!expiringKeys.isEmpty()) {
-      return ExpiringWrite.send(
-          calls,
-          expiring,
-          expiringKeys,
-          put.request().getSerializedSize(),
-          leases -> putAtOnce(put.expiringWith(leases.get(0))));
+      return new ExpiringWrite<>(
+              calls,
+              expiring,
+              expiringKeys,
+              put.request().getSerializedSize(),
+              leases -> putAtOnce(put.expiringWith(leases.get(0))))
+          .send();
     }
     return calls.unary(
         KVGrpc.getPutMethod(),
@@ -273,8 +269,8 @@ public final class Kv {
                 .reply()
                 .handOver(() -> chain.complete(result.succeeded()), calls.context(), depth),
         failure -> {
-          if (KeyWrites.isRefusal(
-              failure)) { // an existing key needs no permission to write, nor space
+          if (Failures.isRefusal(failure)) {
+            // An existing key needs neither the permission to write nor space.
             unlessFound(key, chain, () -> chain.fail(failure));
           } else {
             chain.fail(failure);
@@ -332,12 +328,13 @@ public final class Kv {
     List<ExpiringKey> expiringKeys = txn.expiringKeys();
     return expiringKeys.isEmpty()
         ? calls.unary(KVGrpc.getTxnMethod(), request, safety(txn), wire::result)
-        : ExpiringWrite.send(
-            calls,
-            expiring,
-            expiringKeys,
-            request.getSerializedSize(),
-            leases -> commitAtOnce(txn.expiringWith(leases.iterator())));
+        : new ExpiringWrite<>(
+                calls,
+                expiring,
+                expiringKeys,
+                request.getSerializedSize(),
+                leases -> commitAtOnce(txn.expiringWith(leases.iterator())))
+            .send();
   }
 
   /** Like {@link #commit} without times to live, but does not wait for room in the queue. */
@@ -362,14 +359,6 @@ public final class Kv {
   void clientClosed() {
     writes.clientClosed();
     calls.ignoredFailures().clientClosed();
-  }
-
-  IgnoredFailures ignoredFailures() {
-    return calls.ignoredFailures();
-  }
-
-  PendingWrites pendingWrites() {
-    return calls.pendingWrites();
   }
 
   private static RetrySafety safety(Txn txn) {

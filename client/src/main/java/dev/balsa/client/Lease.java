@@ -240,7 +240,8 @@ public final class Lease implements AutoCloseable {
     detach();
     Reply<Void> revoked = new Reply<>();
     revoked.completesIn(renewer.engine);
-    revoked.logIfIgnored(kv.ignoredFailures(), LeaseRevokeRequest.newBuilder().setID(id).build());
+    revoked.logIfIgnored(
+        kv.calls.ignoredFailures(), LeaseRevokeRequest.newBuilder().setID(id).build());
     Reply<Header> request = leases.revoke(id);
     request.partOf(revoked);
     Recovery.whenDone(

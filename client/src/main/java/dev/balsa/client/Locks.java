@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.engine.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -55,17 +54,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Locks {
 
-  private final ClientContext engine;
-  private final Kv kv;
-  private final Watches watches;
   private final QueueWatches queues;
   private final SessionPool sessions;
   private final ThreadLocks threads = new ThreadLocks();
 
-  Locks(ClientContext engine, Kv kv, Watches watches, QueueWatches queues, SessionPool sessions) {
-    this.engine = engine;
-    this.kv = kv;
-    this.watches = watches;
+  Locks(QueueWatches queues, SessionPool sessions) {
     this.queues = queues;
     this.sessions = sessions;
   }
@@ -128,7 +121,7 @@ public final class Locks {
    * empty.
    */
   public Reply<Optional<HeldLock>> tryAcquire(String name, Lease lease) {
-    return lock(name).tryAcquire(lease, new WaitLimit(engine.nanoTime(), 0, false));
+    return lock(name).tryAcquire(lease, new WaitLimit(queues.engine.nanoTime(), 0, false));
   }
 
   /**
@@ -166,7 +159,7 @@ public final class Locks {
    * @param ttl how long the lock stays held after its owner's process died
    */
   public FencedLock reentrant(String name, Duration ttl) {
-    return new FencedLock(name, ttl, lock(name), threads.reentrant(), engine.environment());
+    return new FencedLock(name, ttl, lock(name), threads.reentrant(), queues.engine.environment());
   }
 
   /** Returns a mutex: a lock with one holder at a time. */
@@ -203,10 +196,10 @@ public final class Locks {
 
   /** Returns a barrier, at which clients wait until it is lifted. */
   public Barrier barrier(String name) {
-    return new Barrier(engine, kv, watches, named(name, QueuePolicy.free(), Bytes.EMPTY), name);
+    return new Barrier(queues, named(name, QueuePolicy.free(), Bytes.EMPTY), name);
   }
 
   private NamedLock named(String name, QueuePolicy policy, Bytes value) {
-    return new NamedLock(engine, queues, sessions, threads, name, policy, value);
+    return new NamedLock(queues, sessions, threads, name, policy, value);
   }
 }

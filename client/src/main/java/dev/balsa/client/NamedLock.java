@@ -1,7 +1,6 @@
 package dev.balsa.client;
 
 import dev.balsa.api.WellFormedText;
-import dev.balsa.client.engine.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NamedLock {
 
-  private final ClientContext engine;
   private final QueueWatches queues;
   private final SessionPool sessions;
   private final ThreadLocks threads;
@@ -32,14 +30,12 @@ public final class NamedLock {
   private final Bytes value;
 
   NamedLock(
-      ClientContext engine,
       QueueWatches queues,
       SessionPool sessions,
       ThreadLocks threads,
       String name,
       QueuePolicy policy,
       Bytes value) {
-    this.engine = engine;
     this.queues = queues;
     this.sessions = sessions;
     this.threads = threads;
@@ -80,7 +76,11 @@ public final class NamedLock {
 
   private <T> Reply<T> acquire(Duration ttl, WaitLimit limit, Function<HeldLock, T> result) {
     return new SessionAcquisition<>(
-            engine, () -> sessions.open(ttl, false), lease -> ticket(lease, false), limit, result)
+            queues.engine,
+            () -> sessions.open(ttl, false),
+            lease -> ticket(lease, false),
+            limit,
+            result)
         .begin()
         .acquired();
   }
@@ -91,7 +91,7 @@ public final class NamedLock {
    */
   SessionAcquisition<HeldLock> acquireInSharedSession(Duration ttl, WaitLimit limit) {
     return new SessionAcquisition<HeldLock>(
-            engine,
+            queues.engine,
             () -> sessions.open(ttl, true),
             lease -> ticket(lease, true),
             limit,
@@ -118,7 +118,7 @@ public final class NamedLock {
    * @param ttl how long the lock stays held after its owner died
    */
   public Reply<Optional<HeldLock>> tryAcquire(Duration ttl, Duration timeout) {
-    return acquire(ttl, WaitLimit.of(timeout, engine), Optional::ofNullable);
+    return acquire(ttl, WaitLimit.of(timeout, queues.engine), Optional::ofNullable);
   }
 
   /**
@@ -130,7 +130,7 @@ public final class NamedLock {
    * the whole wait.
    */
   public Reply<Optional<HeldLock>> tryAcquire(Lease lease, Duration timeout) {
-    return tryAcquire(lease, WaitLimit.of(timeout, engine));
+    return tryAcquire(lease, WaitLimit.of(timeout, queues.engine));
   }
 
   Reply<Optional<HeldLock>> tryAcquire(Lease lease, WaitLimit limit) {

@@ -307,7 +307,7 @@ final class QueueEntry {
         attempt.complete(null);
       } else {
         if (!request.isDone()) { // else the delete is a pending write at once
-          queues.kv.pendingWrites().add(over);
+          queues.kv.calls.pendingWrites().add(over);
         }
         lease.queueKeys().addRemoval(prefix, over);
         Recovery.whenDone(

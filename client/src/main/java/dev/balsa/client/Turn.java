@@ -125,7 +125,7 @@ abstract class Turn<W extends QueuedWrite<?>>
   }
 
   private boolean isInTime() {
-    boolean late = host.timeouts.isLate(last().sinceNanos);
+    boolean late = host.timeouts.left(last().sinceNanos).toNanos() <= 0;
     if (late) {
       fail(host.timeouts.unsent());
     }

@@ -92,7 +92,7 @@ final class UpdateRound extends Turn<Update<?>> {
   private void readBase() {
     // One of several members may lack even this client's last write, and a conflict costs a commit.
     read(
-        host.kv.usesOneMember() ? Get.key(key).serializable() : Get.key(key),
+        host.kv.calls.usesOneMember() ? Get.key(key).serializable() : Get.key(key),
         found -> {
           if (isInCall()) { // that thread runs no function but its own
             apply(State.of(found), List.of(first));
@@ -223,7 +223,7 @@ final class UpdateRound extends Turn<Update<?>> {
 
   @Override
   void refused(Throwable failure) {
-    if (!KeyWrites.isRefusal(failure)) {
+    if (!Failures.isRefusal(failure)) {
       fail(failure);
     } else if (applied.size() == 1) {
       confirm(() -> fail(failure)); // the value that was refused may stem from a stale one

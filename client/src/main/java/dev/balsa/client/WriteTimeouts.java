@@ -45,10 +45,6 @@ final class WriteTimeouts {
     return Duration.ofNanos(timeoutNanos - (context.nanoTime() - start(sinceNanos)));
   }
 
-  boolean isLate(long sinceNanos) {
-    return context.nanoTime() - start(sinceNanos) >= timeoutNanos;
-  }
-
   /** A request lasts as long as its youngest write may, so the others must not be much older. */
   boolean mayShare(long firstSinceNanos, long otherSinceNanos) {
     return Math.abs(start(otherSinceNanos) - start(firstSinceNanos)) <= timeoutNanos / 10;
