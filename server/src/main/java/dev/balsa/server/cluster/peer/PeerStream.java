@@ -22,8 +22,8 @@ import javax.net.ssl.SSLException;
  * transport cannot take yet wait in a bounded queue.
  *
  * <p>If its connection is being closed gracefully (HTTP/2's GOAWAY), the stream moves to a new one
- * without losing a message: it half-closes the call, and starts the next when the other side has
- * confirmed the end.
+ * without losing a message: once that is ready, it half-closes the call, and starts the next when
+ * the other side has confirmed the end.
  */
 final class PeerStream {
 
@@ -70,9 +70,6 @@ final class PeerStream {
   /** Pings that are sent in the time after which a silent stream counts as dead. */
   private static final int PINGS_PER_TIMEOUT = 5;
 
-  /** Ticks before a stream moves. A member that stops also sends GOAWAY, and then ends it. */
-  private static final int MOVE_TICKS = 2;
-
   private record Waiting(Message message, int bytes) {}
 
   /** Status of a stream that timed out; the other member may still be alive. */
@@ -98,10 +95,10 @@ final class PeerStream {
   private boolean starting;
 
   /** The newest call whose connection takes no more calls. */
-  private volatile ClientCall<Message, Pong> draining;
+  private volatile Events draining;
 
-  /** Ticks since that has happened to the current call. */
-  private int drainingTicks;
+  /** Whether the call has sent its last message. */
+  private boolean halfClosed;
 
   private int waitTicks;
   private int nextBackoffTicks = 1;
@@ -172,15 +169,16 @@ final class PeerStream {
    * @return whether the connection was closed for silence
    */
   boolean tick() {
+    Events old = draining;
+    if (old != null && sendsOn(old) && old.channel.getState(true) == ConnectivityState.READY) {
+      halfClose(old);
+    }
     Events next;
     synchronized (this) {
       if (closed || channels.isEmpty()) {
         return false;
       }
       if (call != null) {
-        if (call == draining && ++drainingTicks == MOVE_TICKS) {
-          call.halfClose();
-        }
         return isSilentForTooLong();
       }
       if (--waitTicks > 0) {
@@ -198,7 +196,7 @@ final class PeerStream {
 
   private synchronized Events newCall() {
     silentTicks = 0;
-    drainingTicks = 0;
+    halfClosed = false;
     open = false;
     unanswered = 0;
     untilPing = pingTicks;
@@ -216,13 +214,24 @@ final class PeerStream {
     }
   }
 
+  private synchronized boolean sendsOn(Events events) {
+    return call == events.mine && !halfClosed && !closed;
+  }
+
+  private synchronized void halfClose(Events events) {
+    if (sendsOn(events)) {
+      halfClosed = true;
+      call.halfClose();
+    }
+  }
+
   /** Returns the successor of a call that has ended in order; null unless the stream is moving. */
   private synchronized Events successorOf(ClientCall<Message, Pong> old) {
-    return call == old && !closed && drainingTicks >= MOVE_TICKS ? newCall() : null;
+    return call == old && !closed && halfClosed ? newCall() : null;
   }
 
   private boolean canSend() {
-    return drainingTicks < MOVE_TICKS && call.isReady();
+    return !halfClosed && call.isReady();
   }
 
   /** Sends what was queued while a call was started; false if the stream has ended meanwhile. */
@@ -465,7 +474,7 @@ final class PeerStream {
     /** Other states, such as that after a failed DNS lookup, leave the connection as it is. */
     private void onChannelChanged() {
       if (channel.getState(false) == ConnectivityState.IDLE) {
-        draining = mine;
+        draining = this;
       }
     }
 

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +132,7 @@ class PeerSecretTest {
   }
 
   @ParameterizedTest
+  @Tag("extended")
   @ValueSource(booleans = {true, false})
   void aCallerThatHasOnlyARemovedSecretLosesItsConnections(boolean speaksTls) throws Exception {
     End caller = end(a, speaksTls, OLD);
@@ -143,6 +145,7 @@ class PeerSecretTest {
   }
 
   @Test
+  @Tag("extended")
   void aMemberStopsSendingToOneThatHasOnlyARemovedSecret() throws Exception {
     End caller = end(a, true, OLD, NEW);
     connect(caller, end(b, true, OLD));
@@ -168,7 +171,7 @@ class PeerSecretTest {
         "new connections for both streams",
         () -> {
           sendSome(caller);
-          return relay.connections() >= before + 2;
+          return relay.connections() >= before + 2 && relay.openConnections() == 2;
         });
     sendSome(caller);
 

@@ -79,6 +79,11 @@ public final class Relay implements AutoCloseable {
     return connections.size();
   }
 
+  /** The number of connections that have not ended. */
+  public long openConnections() {
+    return connections.stream().filter(each -> !each.client().isClosed()).count();
+  }
+
   /** Resets the existing connections, and accepts new ones. */
   public void drop() {
     connections.forEach(Relay::reset);
