@@ -14,34 +14,22 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Hands the requests of the API to the engine, and returns a {@link Reply} for each. */
-final class Calls {
-
-  private final Engine engine;
-  private final ImmediateReplies immediateReplies;
-  private final PendingWrites pendingWrites;
-  private final IgnoredFailures ignoredFailures;
+record Calls(
+    Engine engine,
+    ImmediateReplies immediateReplies,
+    PendingWrites pendingWrites,
+    IgnoredFailures ignoredFailures) {
 
   Calls(Engine engine) {
-    this.engine = engine;
-    immediateReplies = new ImmediateReplies(engine);
-    pendingWrites = new PendingWrites(engine.environment());
-    ignoredFailures = new IgnoredFailures(engine, pendingWrites);
+    this(engine, new PendingWrites(engine.environment()));
+  }
+
+  private Calls(Engine engine, PendingWrites pending) {
+    this(engine, new ImmediateReplies(engine), pending, new IgnoredFailures(engine, pending));
   }
 
   ClientContext context() {
     return engine;
-  }
-
-  ImmediateReplies immediateReplies() {
-    return immediateReplies;
-  }
-
-  PendingWrites pendingWrites() {
-    return pendingWrites;
-  }
-
-  IgnoredFailures ignoredFailures() {
-    return ignoredFailures;
   }
 
   /** Sends a request to any server. */

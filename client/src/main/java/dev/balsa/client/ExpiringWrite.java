@@ -25,9 +25,6 @@ import java.util.function.Function;
  */
 final class ExpiringWrite<T> implements Reservation.Holder {
 
-  /** A key of the write, and its time to live. */
-  record ExpiringKey(Bytes key, long ttlSeconds) {}
-
   /** A server may revoke a shared lease whenever it has lost its last key. */
   private static final int MAX_ATTEMPTS = 5;
 
@@ -39,7 +36,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
 
   private final Calls calls;
   private final ExpiryLeasePool pool;
-  private final List<ExpiringKey> keys;
+  private final List<Put> puts;
   private final Reservation room;
   private final Function<List<Long>, Reply<T>> request;
   private final Context context = Context.current().fork();
@@ -61,12 +58,12 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   ExpiringWrite(
       Calls calls,
       ExpiryLeasePool pool,
-      List<ExpiringKey> keys,
+      List<Put> puts,
       int bytes,
       Function<List<Long>, Reply<T>> request) {
     this.calls = calls;
     this.pool = pool;
-    this.keys = keys;
+    this.puts = puts;
     room = new Reservation(bytes, WEIGHT, this);
     this.request = request;
   }
@@ -74,7 +71,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   Reply<T> send() {
     chain.reply().completesIn(calls.context());
     chain.reply().onEnd(() -> Recovery.guard(ExpiringWrite::leave, this, false, abort));
-    chain.reply().logIfIgnored(calls.ignoredFailures(), keys.get(0).key());
+    chain.reply().logIfIgnored(calls.ignoredFailures(), Bytes.from(puts.get(0).request().getKey()));
     calls.pendingWrites().add(chain.reply());
     calls.reserve(room);
     return chain.reply();
@@ -115,8 +112,8 @@ final class ExpiringWrite<T> implements Reservation.Holder {
     }
     attempts++;
     long beganNanos = calls.context().nanoTime();
-    List<SharedLease> leases = new ArrayList<>(keys.size());
-    keys.forEach(each -> leases.add(pool.take(each.ttlSeconds() + extraSeconds)));
+    List<SharedLease> leases = new ArrayList<>(puts.size());
+    puts.forEach(each -> leases.add(pool.take(each.ttlSeconds() + extraSeconds)));
     afterGrants(leases.stream().distinct().toList(), () -> sendWith(leases, beganNanos));
   }
 

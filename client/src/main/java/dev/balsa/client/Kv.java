@@ -5,7 +5,6 @@ import dev.balsa.api.GrpcError;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.TxnRequest;
-import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import dev.balsa.client.engine.call.RetrySafety;
 import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.env.StmScope;
@@ -46,8 +45,8 @@ public final class Kv {
   private final KeyPrefix keys;
   private final ProtoConverter wire;
   private final ExpiryLeasePool expiring;
-  private final Watches watches;
-  private final KeyWrites writes;
+  final Watches watches;
+  final KeyWrites writes;
 
   private record Creation(int keyHash, long nanos) {}
 
@@ -68,7 +67,7 @@ public final class Kv {
    * {@code "items/"}, so that it does not cover other keys.
    */
   public <V> SharedMap<V> map(String prefix, ValueCodec<V> codec) {
-    return new SharedMap<>(calls, this, watches, writes, Bytes.of(prefix), codec, 0);
+    return new SharedMap<>(this, Bytes.of(prefix), codec, 0);
   }
 
   /** Returns the current value of a key; empty if the key does not exist. */
@@ -164,12 +163,11 @@ public final class Kv {
 
   /** Stores a value with options. */
   public Reply<PutResult> put(Put put) {
-    List<ExpiringKey> expiringKeys = put.expiringKeys();
-    if (!expiringKeys.isEmpty()) {
+    if (put.ttlSeconds() > 0) {
       return new ExpiringWrite<>(
               calls,
               expiring,
-              expiringKeys,
+              List.of(put),
               put.request().getSerializedSize(),
               leases -> putAtOnce(put.expiringWith(leases.get(0))))
           .send();
@@ -290,7 +288,7 @@ public final class Kv {
    * @throws IllegalArgumentException if the name contains {@code #/}
    */
   public SharedCounter counter(String name) {
-    return new SharedCounter(calls, writes, name, 0);
+    return new SharedCounter(this, name, 0);
   }
 
   /**
@@ -305,7 +303,7 @@ public final class Kv {
    * @throws IllegalArgumentException if the name contains {@code #/}, or the time is not positive
    */
   public SharedCounter counter(String name, Duration ttl) {
-    return new SharedCounter(calls, writes, name, ExpiryLeasePool.seconds(ttl));
+    return new SharedCounter(this, name, ExpiryLeasePool.seconds(ttl));
   }
 
   /** Deletes a key. */
@@ -325,13 +323,13 @@ public final class Kv {
   /** Executes a transaction. */
   public Reply<TxnResult> commit(Txn txn) {
     TxnRequest request = wire.request(txn);
-    List<ExpiringKey> expiringKeys = txn.expiringKeys();
-    return expiringKeys.isEmpty()
+    List<Put> expiringPuts = txn.expiringPuts();
+    return expiringPuts.isEmpty()
         ? calls.unary(KVGrpc.getTxnMethod(), request, safety(txn), wire::result)
         : new ExpiringWrite<>(
                 calls,
                 expiring,
-                expiringKeys,
+                expiringPuts,
                 request.getSerializedSize(),
                 leases -> commitAtOnce(txn.expiringWith(leases.iterator())))
             .send();
@@ -350,7 +348,7 @@ public final class Kv {
 
   /** The same with another timeout, which does not apply if a put has a time to live. */
   Reply<TxnResult> commitInline(Txn txn, Duration timeout) {
-    return txn.expiringKeys().isEmpty()
+    return txn.expiringPuts().isEmpty()
         ? calls.unaryInline(
             KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, timeout)
         : commit(txn);

@@ -1,7 +1,6 @@
 package dev.balsa.client;
 
 import dev.balsa.api.PutRequest;
-import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import java.time.Duration;
 import java.util.List;
 
@@ -109,11 +108,8 @@ public final class Put implements Op {
     return withTtlSeconds(0).withLease(lease);
   }
 
-  /** The key and its time to live; empty if it has none. */
-  List<ExpiringKey> expiringKeys() {
-    return ttlSeconds == 0
-        ? List.of()
-        : List.of(new ExpiringKey(Bytes.from(request.getKey()), ttlSeconds));
+  long ttlSeconds() {
+    return ttlSeconds;
   }
 
   /** Includes the previous value in the result. */

@@ -24,26 +24,24 @@ public final class SharedCounter {
   /** Keeps the keys out of the queue of a lock with the same name, which is {@code <name>/}. */
   private static final String SUFFIX = "#/";
 
-  private final Calls calls;
-  private final KeyWrites writes;
+  private final Kv kv;
   private final Bytes prefix;
 
   /** 0 if the counter does not expire. */
   private final long ttlSeconds;
 
-  SharedCounter(Calls calls, KeyWrites writes, String name, long ttlSeconds) {
+  SharedCounter(Kv kv, String name, long ttlSeconds) {
     if (name.contains(SUFFIX)) {
       throw new IllegalArgumentException("the name of a counter cannot contain #/: " + name);
     }
-    this.calls = calls;
-    this.writes = writes;
+    this.kv = kv;
     this.ttlSeconds = ttlSeconds;
     this.prefix = Bytes.of(name + SUFFIX);
   }
 
   /** Returns the current value. */
   public Reply<Long> get() {
-    return writes.kv.read(Get.prefix(prefix), cells -> CounterRound.sum(cells.kvs()));
+    return kv.read(Get.prefix(prefix), cells -> CounterRound.sum(cells.kvs()));
   }
 
   /** Adds 1 and returns the new value. */
@@ -53,6 +51,6 @@ public final class SharedCounter {
 
   /** Adds a number, which may be negative, and returns the new value. */
   public Reply<Long> addAndGet(long delta) {
-    return writes.submit(new QueuedWrite.Addition(calls, prefix, delta, ttlSeconds));
+    return kv.writes.submit(new QueuedWrite.Addition(kv.calls, prefix, delta, ttlSeconds));
   }
 }

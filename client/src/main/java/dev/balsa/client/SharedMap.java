@@ -89,7 +89,6 @@ public final class SharedMap<V> {
 
   final Calls calls;
   final Kv kv;
-  private final Watches watches;
   final KeyWrites writes;
   private final Bytes prefix;
   private final ValueCodec<V> codec;
@@ -97,19 +96,11 @@ public final class SharedMap<V> {
   /** The time to live that each write sets; 0 for none. */
   private final long ttlSeconds;
 
-  SharedMap(
-      Calls calls,
-      Kv kv,
-      Watches watches,
-      KeyWrites writes,
-      Bytes prefix,
-      ValueCodec<V> codec,
-      long ttlSeconds) {
+  SharedMap(Kv kv, Bytes prefix, ValueCodec<V> codec, long ttlSeconds) {
     this.ttlSeconds = ttlSeconds;
-    this.calls = calls;
     this.kv = kv;
-    this.watches = watches;
-    this.writes = writes;
+    calls = kv.calls;
+    writes = kv.writes;
     this.prefix = prefix;
     this.codec = Objects.requireNonNull(codec, "codec");
   }
@@ -130,7 +121,7 @@ public final class SharedMap<V> {
    * and the writes of an {@code Stm}. Reads do not extend the time; see {@link #touch}.
    */
   public SharedMap<V> expiringAfter(Duration ttl) {
-    return new SharedMap<>(calls, kv, watches, writes, prefix, codec, ExpiryLeasePool.seconds(ttl));
+    return new SharedMap<>(kv, prefix, codec, ExpiryLeasePool.seconds(ttl));
   }
 
   /** Returns the time of {@link #expiringAfter}, in whole seconds; empty for any other map. */
@@ -259,7 +250,7 @@ public final class SharedMap<V> {
           }
           changed.accept(id, value);
         });
-    Watcher handle = watches.prepare(Watch.range(range()), batch -> {}, 0);
+    Watcher handle = kv.watches.prepare(Watch.range(range()), batch -> {}, 0);
     handle.standFor(follower, follower.firstRevision(), onEnd);
     follower.start();
     return handle;
@@ -289,7 +280,7 @@ public final class SharedMap<V> {
     LongFunction<Reply<Long>> probe =
         revision ->
             kv.read(Get.key(key("\0")).countOnly().atRevision(revision), GetResult::revision);
-    return new MapFeed<>(prefix, calls.context(), probe, watches, cache, reader, listener)
+    return new MapFeed<>(prefix, calls.context(), probe, kv.watches, cache, reader, listener)
         .start(after);
   }
 

@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -79,22 +78,22 @@ public final class Txn implements Op {
     return List.copyOf(all);
   }
 
-  /** The keys that are put with a time to live, in both branches and at any depth. */
-  List<ExpiringKey> expiringKeys() {
-    List<ExpiringKey> keys = new ArrayList<>();
+  /** The puts with a time to live, in both branches and at any depth. */
+  List<Put> expiringPuts() {
+    List<Put> puts = new ArrayList<>();
     for (List<Op> branch : List.of(success, failure)) {
       for (Op step : branch) {
-        if (step instanceof Put put) {
-          keys.addAll(put.expiringKeys());
+        if (step instanceof Put put && put.ttlSeconds() > 0) {
+          puts.add(put);
         } else if (step instanceof Txn inner) {
-          keys.addAll(inner.expiringKeys());
+          puts.addAll(inner.expiringPuts());
         }
       }
     }
-    return keys;
+    return puts;
   }
 
-  /** Gives these leases to the {@link #expiringKeys}, in that order. */
+  /** Gives these leases to the {@link #expiringPuts}, in that order. */
   Txn expiringWith(Iterator<Long> leases) {
     List<Op> then = expiringWith(success, leases);
     return new Txn(conditions, then, expiringWith(failure, leases), idempotent);
@@ -103,7 +102,7 @@ public final class Txn implements Op {
   private static List<Op> expiringWith(List<Op> branch, Iterator<Long> leases) {
     List<Op> steps = new ArrayList<>(branch.size());
     for (Op step : branch) {
-      if (step instanceof Put put && !put.expiringKeys().isEmpty()) {
+      if (step instanceof Put put && put.ttlSeconds() > 0) {
         steps.add(put.expiringWith(leases.next()));
       } else {
         steps.add(step instanceof Txn inner ? inner.expiringWith(leases) : step);
