@@ -3,6 +3,12 @@ package dev.balsa.spring.test;
 import dev.balsa.client.Delete;
 import dev.balsa.client.KeyRange;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.spring.LeaderElection;
+import dev.balsa.spring.config.imports.StorePropertySource;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.TestExecutionListener;
@@ -10,15 +16,44 @@ import org.springframework.test.context.TestExecutionListener;
 /** Carries out {@link WithBalsa#emptyStore}. */
 final class EmptyStoreListener implements TestExecutionListener {
 
+  private static final long MAX_WAIT_SECONDS = 30;
+
   @Override
-  public void beforeTestMethod(TestContext test) {
+  public void beforeTestMethod(TestContext test) throws InterruptedException {
     WithBalsa asked =
         TestContextAnnotationUtils.findMergedAnnotation(test.getTestClass(), WithBalsa.class);
-    if (asked != null && asked.emptyStore()) {
-      // Not through a client of the application, which may have a namespace or another cluster.
-      EmbeddedBalsa balsa =
-          test.getApplicationContext().getBean("embeddedBalsa", EmbeddedBalsa.class);
-      balsa.client().kv().delete(Delete.range(KeyRange.all())).await();
+    if (asked == null || !asked.emptyStore()) {
+      return;
+    }
+    ApplicationContext application = test.getApplicationContext();
+    var leaders =
+        application.getBeanProvider(LeaderElection.class).stream()
+            .filter(LeaderElection::isLeader)
+            .toList();
+    // Not through a client of the application, which may have a namespace or another cluster.
+    EmbeddedBalsa balsa = application.getBean("embeddedBalsa", EmbeddedBalsa.class);
+    long emptied = balsa.client().kv().delete(Delete.range(KeyRange.all())).await().revision();
+
+    for (var each : ((ConfigurableEnvironment) application.getEnvironment()).getPropertySources()) {
+      if (each instanceof StorePropertySource source) {
+        await("dropped " + source.getName(), () -> source.hasNothingBefore(emptied));
+      }
+    }
+    for (LeaderElection each : leaders) {
+      await(
+          "won its election",
+          () -> each.leadership().filter(it -> it.fence() > emptied).isPresent());
+    }
+  }
+
+  private static void await(String what, BooleanSupplier done) throws InterruptedException {
+    long began = System.nanoTime();
+    while (!done.getAsBoolean()) {
+      if (System.nanoTime() - began > TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS)) {
+        throw new IllegalStateException(
+            "the store was emptied, but the application has not " + what);
+      }
+      Thread.sleep(1); // neither has a signal to wait for
     }
   }
 }

@@ -251,6 +251,13 @@ public final class StorePropertySource extends EnumerablePropertySource<BalsaCli
     }
   }
 
+  /** Whether the beans have no stored value from before this revision. */
+  public boolean hasNothingBefore(long revision) {
+    synchronized (notifyLock) {
+      return current.values().isEmpty() || current.revision() >= revision;
+    }
+  }
+
   /** Returns a new client of this store, which the caller closes. */
   public BalsaClient connect() {
     return clients.get();
