@@ -1,7 +1,7 @@
 package dev.balsa.client;
 
+import dev.balsa.api.UnusableValueException;
 import dev.balsa.client.ValueCodec.Converter;
-import dev.balsa.client.ValueCodec.UnusableValueException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

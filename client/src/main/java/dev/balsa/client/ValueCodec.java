@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import dev.balsa.api.RedactedException;
+import dev.balsa.api.UnusableValueException;
 import dev.balsa.api.WellFormedText;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -173,14 +174,5 @@ public final class ValueCodec<V> {
 
   private static Exception withoutValue(Exception failure) {
     return failure instanceof UnusableValueException ? failure : new RedactedException(failure);
-  }
-
-  /** A finding of the codec itself, whose message quotes nothing. */
-  static final class UnusableValueException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
-
-    UnusableValueException(String message) {
-      super(message);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.spring;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -11,75 +12,107 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializer;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.ContainerSerializer;
-import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.ReferenceTypeSerializer;
-import com.fasterxml.jackson.databind.ser.std.ToEmptyObjectSerializer;
 import dev.balsa.client.ValueCodec;
 import java.lang.reflect.Member;
 import java.lang.reflect.Type;
-import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /** Makes a codec of a mapper of Jackson 2; see {@link JacksonCodecs}. */
 final class Jackson2Codec {
 
   private final ObjectMapper mapper;
-  private final SerializerProvider serializers;
-  private final StoredFields fields = new StoredFields();
+  private final StoredType stored = new StoredType();
+  private final JavaType root;
 
-  private Jackson2Codec(ObjectMapper mapper) {
+  private Jackson2Codec(ObjectMapper mapper, Type type) {
     this.mapper = mapper;
-    serializers = mapper.getSerializerProviderInstance();
+    root = mapper.constructType(type);
   }
 
   static <V> ValueCodec<V> of(Object bean, Type type) {
     try {
-      return new Jackson2Codec((ObjectMapper) bean).codec(type);
+      return new Jackson2Codec((ObjectMapper) bean, type).codec(type instanceof Class);
     } catch (JsonMappingException e) {
       throw new IllegalArgumentException("the application's mapper cannot write " + type, e);
     }
   }
 
-  private <V> ValueCodec<V> codec(Type type) throws JsonMappingException {
-    JavaType resolved = mapper.constructType(type);
-    check(resolved, null, null);
+  private <V> ValueCodec<V> codec(boolean plainClass) throws JsonMappingException {
+    check(stored, root, null, null);
+    ObjectWriter whole = Jackson2Writer.of(mapper, this::admit);
     ObjectWriter zoneWriter =
-        mapper
-            .writer()
+        whole
             .with(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
             .without(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
             .without(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
     ObjectReader zoneReader =
         mapper.reader().without(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
     boolean zones =
-        fields.keepsZones(
-            () ->
+        stored.keepsZones(
+            time ->
                 zoneReader
                     .forType(ZonedDateTime.class)
-                    .readValue(zoneWriter.writeValueAsBytes(StoredFields.SAMPLE_TIME)));
-    ObjectWriter untyped = zones ? zoneWriter : mapper.writer();
-    ObjectWriter writer = type instanceof Class ? untyped : untyped.forType(resolved);
+                    .readValue(zoneWriter.writeValueAsBytes(time)));
+    ObjectWriter untyped = zones ? zoneWriter : whole;
+    ObjectWriter writer = plainClass ? untyped : untyped.forType(root);
     // A primitive field that an older record lacks counts as null.
     ObjectReader reader =
         (zones ? zoneReader : mapper.reader())
-            .forType(resolved)
+            .forType(root)
             .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
-    if (!"JSON".equals(mapper.getFactory().getFormatName())) {
-      return ValueCodec.ofBytes(writer::writeValueAsBytes, reader::readValue);
-    }
-    // Only as bytes does Jackson escape half of a surrogate pair.
-    return ValueCodec.ofJson(
-        value -> new String(writer.writeValueAsBytes(value), StandardCharsets.UTF_8),
+    return StoredType.codec(
+        mapper.getFactory().getFormatName(),
+        value -> {
+          admit(value.getClass(), null); // a writer for a type may not look at the value's class
+          return writer.writeValueAsBytes(value);
+        },
+        reader::readValue,
         reader::readValue);
+  }
+
+  private void admit(Class<?> actual, BeanProperty place) {
+    JavaType declared = innermost(place == null ? root : place.getType());
+    stored.admit(
+        actual,
+        declared.getRawClass(),
+        memberOf(place),
+        found -> {
+          check(
+              found,
+              mapper.getTypeFactory().constructSpecializedType(declared, actual),
+              place,
+              null);
+          if (place != null
+              && (place.getAnnotation(JsonTypeInfo.class) != null
+                  || place.getAnnotation(JsonDeserialize.class) != null)) {
+            return actual;
+          }
+          var reader =
+              ((DefaultDeserializationContext) mapper.getDeserializationContext())
+                  .createDummyInstance(mapper.getDeserializationConfig())
+                  .findRootValueDeserializer(declared);
+          return reader instanceof BeanDeserializer || reader instanceof AbstractDeserializer
+              ? reader.handledType()
+              : actual;
+        });
+  }
+
+  private static JavaType innermost(JavaType type) {
+    return type.getContentType() == null ? type : innermost(type.getContentType());
+  }
+
+  private static Member memberOf(BeanProperty place) {
+    return place == null || place.getMember() == null ? null : place.getMember().getMember();
   }
 
   /**
@@ -88,30 +121,31 @@ final class Jackson2Codec {
    * @param place the property that holds the value; null for the record itself
    * @param chosen null if the serializer follows from the type
    */
-  private void check(JavaType type, BeanProperty place, JsonSerializer<?> chosen)
+  private void check(StoredType found, JavaType type, BeanProperty place, JsonSerializer<?> chosen)
       throws JsonMappingException {
-    if (type == null || !fields.visit(type, place == null ? null : place.getMember().getMember())) {
+    if (type == null || !found.visit(type, memberOf(place))) {
       return;
     }
     Class<?> raw = type.getRawClass();
     var config = mapper.getSerializationConfig();
-    fields.found(
+    found.note(
         raw,
         (place == null
                 ? config.getDefaultPropertyFormat(raw)
                 : place.findPropertyFormat(config, raw))
             .hasPattern());
     JsonSerializer<?> serializer =
-        chosen != null ? chosen : serializers.findPrimaryPropertySerializer(type, place);
+        chosen != null
+            ? chosen
+            : mapper.getSerializerProviderInstance().findPrimaryPropertySerializer(type, place);
     if (serializer instanceof ContainerSerializer<?> container) {
-      check(container.getContentType(), place, container.getContentSerializer());
+      check(found, container.getContentType(), place, container.getContentSerializer());
     } else if (serializer instanceof ReferenceTypeSerializer) {
-      check(type.getContentType(), place, null);
-    } else if (serializer instanceof BeanSerializerBase
-        || serializer instanceof ToEmptyObjectSerializer) {
+      check(found, type.getContentType(), place, null);
+    } else if (Jackson2Writer.isForBean(serializer)) {
       BeanDescription bean = mapper.getDeserializationConfig().introspect(type);
       if (!type.isAbstract()) {
-        checkProperties(bean, serializer);
+        checkProperties(found, bean, serializer);
       }
       for (NamedType subtype :
           config
@@ -119,6 +153,7 @@ final class Jackson2Codec {
               .collectAndResolveSubtypesByClass(config, bean.getClassInfo())) {
         if (raw.isAssignableFrom(subtype.getType())) {
           check(
+              found,
               mapper.getTypeFactory().constructSpecializedType(type, subtype.getType()),
               place,
               null);
@@ -127,49 +162,34 @@ final class Jackson2Codec {
     }
   }
 
-  private void checkProperties(BeanDescription bean, JsonSerializer<?> serializer)
+  private void checkProperties(StoredType found, BeanDescription bean, JsonSerializer<?> serializer)
       throws JsonMappingException {
-    Set<String> read = namesThatAreRead(bean);
-    List<Member> stored = new ArrayList<>();
-    for (var written = serializer.properties(); written.hasNext(); ) {
-      if (written.next() instanceof BeanPropertyWriter property
-          && property.getMember() != null
-          && property.getMember().getMember() != null
-          && (read.contains(property.getName())
-              || read.contains(StoredFields.stem(property.getMember().getName())))) {
-        stored.add(property.getMember().getMember());
-        check(property.getType(), property, property.getSerializer());
-      }
-    }
-    List<BeanPropertyDefinition> parents = bean.findBackReferences();
-    if (parents != null) {
-      parents.stream()
-          .filter(BeanPropertyDefinition::hasField)
-          .forEach(it -> stored.add(it.getField().getMember()));
-    }
-    StoredFields.require(bean.getBeanClass(), stored, bean.findAnySetterAccessor() != null);
-  }
-
-  private Set<String> namesThatAreRead(BeanDescription bean) {
     var config = mapper.getDeserializationConfig();
+    StoredBean fields = new StoredBean();
     List<BeanPropertyDefinition> properties = bean.findProperties();
-    Set<String> ignored = new HashSet<>(bean.getIgnoredPropertyNames());
     var ignorals = config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
-    if (ignorals != null) {
-      ignored.addAll(ignorals.findIgnoredForDeserialization());
-    }
-    Set<String> names = new HashSet<>();
     for (BeanPropertyDefinition each : properties) {
       boolean filled =
           config.isEnabled(MapperFeature.USE_GETTERS_AS_SETTERS)
               && each.hasGetter()
               && each.getGetter().getType().isContainerType();
       if ((each.hasField() || each.hasSetter() || each.hasConstructorParameter() || filled)
-          && !ignored.contains(each.getName())) {
-        names.add(each.getName());
-        names.add(StoredFields.stem(each.getInternalName()));
+          && !bean.getIgnoredPropertyNames().contains(each.getName())
+          && (ignorals == null
+              || !ignorals.findIgnoredForDeserialization().contains(each.getName()))) {
+        fields.reads(each.getName(), each.getInternalName());
       }
     }
-    return names;
+    for (var written = serializer.properties(); written.hasNext(); ) {
+      if (written.next() instanceof BeanPropertyWriter property
+          && fields.writes(property.getName(), memberOf(property))) {
+        check(found, property.getType(), property, property.getSerializer());
+      }
+    }
+    List<BeanPropertyDefinition> parents = bean.findBackReferences();
+    if (parents != null) {
+      parents.forEach(each -> fields.restores(each.getInternalName()));
+    }
+    fields.requireAllFields(bean.getBeanClass(), bean.findAnySetterAccessor() != null);
   }
 }

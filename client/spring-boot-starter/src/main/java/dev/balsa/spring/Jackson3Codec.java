@@ -1,14 +1,11 @@
 package dev.balsa.spring;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.balsa.client.ValueCodec;
 import java.lang.reflect.Member;
 import java.lang.reflect.Type;
-import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationFeature;
@@ -17,27 +14,27 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.bean.BeanDeserializer;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.ser.BeanPropertyWriter;
-import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.std.ReferenceTypeSerializer;
 import tools.jackson.databind.ser.std.StdContainerSerializer;
-import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
 
 /** Makes a codec of a mapper of Jackson 3; see {@link JacksonCodecs}. */
 final class Jackson3Codec {
 
   private final ObjectMapper mapper;
-  private final SerializationContext serializers;
-  private final StoredFields fields = new StoredFields();
+  private final StoredType stored = new StoredType();
+  private final JavaType root;
 
-  private Jackson3Codec(ObjectMapper mapper) {
+  private Jackson3Codec(ObjectMapper mapper, Type type) {
     this.mapper = mapper;
-    serializers = mapper._serializationContext();
+    root = mapper.constructType(type);
   }
 
   static <V> ValueCodec<V> of(Object bean, Type type) {
@@ -47,40 +44,72 @@ final class Jackson3Codec {
             .rebuild()
             .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
             .build();
-    return new Jackson3Codec(mapper).codec(type);
+    return new Jackson3Codec(mapper, type).codec(type instanceof Class);
   }
 
-  private <V> ValueCodec<V> codec(Type type) {
-    JavaType resolved = mapper.constructType(type);
-    check(resolved, null, null);
+  private <V> ValueCodec<V> codec(boolean plainClass) {
+    check(stored, root, null, null);
+    ObjectWriter whole = Jackson3Writer.of(mapper, this::admit);
     ObjectWriter zoneWriter =
-        mapper
-            .writer()
+        whole
             .with(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .without(DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
             .without(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS);
     ObjectReader zoneReader =
         mapper.reader().without(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
     boolean zones =
-        fields.keepsZones(
-            () ->
+        stored.keepsZones(
+            time ->
                 zoneReader
                     .forType(ZonedDateTime.class)
-                    .readValue(zoneWriter.writeValueAsBytes(StoredFields.SAMPLE_TIME)));
-    ObjectWriter untyped = zones ? zoneWriter : mapper.writer();
-    ObjectWriter writer = type instanceof Class ? untyped : untyped.forType(resolved);
+                    .readValue(zoneWriter.writeValueAsBytes(time)));
+    ObjectWriter untyped = zones ? zoneWriter : whole;
+    ObjectWriter writer = plainClass ? untyped : untyped.forType(root);
     // A primitive field that an older record lacks counts as null.
     ObjectReader reader =
         (zones ? zoneReader : mapper.reader())
-            .forType(resolved)
+            .forType(root)
             .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
-    if (!"JSON".equals(mapper.tokenStreamFactory().getFormatName())) {
-      return ValueCodec.ofBytes(writer::writeValueAsBytes, reader::readValue);
-    }
-    // Only as bytes does Jackson escape half of a surrogate pair.
-    return ValueCodec.ofJson(
-        value -> new String(writer.writeValueAsBytes(value), StandardCharsets.UTF_8),
+    return StoredType.codec(
+        mapper.tokenStreamFactory().getFormatName(),
+        value -> {
+          admit(value.getClass(), null); // a writer for a type may not look at the value's class
+          return writer.writeValueAsBytes(value);
+        },
+        reader::readValue,
         reader::readValue);
+  }
+
+  private void admit(Class<?> actual, BeanProperty place) {
+    JavaType declared = innermost(place == null ? root : place.getType());
+    stored.admit(
+        actual,
+        declared.getRawClass(),
+        memberOf(place),
+        found -> {
+          check(
+              found,
+              mapper.getTypeFactory().constructSpecializedType(declared, actual),
+              place,
+              null);
+          if (place != null
+              && (place.getAnnotation(JsonTypeInfo.class) != null
+                  || place.getAnnotation(JsonDeserialize.class) != null)) {
+            return actual;
+          }
+          var reader = mapper._deserializationContext().findRootValueDeserializer(declared);
+          return reader instanceof BeanDeserializer || reader instanceof AbstractDeserializer
+              ? reader.handledType()
+              : actual;
+        });
+  }
+
+  private static JavaType innermost(JavaType type) {
+    return type.getContentType() == null ? type : innermost(type.getContentType());
+  }
+
+  private static Member memberOf(BeanProperty place) {
+    return place == null || place.getMember() == null ? null : place.getMember().getMember();
   }
 
   /**
@@ -89,29 +118,31 @@ final class Jackson3Codec {
    * @param place the property that holds the value; null for the record itself
    * @param chosen null if the serializer follows from the type
    */
-  private void check(JavaType type, BeanProperty place, ValueSerializer<?> chosen) {
-    if (type == null || !fields.visit(type, place == null ? null : place.getMember().getMember())) {
+  private void check(
+      StoredType found, JavaType type, BeanProperty place, ValueSerializer<?> chosen) {
+    if (type == null || !found.visit(type, memberOf(place))) {
       return;
     }
     Class<?> raw = type.getRawClass();
     var config = mapper.serializationConfig();
-    fields.found(
+    found.note(
         raw,
         (place == null
                 ? config.getDefaultPropertyFormat(raw)
                 : place.findPropertyFormat(config, raw))
             .hasPattern());
     ValueSerializer<?> serializer =
-        chosen != null ? chosen : serializers.findPrimaryPropertySerializer(type, place);
+        chosen != null
+            ? chosen
+            : mapper._serializationContext().findPrimaryPropertySerializer(type, place);
     if (serializer instanceof StdContainerSerializer<?> container) {
-      check(container.getContentType(), place, container.getContentSerializer());
+      check(found, container.getContentType(), place, container.getContentSerializer());
     } else if (serializer instanceof ReferenceTypeSerializer) {
-      check(type.getContentType(), place, null);
-    } else if (serializer instanceof BeanSerializerBase
-        || serializer instanceof ToEmptyObjectSerializer) {
+      check(found, type.getContentType(), place, null);
+    } else if (Jackson3Writer.isForBean(serializer)) {
       BeanDescription bean = mapper._deserializationContext().introspectBeanDescription(type);
       if (!type.isAbstract()) {
-        checkProperties(bean, serializer);
+        checkProperties(found, bean, serializer);
       }
       for (NamedType subtype :
           config
@@ -119,6 +150,7 @@ final class Jackson3Codec {
               .collectAndResolveSubtypesByClass(config, bean.getClassInfo())) {
         if (raw.isAssignableFrom(subtype.getType())) {
           check(
+              found,
               mapper.getTypeFactory().constructSpecializedType(type, subtype.getType()),
               place,
               null);
@@ -127,48 +159,34 @@ final class Jackson3Codec {
     }
   }
 
-  private void checkProperties(BeanDescription bean, ValueSerializer<?> serializer) {
-    Set<String> read = namesThatAreRead(bean);
-    List<Member> stored = new ArrayList<>();
-    for (var written = serializer.properties(); written.hasNext(); ) {
-      if (written.next() instanceof BeanPropertyWriter property
-          && property.getMember() != null
-          && property.getMember().getMember() != null
-          && (read.contains(property.getName())
-              || read.contains(StoredFields.stem(property.getMember().getName())))) {
-        stored.add(property.getMember().getMember());
-        check(property.getType(), property, property.getSerializer());
-      }
-    }
-    List<BeanPropertyDefinition> parents = bean.findBackReferences();
-    if (parents != null) {
-      parents.stream()
-          .filter(BeanPropertyDefinition::hasField)
-          .forEach(it -> stored.add(it.getField().getMember()));
-    }
-    StoredFields.require(bean.getBeanClass(), stored, bean.findAnySetterAccessor() != null);
-  }
-
-  private Set<String> namesThatAreRead(BeanDescription bean) {
+  private void checkProperties(
+      StoredType found, BeanDescription bean, ValueSerializer<?> serializer) {
     var config = mapper.deserializationConfig();
+    StoredBean fields = new StoredBean();
     List<BeanPropertyDefinition> properties = bean.findProperties();
-    Set<String> ignored = new HashSet<>(bean.getIgnoredPropertyNames());
     var ignorals = config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
-    if (ignorals != null) {
-      ignored.addAll(ignorals.findIgnoredForDeserialization());
-    }
-    Set<String> names = new HashSet<>();
     for (BeanPropertyDefinition each : properties) {
       boolean filled =
           config.isEnabled(MapperFeature.USE_GETTERS_AS_SETTERS)
               && each.hasGetter()
               && each.getGetter().getType().isContainerType();
       if ((each.hasField() || each.hasSetter() || each.hasConstructorParameter() || filled)
-          && !ignored.contains(each.getName())) {
-        names.add(each.getName());
-        names.add(StoredFields.stem(each.getInternalName()));
+          && !bean.getIgnoredPropertyNames().contains(each.getName())
+          && (ignorals == null
+              || !ignorals.findIgnoredForDeserialization().contains(each.getName()))) {
+        fields.reads(each.getName(), each.getInternalName());
       }
     }
-    return names;
+    for (var written = serializer.properties(); written.hasNext(); ) {
+      if (written.next() instanceof BeanPropertyWriter property
+          && fields.writes(property.getName(), memberOf(property))) {
+        check(found, property.getType(), property, property.getSerializer());
+      }
+    }
+    List<BeanPropertyDefinition> parents = bean.findBackReferences();
+    if (parents != null) {
+      parents.forEach(each -> fields.restores(each.getInternalName()));
+    }
+    fields.requireAllFields(bean.getBeanClass(), bean.findAnySetterAccessor() != null);
   }
 }

@@ -24,7 +24,8 @@ import org.springframework.core.ParameterizedTypeReference;
  *
  * <p>Updates keep the fields that the class does not know; see {@link ValueCodec#ofJson}. If the
  * mapper would lose a field of the class that is not {@code transient}, each method throws an
- * {@link IllegalArgumentException} that names it.
+ * {@link IllegalArgumentException} that names it. So does the write of a subclass that would not
+ * read back whole.
  */
 public final class JsonMaps {
 

@@ -8,9 +8,11 @@ import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFilter;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonProperty.Access;
@@ -24,6 +26,8 @@ import dev.balsa.spring.test.WithBalsa;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +35,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.autoconfigure.json.AutoConfigureJson;
 import org.springframework.boot.test.autoconfigure.json.JsonTest;
+import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestContextManager;
@@ -236,6 +247,172 @@ public class StoredClassesTest {
     assertEquals("a", flats.get("1").get_id());
     assertEquals(70, flats.get("1").getM2());
   }
+
+  static class Animal {
+    public String name = "";
+  }
+
+  static class Dog extends Animal {
+    public int tricks;
+  }
+
+  record Kennel(Dog guard, Map<String, List<Animal>> guests) {}
+
+  static class Box<T> {
+    public T content;
+  }
+
+  static class Crate<T> extends Box<T> {}
+
+  interface Unmarked {}
+
+  record Marker() implements Unmarked {}
+
+  private static <V> void assertNotStored(SharedMap<V> map, V value, String... reasons) {
+    for (int attempt = 0; attempt < 2; attempt++) {
+      String message =
+          assertThrows(IllegalArgumentException.class, () -> map.put("1", value)).getMessage();
+      assertTrue(Arrays.stream(reasons).allMatch(message::contains), message);
+    }
+    assertEquals(0, map.count().await());
+  }
+
+  @Test
+  void aSubclassThatWouldReadBackAsItsSuperclassIsNotStored() {
+    assertNotStored(maps.of("a/", Animal.class), new Dog(), "$Dog would", "@JsonTypeInfo");
+    Kennel kennel = new Kennel(new Dog(), Map.of("a", List.of(new Animal(), new Dog())));
+    assertNotStored(maps.of("a/", Kennel.class), kennel, "$Dog would");
+    assertNotStored(
+        maps.of("a/", new ParameterizedTypeReference<List<Animal>>() {}),
+        List.of(new Dog()),
+        "$Dog would");
+    assertNotStored(
+        maps.of("a/", new ParameterizedTypeReference<Box<String>>() {}),
+        new Crate<>(),
+        "$Crate would");
+    assertNotStored(maps.of("a/", Unmarked.class), new Marker(), "$Marker would");
+
+    Map<String, Animal> animals = maps.of("animals/", Animal.class).asMap();
+    animals.put("1", new Animal() {});
+    assertEquals("", animals.get("1").name);
+  }
+
+  abstract static class Money {
+    @JsonCreator
+    static Money of(@JsonProperty("cents") long cents) {
+      return new GeneratedMoney(cents);
+    }
+
+    public abstract long getCents();
+  }
+
+  static final class GeneratedMoney extends Money {
+    private final long cents;
+
+    GeneratedMoney(long cents) {
+      this.cents = cents;
+    }
+
+    @Override
+    public long getCents() {
+      return cents;
+    }
+  }
+
+  @Test
+  void aFactoryMayChooseTheSubclass() {
+    Map<String, Money> prices = maps.of("prices/", Money.class).asMap();
+    prices.put("1", Money.of(5));
+    assertEquals(5, prices.get("1").getCents());
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
+  interface Event {}
+
+  record Login(String user, List<Event> causes) implements Event {}
+
+  record Secret(@JsonIgnore String lost) implements Event {}
+
+  record Timed(ZonedDateTime at) implements Event {}
+
+  record Pen(@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) List<Animal> all, Object anything) {}
+
+  @Test
+  void aSubclassThatNoAnnotationListsIsCheckedWhenItIsStored() {
+    SharedMap<Event> events = maps.of("events/", Event.class);
+    assertNotStored(events, new Secret("a"), "$Secret.lost,");
+    assertNotStored(events, new Login("ada", List.of(new Secret("a"))), "$Secret.lost,");
+    assertNotStored(events, new Timed(PARIS), "$Timed", "@JsonSubTypes");
+    Login login = new Login("ada", List.of(new Login("bob", List.of())));
+    events.put("1", login).await();
+    assertEquals(login, events.asMap().get("1"));
+
+    SharedMap<Pen> pens = maps.of("pens/", Pen.class);
+    assertNotStored(pens, new Pen(List.of(), new Ignored("a", "b")), "$Ignored.lost,");
+    pens.put("1", new Pen(List.of(new Dog()), new Animal())).await();
+    assertEquals(Dog.class, pens.asMap().get("1").all().get(0).getClass());
+    assertEquals(Map.of("name", ""), pens.asMap().get("1").anything());
+  }
+
+  static class Settings {
+    public String theme = "dark";
+    public List<String> tags;
+    public Map<String, String> labels = new HashMap<>();
+
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    public int limit = 10;
+
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    public String title = "untitled";
+
+    private String owner;
+
+    public String getOwner() {
+      return owner;
+    }
+
+    public void setOwner(String owner) {
+      this.owner = owner.strip();
+    }
+  }
+
+  @JsonFilter("forHttp")
+  record Sparse(String name, List<String> tags) {}
+
+  @ParameterizedTest
+  @ValueSource(strings = {"non_null", "non_absent", "non_empty", "non_default"})
+  void aValueThatTheMapperWouldOmitReadsBack(String inclusion) {
+    try (var app =
+        new SpringApplicationBuilder(JsonOnly.class)
+            .web(WebApplicationType.NONE)
+            .bannerMode(Banner.Mode.OFF)
+            .run("--spring.jackson.default-property-inclusion=" + inclusion)) {
+      JsonMaps omitting = new JsonMaps(app);
+      SharedMap<Settings> all = client.kv().map("settings/", omitting.codec(Settings.class));
+      all.put("1", new Settings()).await();
+      all.compute(
+              "1",
+              (id, it) -> {
+                it.theme = null;
+                it.tags = List.of();
+                it.labels.put("none", null);
+                it.limit = 0;
+                it.title = "";
+                return it;
+              })
+          .await();
+      Settings read = all.asMap().get("1");
+      assertEquals(
+          Arrays.asList(null, List.of(), Collections.singletonMap("none", null), 0, "", null),
+          Arrays.asList(read.theme, read.tags, read.labels, read.limit, read.title, read.owner));
+
+      SharedMap<Sparse> sparse = client.kv().map("sparse/", omitting.codec(Sparse.class));
+      assertEquals("{\"tags\":[]}", sparse.encode("1", new Sparse(null, List.of())).utf8());
+    }
+  }
+
+  @AutoConfigureJson
+  static class JsonOnly {}
 
   record OldUser(String name) {}
 

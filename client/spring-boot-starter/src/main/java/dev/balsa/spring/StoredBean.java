@@ -1,0 +1,86 @@
+package dev.balsa.spring;
+
+import dev.balsa.api.UnusableValueException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Member;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Collects the properties of a class that a mapper reads and writes, and finds a field without. */
+final class StoredBean {
+
+  /** What conventions put before the name of a property: getName, isOpen, mName, _name. */
+  private static final Pattern PREFIX = Pattern.compile("^(get|is|m)(?=[^\\p{Ll}])|^_");
+
+  private final Set<String> read = new HashSet<>();
+  private final Set<String> stored = new HashSet<>();
+
+  void reads(String name, String internalName) {
+    read.add(name);
+    read.add(stem(internalName));
+  }
+
+  /** Notes a property that is written, and returns whether it is one of those that are read. */
+  boolean writes(String name, Member member) {
+    boolean both = member != null && (read.contains(name) || read.contains(stem(member.getName())));
+    if (both) {
+      restores(member.getName());
+    }
+    return both;
+  }
+
+  /** Notes a field that reads back, whether it is written or not. */
+  void restores(String member) {
+    stored.add(stem(member));
+  }
+
+  /**
+   * Throws unless each field of the class reads back.
+   *
+   * @param hasAnySetter whether a map may hold further properties
+   */
+  void requireAllFields(Class<?> type, boolean hasAnySetter) {
+    for (Field field : stateOf(type)) {
+      if (!stored.contains(stem(field.getName()))
+          && !stored.contains(field.getName().toLowerCase(Locale.ROOT)) // _id with get_id
+          && !(hasAnySetter && Map.class.isAssignableFrom(field.getType()))) {
+        throw new UnusableValueException(
+            "JsonMaps would lose the field "
+                + field.getDeclaringClass().getName()
+                + "."
+                + field.getName()
+                + ", because the application's mapper does not both write and read it. Store a"
+                + " class in which it is a plain @JsonProperty, without @JsonIgnore, READ_ONLY or"
+                + " WRITE_ONLY; mark it transient if it need not be stored; or pass your own"
+                + " ValueCodec to client.kv().map.");
+      }
+    }
+  }
+
+  static List<Field> stateOf(Class<?> type) {
+    List<Field> state = new ArrayList<>();
+    for (; type != null && !type.getName().startsWith("java."); type = type.getSuperclass()) {
+      for (Field field : type.getDeclaredFields()) {
+        // A name with a dollar sign comes from a compiler, as for a lazy property in Kotlin.
+        if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+            && !field.getName().contains("$")) {
+          state.add(field);
+        }
+      }
+    }
+    return state;
+  }
+
+  /** Returns what the names of a field, its getter and its property have in common. */
+  private static String stem(String name) {
+    String shorter = PREFIX.matcher(name).replaceFirst("");
+    // Twice, for getIsOpen.
+    return shorter.replaceFirst("^Is(?=\\p{Lu})", "").toLowerCase(Locale.ROOT);
+  }
+}
