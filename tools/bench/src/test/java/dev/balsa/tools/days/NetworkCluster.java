@@ -53,6 +53,7 @@ final class NetworkCluster implements AutoCloseable {
   /** Empty unless the members call each other by name. */
   private List<String> peerTls = List.of();
 
+  private List<String> extraFlags = List.of();
   private int founders;
 
   /** Null until a client needs them. */
@@ -88,6 +89,11 @@ final class NetworkCluster implements AutoCloseable {
     return server;
   }
 
+  /** Lets the members keep few entries, so that one that lags needs a snapshot. */
+  void keepShortLogs() {
+    extraFlags = List.of("--snapshot-count=20", "--snapshot-catchup-entries=20");
+  }
+
   /** Starts the first members, and waits until they serve. */
   void found(int count) throws IOException, InterruptedException {
     founders = count;
@@ -115,7 +121,7 @@ final class NetworkCluster implements AutoCloseable {
     String address = PacketNetwork.address(member);
     List<String> words = new ArrayList<>(List.of(program.toString(), "--name=m" + member));
     words.add("--data-dir=" + directory.resolve("m" + member));
-    words.addAll(List.of("--snapshot-count=20", "--snapshot-catchup-entries=20"));
+    words.addAll(extraFlags);
     words.add("--listen-peer-urls=" + peerUrl(member).replace(peerHost(member), address));
     words.add("--initial-advertise-peer-urls=" + peerUrl(member));
     words.addAll(peerTls);

@@ -79,6 +79,9 @@ enum NetworkDay {
       };
     }
     Host names = this == SLOW_DNS ? cluster.useNames() : null;
+    if (this == NARROW_SNAPSHOT) {
+      cluster.keepShortLogs();
+    }
     cluster.found(3);
     slow.cut();
     TimeUnit.SECONDS.sleep(PARTITION_SECONDS);

@@ -3,6 +3,7 @@ package dev.balsa.tools.days;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.balsa.programs.Eventually;
+import dev.balsa.programs.Program;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -65,8 +66,9 @@ final class PacketNetwork implements AutoCloseable {
   /** Adds the host with this last byte of its address. At first its link is fast. */
   Host add(int number) throws IOException {
     String script = SETUP.formatted(MTU, address(number));
+    String unshare = Program.UNSHARE.path().toString();
     Process socat =
-        new ProcessBuilder("unshare", "--net", "--mount", "sh", "-ec", script, "sh", "" + resolver)
+        new ProcessBuilder(unshare, "--net", "--mount", "sh", "-ec", script, "sh", "" + resolver)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     Host host = new Host(socat);

@@ -165,10 +165,14 @@ public final class SlowDays implements Callable<Integer> {
         "fifth-of-a-core needs root, to create cgroups; choose others with --conditions");
     require(
         networks == null
-            || ("root".equals(System.getProperty("user.name"))
+            || (isRoot()
                 && Stream.of(Program.SOCAT, Program.DNSMASQ, Program.CURL, Program.IP)
                     .allMatch(program -> program.find().isPresent())),
         "the networks need root, socat, dnsmasq, curl and ip; leave them out with --conditions");
+  }
+
+  static boolean isRoot() {
+    return "root".equals(System.getProperty("user.name"));
   }
 
   private void buildSlowDisk() throws IOException, InterruptedException {

@@ -2,12 +2,14 @@ package dev.balsa.tools.days;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.tools.days.SlowCluster.Kind;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -55,11 +57,32 @@ class SlowDaysTest {
 
   @Test
   @Tag("extended")
+  @Needs({
+    Program.CURL,
+    Program.DNSMASQ,
+    Program.ETCD,
+    Program.ETCDCTL,
+    Program.IP,
+    Program.NSENTER,
+    Program.SOCAT,
+    Program.UNSHARE
+  })
+  void overADistantLinkAndWithSlowDnsAMemberReturnsAsOneOfEtcdDoes() {
+    assumeTrue(Files.isWritable(Path.of("/dev/net/tun")) && SlowDays.isRoot(), "needs root");
+    assertSucceeds("--networks=distant-reconnect,slow-dns", "--clusters=self-managing");
+  }
+
+  @Test
+  @Tag("extended")
   @Needs({Program.ETCD, Program.GCC, Program.GO})
   void withSlowLinksAndDisksBalsaServesWhatEtcdServes() {
+    assertSucceeds("--conditions=link-700,leader-sync-1000");
+  }
+
+  private void assertSucceeds(String... arguments) {
     PrintWriter writer = new PrintWriter(output);
     CommandLine command =
         new CommandLine(new SlowDays(Path.of("../.."))).setOut(writer).setErr(writer);
-    assertEquals(0, command.execute("--conditions=link-700,leader-sync-1000"), output::toString);
+    assertEquals(0, command.execute(arguments), output::toString);
   }
 }
