@@ -45,7 +45,7 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
   private TlsLibrary library;
 
   /**
-   * @param background runs certificate checks and DNS lookups, which may block for long
+   * @param background runs certificate checks, which may block
    * @param event the event that gRPC has already fired; null if there is none
    * @param http2 whether HTTP/2 is offered, beside HTTP/1.1
    */
@@ -94,11 +94,9 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
       return;
     }
     ctx.channel().config().setAutoRead(false);
-    background.execute(
-        () -> {
-          String error = CallerOrigin.validationError(caller, from.getAddress());
-          ctx.executor().execute(() -> originKnown(ctx, session, error));
-        });
+    tls.origins()
+        .validationError(caller, from.getAddress())
+        .thenAccept(error -> ctx.executor().execute(() -> originKnown(ctx, session, error)));
   }
 
   private void originKnown(ChannelHandlerContext ctx, SSLSession session, String error) {

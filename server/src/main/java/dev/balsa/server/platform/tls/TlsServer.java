@@ -29,6 +29,7 @@ public final class TlsServer {
   private final Supplier<List<ReloadingValue<?>>> sources;
   private final BiConsumer<Channel, X509Certificate> accepted;
   private final ClientLibraries libraries = new ClientLibraries();
+  private final CallerOrigin origins = CallerOrigin.ofSystem();
   private final RejectedConnections rejected;
 
   TlsServer(
@@ -102,6 +103,10 @@ public final class TlsServer {
   /** The log of rejected connections. */
   public RejectedConnections rejected() {
     return rejected;
+  }
+
+  CallerOrigin origins() {
+    return origins;
   }
 
   /** The TLS library for the next connection from an address; null for the usual one. */
