@@ -38,6 +38,12 @@ final class RequestWindows {
   /** Longer than a round trip, and shorter than the silence that ends a turn. */
   private static final int LONG_SILENCE_CHECKS = 40;
 
+  /** Well below the shortest time for which gRPC's clients wait for the answer to their ping. */
+  private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** That of grpc-java's keep-alive; it would warn of any other acknowledgement. */
+  private static final long PING_PAYLOAD = 0xDEADL;
+
   private final GrpcHttp2ConnectionHandler handler;
   private final Http2LocalFlowController windows;
   private final ConnectionMemory memory;
@@ -49,6 +55,9 @@ final class RequestWindows {
 
   /** Whether {@link #checkSilence} is scheduled. */
   private boolean checking;
+
+  /** Whether {@link #ping} is scheduled. */
+  private boolean pinging;
 
   /** How often it has run since the last frame of a request that has its turn. */
   private int silentChecks;
@@ -79,6 +88,7 @@ final class RequestWindows {
       turn.allArrived();
     } else if (turn != null) {
       turn.arrived(frameBytes);
+      pingLater(ctx);
     } else if (missingBytes > 0 && missingBytes > windows.windowSize(stream)) {
       resize(stream, 0);
       turns.put(stream, large.await(missingBytes, () -> open(ctx, stream)));
@@ -90,6 +100,26 @@ final class RequestWindows {
       }
     } else if (turns.isEmpty() && !memory.isScarce()) {
       announce(ctx, USUAL_BYTES);
+    }
+  }
+
+  private void pingLater(ChannelHandlerContext ctx) {
+    if (!pinging) {
+      pinging = true;
+      new ConnectionTasks(ctx.channel()).schedule(() -> ping(ctx), PING_NANOS);
+    }
+  }
+
+  /**
+   * Shows a client that its upload makes progress. On a narrow link its own pings wait behind the
+   * data, and a window this large needs no updates, so it would take the connection for dead.
+   */
+  private void ping(ChannelHandlerContext ctx) {
+    pinging = false;
+    if (ctx.channel().isWritable()
+        && turns.values().stream().anyMatch(turn -> turn.missingBytes() > 0)) {
+      handler.encoder().writePing(ctx, false, PING_PAYLOAD, ctx.newPromise());
+      handler.flush(ctx);
     }
   }
 

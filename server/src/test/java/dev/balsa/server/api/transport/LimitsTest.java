@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +59,21 @@ class LimitsTest {
     after(connection, HttpTimeouts.REQUEST_MILLIS);
     assertFalse(connection.isOpen());
     connection.finishAndReleaseAll();
+  }
+
+  @Test
+  void aClientWhosePingsWaitBehindItsLargeRequestHearsFromTheServer() throws IOException {
+    try (ServerFixture server = new ServerFixture();
+        FrameClient client = new FrameClient(server, 1 << 16)) {
+      client.head(1, "/etcdserverpb.KV/Put", "content-type", "application/grpc");
+      client.send(FrameClient.DATA, 0, 1, ByteBuffer.allocate(5).putInt(1, 600_000).array());
+      client.send(FrameClient.DATA, 0, 1, new byte[10_000]);
+      FrameClient.Frame frame = client.read();
+      while (frame.type() != FrameClient.PING) {
+        frame = client.read();
+      }
+      assertEquals(0, frame.flags());
+    }
   }
 
   @Test
