@@ -31,7 +31,9 @@ record ObserverAdmission(Cluster cluster, List<String> peerUrls) {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-  private static final int CONNECT_MILLIS = 1_000;
+
+  /** A running observer behind a slow link must not pass for lost. */
+  private static final int CONNECT_MILLIS = 4_000;
 
   ObserverAdmission {
     peerUrls = List.copyOf(peerUrls);

@@ -51,7 +51,8 @@ final class IdentityResolver {
   /** How long the others may take to list the members; the same as in etcd. */
   private static final int JOIN_MILLIS = 10_000;
 
-  private static final long MIN_CONNECT_MILLIS = 1_000;
+  /** Members with the default election timeout connect within this time. */
+  private static final long MIN_CONNECT_MILLIS = 2_000;
 
   private final BalsaConfig config;
   private final PeerTransport transport;

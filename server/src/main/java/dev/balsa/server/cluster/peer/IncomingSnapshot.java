@@ -85,7 +85,13 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
     synchronized (call) {
       call.sendHeaders(new Metadata());
     }
+    ArrivalTracer.listen(this::onArrival);
     call.request(MAX_PARTS);
+  }
+
+  private void onArrival() {
+    lastProgressNanos = environment.clock().nanoTime();
+    sendKeepAlive();
   }
 
   /** Called by the node agent on each tick. */

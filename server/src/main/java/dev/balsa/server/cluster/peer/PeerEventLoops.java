@@ -150,12 +150,22 @@ public final class PeerEventLoops implements AutoCloseable {
    * @param serverName the name that the server's certificate must contain; empty for the usual one
    */
   ManagedChannel open(URI url, EventLoopGroup threads, int connectMillis, String serverName) {
+    return open(url, threads, connectMillis, serverName, socket -> {});
+  }
+
+  private ManagedChannel open(
+      URI url,
+      EventLoopGroup threads,
+      int connectMillis,
+      String serverName,
+      Consumer<Channel> prepare) {
     boolean file = SocketFiles.isSocketUrl(url);
     SocketAddress socketAddress = file ? SocketFiles.of(url) : INTERNET;
     NettyChannelBuilder builder = file ? toFile(url, socketAddress) : toHost(url);
     ConnectGate gate = new ConnectGate(threads);
     boolean plain = url.getScheme().equals("http") || url.getScheme().equals("unix");
-    Consumer<Channel> observe = socket -> socket.pipeline().addFirst(gate.observer(!plain));
+    Consumer<Channel> observe =
+        prepare.andThen(socket -> socket.pipeline().addFirst(gate.observer(!plain)));
     builder
         .eventLoopGroup(threads)
         .directExecutor()
@@ -185,6 +195,16 @@ public final class PeerEventLoops implements AutoCloseable {
         builder
             .channelFactory(sockets.calling(socketAddress, observe.andThen(secure::observe)))
             .sslContext(secure.context()));
+  }
+
+  /** Creates a channel to another member for large messages. */
+  ManagedChannel openForTransfers(URI url, EventLoopGroup threads, int connectMillis) {
+    return open(
+        url,
+        threads,
+        connectMillis,
+        "",
+        socket -> socket.pipeline().addFirst(new UserTimeoutRemover()));
   }
 
   /** Creates a channel to an address inside this JVM; it connects on first use. */

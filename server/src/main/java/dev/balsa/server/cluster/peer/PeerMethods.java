@@ -35,7 +35,7 @@ final class PeerMethods {
 
   /** The answer on a message stream. */
   enum Pong {
-    /** Acknowledges a ping. */
+    /** Acknowledges a ping, or data that are arriving. */
     PONG
   }
 

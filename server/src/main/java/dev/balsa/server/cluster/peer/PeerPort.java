@@ -117,6 +117,7 @@ public final class PeerPort implements AutoCloseable {
         .protocolNegotiator(
             new Negotiator(transport, tls, inProcess ? Optional.empty() : transport.tls().secret()))
         .directExecutor()
+        .addStreamTracerFactory(ArrivalTracer.factory(transport.environment().clock()))
         .maxInboundMessageSize(MAX_MESSAGE_BYTES)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)

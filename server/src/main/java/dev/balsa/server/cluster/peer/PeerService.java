@@ -186,6 +186,9 @@ final class PeerService {
       }
       transport.outdated().accepted(transport.host(), caller.from());
       transport.learn(caller);
+      if (call.getMethodDescriptor().equals(PeerMethods.ENTRIES)) {
+        ArrivalTracer.listen(receiver::sendPong);
+      }
       call.sendHeaders(new Metadata()); // tells the caller that the stream is accepted
       call.request(1);
       return receiver;
@@ -296,6 +299,12 @@ final class PeerService {
       }
     }
 
+    private synchronized void sendPong() {
+      if (!ended && call.isReady()) {
+        call.sendMessage(Pong.PONG);
+      }
+    }
+
     @Override
     public synchronized void onMessage(Message message) {
       if (ended) {
@@ -310,9 +319,7 @@ final class PeerService {
         return;
       }
       if (PeerMethods.isPing(message)) {
-        if (call.isReady()) {
-          call.sendMessage(Pong.PONG);
-        }
+        sendPong();
         call.request(1);
         return;
       }

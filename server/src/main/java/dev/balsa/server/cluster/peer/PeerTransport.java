@@ -223,7 +223,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
 
   /** Silence after which another member may be dead: about an election timeout. */
   long timeoutNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(timing.connectMillis());
+    return TimeUnit.MILLISECONDS.toNanos(timing.electionMillis());
   }
 
   InboundStreams inboundStreams() {

@@ -17,6 +17,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
 import io.prometheus.client.Histogram;
+import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,9 +97,14 @@ final class RemoteMember {
   }
 
   private PeerStream stream(MethodDescriptor<Message, Pong> method, int timeoutTicks) {
+    boolean isUrgent = method == PeerMethods.MESSAGES;
+    PeerEventLoops loops = transport.loops();
     List<ManagedChannel> each = new ArrayList<>();
     for (String url : urls) {
-      each.add(dial(url, transport.loops().messages()));
+      each.add(
+          isUrgent
+              ? loops.open(URI.create(url), loops.messages(), timing.connectMillis())
+              : dial(url, loops.messages()));
     }
     channels.addAll(each);
     return new PeerStream(
@@ -108,11 +114,11 @@ final class RemoteMember {
         () -> transport.handshake(id),
         timeoutTicks,
         transport.environment().clock()::nanoTime,
-        new Watcher(method == PeerMethods.MESSAGES));
+        new Watcher(isUrgent));
   }
 
   private ManagedChannel dial(String url, EventLoopGroup threads) {
-    return transport.loops().open(URI.create(url), threads, timing.connectMillis());
+    return transport.loops().openForTransfers(URI.create(url), threads, timing.connectMillis());
   }
 
   /** Accepts a connection that the member has opened so that this one can call it. */
@@ -272,14 +278,14 @@ final class RemoteMember {
   private final class Watcher implements PeerStream.Listener {
     private final AtomicBoolean up = new AtomicBoolean();
 
-    /** Whether this stream reports members that are gone. */
-    private final boolean reportsGone;
+    /** Only the urgent stream reports round trips, and members that are gone. */
+    private final boolean isUrgent;
 
     /** Whether the stream was connected, has broken since, and this has not been reported. */
     private volatile boolean missed;
 
-    private Watcher(boolean reportsGone) {
-      this.reportsGone = reportsGone;
+    private Watcher(boolean isUrgent) {
+      this.isUrgent = isUrgent;
     }
 
     @Override
@@ -294,7 +300,9 @@ final class RemoteMember {
 
     @Override
     public void answered(long nanos) {
-      roundTrips.observe(nanos / NANOS_PER_SECOND);
+      if (isUrgent) { // the other stream also gets pongs for its data
+        roundTrips.observe(nanos / NANOS_PER_SECOND);
+      }
     }
 
     @Override
@@ -333,6 +341,9 @@ final class RemoteMember {
         }
         LOG.debug("peer stream failed", "peer-id", Long.toHexString(id), "status", status);
       }
+      if (isUrgent && wasUp && status.getCause() instanceof IOException) {
+        bulk.closeAsDead(); // the kernel times out only the urgent stream's connection
+      }
     }
 
     /**
@@ -343,7 +354,7 @@ final class RemoteMember {
     private void reportIfGone(boolean wasUp, Status status) {
       if (wasUp) {
         boolean endedHere = status.equals(PeerStream.SILENT) || status.equals(PeerStream.MOVED);
-        missed = reportsGone && !endedHere;
+        missed = isUrgent && !endedHere;
       } else if (missed && findsNoMember(status)) {
         missed = false;
         host.gone(id);

@@ -72,9 +72,10 @@
  *  12 entries   message   1 type, 2 term, 3 index (varints), 4 data (bytes)
  * </pre>
  *
- * <p>An empty message is a ping, and is answered. After about an election timeout of silence a
- * stream is closed together with its connection, because the operating system may take minutes to
- * notice lost packets. A stream also ends when its sender opens a newer one.
+ * <p>An empty message is a ping, and is answered. Entries get the same answer every few seconds
+ * while their bytes arrive. After five election timeouts of silence a stream is closed together
+ * with its connection, because the operating system may take minutes to notice lost packets. A
+ * stream also ends when its sender opens a newer one.
  *
  * <p>A snapshot of a store ({@code Snapshot}, a stream of parts both ways over a connection of its
  * own) is also a stream of protobuf messages; the first has fields 1 and 2, the last 4 and 5, the
@@ -89,7 +90,7 @@
  *
  *   sender      reads the next part when the transport has room: a window of a mebibyte
  *   receiver    asks for the next part when the disk has taken one: at most four in memory
- *               sends an empty message now and then while it processes data
+ *               sends an empty message now and then while it receives or processes data
  *               ends the call with OK when the snapshot is durable and checked, else with the reason
  *   both        give up when nothing has moved for 30 seconds; the next attempt starts anew
  * </pre>

@@ -1,0 +1,175 @@
+package dev.balsa.server.cluster.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.mvcc.PreparedStore;
+import dev.balsa.programs.Eventually;
+import dev.balsa.programs.cluster.Relay;
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.EntryType;
+import dev.balsa.raft.Members;
+import dev.balsa.raft.Message;
+import dev.balsa.raft.MessageType;
+import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.store.StoreLocation;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Transfers that take longer than every timeout between members. */
+@Tag("extended")
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+class NarrowLinkTest {
+  private static final long A = PeerTransportTest.A;
+  private static final long B = PeerTransportTest.B;
+  private static final long TICK_MILLIS = 25;
+  private static final int BYTES = 200_000;
+
+  private final BlockingQueue<Boolean> snapshotResults = new LinkedBlockingQueue<>();
+
+  private final StubHost a =
+      new StubHost(A, 1) {
+        @Override
+        public void snapshotEnded(long memberId, boolean ok) {
+          snapshotResults.add(ok);
+        }
+      };
+
+  private final StubHost b =
+      new StubHost(B, 1) {
+        @Override
+        public StoreLocation.Incoming receiveSnapshot(Message message, long sizeBytes) {
+          return new Discarded();
+        }
+      };
+
+  private final SystemEnvironment environment = new SystemEnvironment("test");
+  private final PeerTransport from = transport(a);
+  private final PeerTransport to = transport(b);
+  private PeerPort port;
+  private Relay wire;
+
+  private PeerTransport transport(StubHost host) {
+    PeerTiming timing = PeerTiming.of(TICK_MILLIS * 1_000_000, 40, 5_000_000_000L);
+    PeerTransport transport =
+        new PeerTransport(new Metrics().network, environment, timing, done -> done.accept(true));
+    transport.join(host);
+    return transport;
+  }
+
+  @BeforeEach
+  void connect() throws IOException {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    port = PeerPort.open(List.of(address), List.of(), to);
+    wire = new Relay(port.addresses().get(0).getPort());
+    wire.limit(1 << 30); // makes the relay pass small pieces
+    String url = "http://" + wire.endpoint();
+    a.members = List.of(new MemberInfo(B, "b", List.of(url), List.of(), false));
+    from.setMembers(Members.ofVoters(A, B));
+    Eventually.until(
+        "a connection",
+        () -> {
+          from.tick();
+          return from.isConnected(B);
+        });
+    a.unreachable.clear();
+  }
+
+  @AfterEach
+  void close() {
+    wire.close();
+    port.close();
+    from.close();
+    to.close();
+    environment.close();
+  }
+
+  /** Lets ticks pass until the queue has an element, or the sender has given up a connection. */
+  private <T> T await(BlockingQueue<T> queue) throws InterruptedException {
+    while (true) {
+      from.tick();
+      to.tick();
+      assertTrue(a.unreachable.isEmpty(), "the sender has closed a connection");
+      T next = queue.poll(TICK_MILLIS, TimeUnit.MILLISECONDS);
+      if (next != null) {
+        return next;
+      }
+    }
+  }
+
+  @Test
+  void aLargeEntryArrivesAlthoughPingsWaitBehindIt() throws InterruptedException {
+    wire.throttleRequests(BYTES / 20);
+    List<Entry> large = List.of(new Entry(1, 1, EntryType.NORMAL, new byte[BYTES]));
+    from.send(List.of(new Message(MessageType.APPEND, A, B, 1, 0, 0, large, 0, false, 0, 7, null)));
+    assertEquals(7, await(b.received).context());
+  }
+
+  @Test
+  void aSnapshotArrivesAlthoughOneOfItsPartsTakesMoreThanHalfAMinute() throws InterruptedException {
+    wire.throttleRequests(BYTES / 35);
+    var mark = new SnapshotMetadata(9, 1, Members.ofVoters(A, B));
+    from.sendSnapshot(
+        new Message(MessageType.SNAPSHOT, A, B, 1, 0, 0, List.of(), 0, false, 0, 0, mark),
+        new OnePart(mark));
+    assertTrue(await(snapshotResults));
+  }
+
+  private static final class OnePart implements StoreLocation.Outgoing {
+    private final SnapshotMetadata mark;
+    private boolean isRead;
+
+    OnePart(SnapshotMetadata mark) {
+      this.mark = mark;
+    }
+
+    @Override
+    public SnapshotMetadata mark() {
+      return mark;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return BYTES;
+    }
+
+    @Override
+    public byte[] next(int maxBytes) {
+      byte[] part = isRead ? null : new byte[BYTES];
+      isRead = true;
+      return part;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private static final class Discarded implements StoreLocation.Incoming {
+    @Override
+    public void write(byte[] data) {}
+
+    @Override
+    public PreparedStore finish() {
+      return null;
+    }
+
+    @Override
+    public void abort(String reason) {}
+
+    @Override
+    public void close() {}
+  }
+}
