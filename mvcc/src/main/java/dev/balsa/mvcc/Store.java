@@ -278,6 +278,7 @@ public final class Store implements AutoCloseable {
     byte[] key = RevisionKey.of(revision, 0, false);
     batch.put(Space.KEY, key, new byte[0]);
     RevisionBump.note(batch, key);
+    contents.compactor.keepRecordAt(revision);
     contents.writer.jumpTo(revision);
     compact(revision);
   }
@@ -295,7 +296,8 @@ public final class Store implements AutoCloseable {
   /**
    * Removes a bounded number of compacted versions. Only between batches. Resumes after a crash.
    *
-   * @param maxWork the limit for keys examined plus versions removed; at least 2
+   * @param maxWork the limit for keys examined plus versions removed, where those in a long run
+   *     count for less; at least 2
    * @return the work done; 0 when nothing is left to do
    */
   public int compactStep(int maxWork) {

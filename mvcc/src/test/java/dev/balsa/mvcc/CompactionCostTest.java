@@ -58,6 +58,10 @@ class CompactionCostTest {
     store.commitBatch(store.appliedIndex() + 1, 1);
   }
 
+  private void withoutRanges() {
+    store.contents().compactor.limitRanges(new DeadRanges.Limits(Integer.MAX_VALUE, 1, 2));
+  }
+
   /** Returns the work of each step. */
   private List<Integer> compact() {
     store.beginBatch();
@@ -104,6 +108,7 @@ class CompactionCostTest {
 
   @Test
   void aLongHistoryOfOneKeyIsRemovedInBoundedStepsToo() {
+    withoutRanges();
     for (int version = 0; version < 10 * MAX_WORK; version++) {
       put(1);
     }
@@ -111,6 +116,19 @@ class CompactionCostTest {
     assertTrue(steps.size() >= 10, steps::toString);
     assertTrue(writes.stream().allMatch(records -> records <= MAX_WORK + NOTES), writes::toString);
     assertEquals(10L * MAX_WORK - 1, store.compactedVersions());
+  }
+
+  @Test
+  void aLongRunIsSplitIntoRangesOfBoundedLength() {
+    int versions = 5 * DeadRanges.Limits.DEFAULT.longRun();
+    for (int version = 0; version < versions; version++) {
+      put(1);
+    }
+    List<Integer> steps = compact();
+    assertEquals(List.of(), others, "no scan, no read, no flush");
+    assertTrue(steps.stream().allMatch(work -> work <= MAX_WORK), steps::toString);
+    assertTrue(writes.size() >= 5 && writes.size() <= 8, writes::toString);
+    assertEquals(versions - 1, store.compactedVersions());
   }
 
   @Test
@@ -134,6 +152,7 @@ class CompactionCostTest {
 
   @Test
   void aCompactionInterruptedByACrashResumesAtStartup() {
+    withoutRanges();
     for (int version = 0; version < 4 * MAX_WORK; version++) {
       put(version % 3);
     }

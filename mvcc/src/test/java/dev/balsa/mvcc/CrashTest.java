@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CrashTest {
 
   private static final RocksConfig SMALL = new RocksConfig(64 << 10, 2, 1 << 20, 32);
+  private static final DeadRanges.Limits SHORT_RANGES = new DeadRanges.Limits(1, 8, 16);
 
   @Test
   void aKilledProcessLeavesAPrefixOfItsWritesOnDisk(@TempDir Path root)
@@ -91,6 +92,7 @@ class CrashTest {
     /** Arguments: directory, seed, index at which to halt. */
     public static void main(String[] args) {
       Store store = Store.open(RocksBackend.open(Path.of(args[0]), SMALL), StoreConfig.DEFAULT);
+      store.contents().compactor.limitRanges(SHORT_RANGES);
       long seed = Long.parseLong(args[1]);
       long killAt = Long.parseLong(args[2]);
       RandomLife life = new RandomLife(seed);
@@ -122,6 +124,7 @@ class CrashTest {
     MemoryBackend backend = new MemoryBackend();
     for (int crash = 0; crash < 4; crash++) {
       Store store = Store.open(backend, StoreConfig.DEFAULT);
+      store.contents().compactor.limitRanges(SHORT_RANGES);
       RandomLife life = new RandomLife(seed);
       try (Store rehearsal = Store.open(new MemoryBackend(), StoreConfig.DEFAULT)) {
         life.liveTo(store.appliedIndex(), rehearsal);

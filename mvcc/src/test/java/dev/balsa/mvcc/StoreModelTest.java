@@ -2,12 +2,15 @@ package dev.balsa.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
 import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.mvcc.backend.RangeSpy;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.backend.RocksConfig;
+import dev.balsa.mvcc.backend.Space;
 import dev.balsa.mvcc.backend.TestCipher;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +41,22 @@ class StoreModelTest {
   @Test
   void aKeyThatATransactionPutsDeletesAndPutsAgainIsHashedOnce() {
     theStoreOverMemoryMatchesTheModel(-7_028_908);
+  }
+
+  @Test
+  void theModelNoticesARangeThatTakesOneSurvivorWithIt() {
+    runWithRanges(false);
+    assertThrows(AssertionError.class, () -> runWithRanges(true));
+  }
+
+  private static void runWithRanges(boolean overreaching) {
+    MemoryBackend[] stored = {new MemoryBackend()};
+    UnaryOperator<Backend> reopen =
+        closed -> {
+          stored[0] = stored[0].crashed();
+          return new RangeSpy(stored[0], overreaching);
+        };
+    new Run(1, reopen.apply(null), reopen).go(500);
   }
 
   @Property(tries = 10, shrinking = ShrinkingMode.OFF)
@@ -104,8 +123,16 @@ class StoreModelTest {
       this.scenario = new Scenario(seed);
       this.backend = backend;
       this.reopen = reopen;
-      this.store = Store.open(backend, SMALL);
-      this.held = store.view();
+      open();
+    }
+
+    /** With limits under which these short histories are removed in ranges of all kinds. */
+    private void open() {
+      store = Store.open(backend, SMALL);
+      held = store.view();
+      Compactor compactor = store.contents().compactor;
+      compactor.limitRanges(
+          new DeadRanges.Limits(scenario.below(3), 1 + scenario.below(30), 2 + scenario.below(30)));
     }
 
     void go(int steps) {
@@ -227,8 +254,7 @@ class StoreModelTest {
     private void restart() {
       store.close();
       backend = reopen.apply(backend);
-      store = Store.open(backend, SMALL);
-      held = store.view();
+      open();
       assertEquals(index, store.appliedIndex());
       assertEquals(7, store.appliedTerm());
     }
@@ -250,9 +276,19 @@ class StoreModelTest {
       long at = scenario.revision(naive.revision(), naive.compactRevision());
       assertEquals(
           outcome(() -> naive.hashKv(at)), outcome(() -> view.hashKv(at).hash()), "hash at " + at);
+      checkRecords(view);
       checkHeldView();
       checkHistory(view);
       checkPrevious(view);
+    }
+
+    /** Nothing is left in the backend that the index has lost. */
+    private void checkRecords(View view) {
+      if (store.finishedCompactRevision() == view.compactRevision()) {
+        long[] records = {0};
+        view.backend().scan(Space.KEY, null, null, (key, value) -> ++records[0] > 0);
+        assertEquals(view.versionCount(), records[0]);
+      }
     }
 
     private static List<String> text(List<byte[]> keys) {

@@ -17,6 +17,7 @@ import java.util.Arrays;
  *   +--------+-------+-------------------------------------------------+
  *   put in KEY        05 01 varint(klen) key varint(vlen) value          (column family 1)
  *   delete in KEY     04 01 varint(klen) key
+ *   range in KEY      0e 01 varint(klen) from varint(klen) to
  *   put elsewhere     01 varint(klen+1) space key varint(vlen) value     (column family 0, one byte names the space)
  *   delete elsewhere  00 varint(klen+1) space key
  * </pre>
@@ -30,6 +31,7 @@ public final class Batch {
   private static final byte VALUE = 0x1;
   private static final byte FAMILY_DELETION = 0x4;
   private static final byte FAMILY_VALUE = 0x5;
+  private static final byte FAMILY_RANGE_DELETION = 0xe;
 
   /** The column family of the history; all other spaces are in family 0. */
   static final int KEY_FAMILY = 1;
@@ -41,6 +43,7 @@ public final class Batch {
   private int count;
   private int historyRecords;
   private long contentBytes;
+  private long versionsInRanges;
 
   /** Receives the records of a batch. */
   interface Handler {
@@ -52,6 +55,8 @@ public final class Batch {
     }
 
     void delete(Space space, byte[] key);
+
+    void deleteVersions(byte[] from, byte[] to);
   }
 
   /** Adds a put, which replaces the value of {@code key}. The arrays are copied. */
@@ -107,6 +112,29 @@ public final class Batch {
     account(space, key.length);
   }
 
+  /**
+   * Adds a deletion of the records of {@link Space#KEY} with {@code from <= key < to}.
+   *
+   * @param versions how many there are; an encrypted store takes any further one for lost
+   */
+  public void deleteVersions(byte[] from, byte[] to, long versions) {
+    reserve(from.length + to.length + 16);
+    bytes[length++] = FAMILY_RANGE_DELETION;
+    bytes[length++] = KEY_FAMILY;
+    putVarint(from.length);
+    putRaw(from);
+    putVarint(to.length);
+    putRaw(to);
+    count++;
+    versionsInRanges += versions;
+    account(Space.KEY, (long) from.length + to.length);
+  }
+
+  /** The sum of the numbers given to {@link #deleteVersions}, which are not encoded. */
+  long versionsInRanges() {
+    return versionsInRanges;
+  }
+
   /** Records of {@link Space#META} overwrite those of the previous batch, so they do not count. */
   private void account(Space space, long recordBytes) {
     if (space == Space.KEY) {
@@ -147,6 +175,7 @@ public final class Batch {
     count = 0;
     historyRecords = 0;
     contentBytes = 0;
+    versionsInRanges = 0;
     if (bytes.length > SHRINK_ABOVE_BYTES) {
       bytes = new byte[4096];
     }
@@ -186,6 +215,11 @@ public final class Batch {
           @Override
           public void delete(Space space, byte[] key) {
             batch.delete(space, key);
+          }
+
+          @Override
+          public void deleteVersions(byte[] from, byte[] to) {
+            batch.deleteVersions(from, to, 0);
           }
         });
     return batch;
@@ -227,7 +261,7 @@ public final class Batch {
 
     void next(Handler handler) {
       byte tag = bytes[at++];
-      boolean isKeyFamily = tag == FAMILY_VALUE || tag == FAMILY_DELETION;
+      boolean isKeyFamily = tag != VALUE && tag != DELETION;
       if (isKeyFamily) {
         at++;
       }
@@ -242,6 +276,8 @@ public final class Batch {
         int size = varint();
         at += size;
         handler.put(space, key, bytes, at - size, size);
+      } else if (tag == FAMILY_RANGE_DELETION) {
+        handler.deleteVersions(key, raw(varint()));
       } else {
         handler.delete(space, key);
       }

@@ -93,11 +93,23 @@ public final class BulkLoadBackend extends ForwardingBackend {
 
     @Override
     public void delete(Space space, byte[] key) {
-      if (space == Space.KEY && loader != null) {
+      if (space == Space.KEY) {
+        finishLoading();
+      }
+      others.delete(space, key);
+    }
+
+    @Override
+    public void deleteVersions(byte[] from, byte[] to) {
+      finishLoading();
+      others.deleteVersions(from, to, 0);
+    }
+
+    private void finishLoading() {
+      if (loader != null) {
         loader.finish();
         loader = null;
       }
-      others.delete(space, key);
     }
   }
 

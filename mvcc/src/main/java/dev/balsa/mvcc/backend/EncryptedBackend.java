@@ -215,7 +215,14 @@ public final class EncryptedBackend implements Backend {
                 small.delete(stored, space, key);
               }
             }
+
+            @Override
+            public void deleteVersions(byte[] from, byte[] to) {
+              digest.deleteRange(from, to);
+              stored.deleteVersions(from, to, 0);
+            }
           });
+      digest.countDeleted(batch.versionsInRanges());
       digest.appendTo(stored);
       raw.write(stored);
     } finally {

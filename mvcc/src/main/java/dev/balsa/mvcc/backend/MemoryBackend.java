@@ -178,6 +178,13 @@ public final class MemoryBackend implements Backend {
             public void delete(Space space, byte[] key) {
               set(space, key, null);
             }
+
+            @Override
+            public void deleteVersions(byte[] from, byte[] to) {
+              for (byte[] key : live.get(Space.KEY.number()).subMap(from, to).keySet()) {
+                set(Space.KEY, key, null);
+              }
+            }
           });
     }
   }

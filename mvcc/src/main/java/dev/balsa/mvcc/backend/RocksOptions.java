@@ -82,6 +82,7 @@ final class RocksOptions implements AutoCloseable {
   private static final int FILTER_BITS_PER_KEY = 8;
   private static final int DICTIONARY_BYTES = 24 << 10;
   private static final int NEVER_SECONDS = 1_000_000_000;
+  static final int RANGES_IN_MEMORY = 2_000;
   private static final int SAMPLE_BYTES = 1 << 20;
 
   private final Deque<AutoCloseable> owned = new ArrayDeque<>();
@@ -155,6 +156,8 @@ final class RocksOptions implements AutoCloseable {
     // Otherwise closing a snapshot rewrites every file that was moved to the last level, even if
     // nothing in it is deleted.
     options.setProperty("bottommost_file_compaction_delay", String.valueOf(NEVER_SECONDS));
+    // The first read after a range deletion sorts all that are in memory, so they must stay few.
+    options.setProperty("memtable_max_range_deletions", String.valueOf(RANGES_IN_MEMORY));
     return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(options);
   }
 

@@ -211,9 +211,19 @@ final class StoreDigest {
 
   void deleteVersion(byte[] key) {
     hasNewest &= !Arrays.equals(key, newest);
-    versions = Math.max(0, versions - 1);
-    deletions++;
+    countDeleted(1);
+  }
+
+  /** The records in the range are left to {@link #countDeleted}. */
+  void deleteRange(byte[] from, byte[] to) {
+    hasNewest &= Arrays.compareUnsigned(newest, from) < 0 || Arrays.compareUnsigned(newest, to) >= 0;
     changed = true;
+  }
+
+  void countDeleted(long records) {
+    versions = Math.max(0, versions - records);
+    deletions += records;
+    changed |= records > 0;
   }
 
   /** Completes a batch, which must be written next. */

@@ -67,6 +67,21 @@ class HistoryMergesTest {
   }
 
   @Test
+  void rangeDeletionsDoNotPileUpInMemory() {
+    try (RocksBackend backend = RocksBackend.open(directory)) {
+      Batch batch = new Batch();
+      for (int i = 0; i < RocksOptions.RANGES_IN_MEMORY + 10; i++) {
+        batch.clear();
+        batch.put(Space.KEY, key(2 * i + 1), key(i));
+        batch.deleteVersions(key(2 * i), key(2 * i + 1), 0);
+        backend.write(batch);
+      }
+      Eventually.value(
+          "a flush", () -> backend.statistics().get("live-sst-files-size"), seen -> seen > 0);
+    }
+  }
+
+  @Test
   void largeValuesThatShareTheirTextAreStoredInAFractionOfTheirSize() {
     try (RocksBackend backend = RocksBackend.open(directory)) {
       random.nextBytes(value);

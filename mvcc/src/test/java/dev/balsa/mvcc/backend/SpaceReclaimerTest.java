@@ -21,6 +21,7 @@ class SpaceReclaimerTest {
     NINE_OF_TEN(100),
     TWO_OF_THREE(100),
     LONG_RUNS(100),
+    RANGES(100),
     ALL(100),
     THE_FEW_LARGE(1_000),
     THE_INCOMPRESSIBLE(300),
@@ -38,6 +39,7 @@ class SpaceReclaimerTest {
         case NINE_OF_TEN -> new SplittableRandom(number).nextInt(10) > 0;
         case TWO_OF_THREE, TINY_RECORDS -> number % 3 > 0;
         case LONG_RUNS -> number % 2_000 > 200;
+        case RANGES -> number % 50 > 0;
         case ALL -> true;
         case THE_FEW_LARGE -> number % 100 == 0;
         case THE_INCOMPRESSIBLE -> number % 3 == 0;
@@ -92,7 +94,11 @@ class SpaceReclaimerTest {
     int remaining = records;
     for (int i = 1; i <= records; i++) {
       if (pattern.deletes(i)) {
-        batch.delete(Space.KEY, key(i));
+        if (pattern != Deletion.RANGES) {
+          batch.delete(Space.KEY, key(i));
+        } else if (i % 50 == 1) {
+          batch.deleteVersions(key(i), key(i + 49), 49);
+        }
         remaining--;
       }
     }
@@ -164,13 +170,14 @@ class SpaceReclaimerTest {
     }
   }
 
-  @Test
-  void whatASnapshotKeptIsFreedOnceItIsClosed() {
+  @ParameterizedTest
+  @EnumSource(names = {"NINE_OF_TEN", "RANGES"})
+  void whatASnapshotKeptIsFreedOnceItIsClosed(Deletion pattern) {
     try (Backend backend = open(false)) {
-      fill(backend, Deletion.NINE_OF_TEN, 500);
+      fill(backend, pattern, 500);
       int remaining;
       try (BackendSnapshot snapshot = backend.snapshot()) {
-        remaining = delete(backend, Deletion.NINE_OF_TEN, 500);
+        remaining = delete(backend, pattern, 500);
         assertTrue(backend.reclaimStep());
         assertTrue(backend.reclaimStep());
         assertEquals(10_000, snapshot.get(Space.KEY, key(1)).length);
