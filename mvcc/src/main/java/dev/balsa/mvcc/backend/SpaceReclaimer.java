@@ -10,8 +10,10 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.Range;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.SstFileReader;
@@ -36,6 +38,9 @@ final class SpaceReclaimer {
 
   /** Looking up the keys of a sample costs as much as reading this much in sequence. */
   private static final long LOOKUP_BYTES = 4L << 20;
+
+  /** A file needs no sample if it keeps at most one in this many of its records and bytes. */
+  private static final int NEARLY_EMPTY = 16;
 
   /** What is known about a file. */
   private static final class Table {
@@ -220,6 +225,11 @@ final class SpaceReclaimer {
       return;
     }
     if (table.sample == null && table.records > 0) {
+      if (isNearlyEmpty(table)) {
+        table.deadFraction = 1;
+        table.wasteful = keys;
+        return;
+      }
       table.sample =
           read(table.file, reader -> TableSample.of(reader, options.fullScan, this::diskBytes));
     }
@@ -238,6 +248,26 @@ final class SpaceReclaimer {
           hidesRecords || sample.keys().isEmpty()
               ? keys
               : new Interval(sample.first(), sample.last());
+    }
+  }
+
+  /** Costs far less than a sample, because the iterator jumps over deleted ranges. */
+  private boolean isNearlyEmpty(Table table) throws RocksDBException {
+    byte[] last = table.file.largestKey();
+    long records = table.records / NEARLY_EMPTY;
+    long bytes = table.file.size() / NEARLY_EMPTY;
+    byte[] probe = new byte[1];
+    try (Slice end = new Slice(Arrays.copyOf(last, last.length + 1));
+        ReadOptions bounded = new ReadOptions(options.list).setIterateUpperBound(end);
+        RocksIterator live = db.newIterator(history, bounded)) {
+      for (live.seek(table.file.smallestKey()); live.isValid(); live.next()) {
+        bytes -= live.value(probe);
+        if (--records < 0 || bytes < 0) {
+          return false;
+        }
+      }
+      live.status();
+      return true;
     }
   }
 
