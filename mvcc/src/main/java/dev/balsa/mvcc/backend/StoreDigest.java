@@ -216,7 +216,8 @@ final class StoreDigest {
 
   /** The records in the range are left to {@link #countDeleted}. */
   void deleteRange(byte[] from, byte[] to) {
-    hasNewest &= Arrays.compareUnsigned(newest, from) < 0 || Arrays.compareUnsigned(newest, to) >= 0;
+    hasNewest &=
+        Arrays.compareUnsigned(newest, from) < 0 || Arrays.compareUnsigned(newest, to) >= 0;
     changed = true;
   }
 
