@@ -457,7 +457,8 @@ public final class Store implements AutoCloseable {
    * As {@link Backend#reclaimStep}: for a background thread, after {@link #giveBack} or a start.
    */
   public boolean reclaimStep() {
-    return durability.withCurrentView(present -> present.backend().reclaimStep());
+    byte[] deletedBelow = RevisionKey.of(view.compactRevision() + 1, 0, false);
+    return durability.withCurrentView(present -> present.backend().reclaimStep(deletedBelow));
   }
 
   /**

@@ -100,7 +100,8 @@
  * <p>The compaction revision is one record in the batch of the compaction command. The versions are
  * removed later, in bounded steps: the oldest entries of a key first, in the backend first and then
  * in the index. After a crash at any point the remaining history is valid, the compaction revision
- * is stored, and removal starts over.
+ * is stored, and removal starts over. Long runs of dead versions are deleted as ranges of revisions
+ * ({@link dev.balsa.mvcc.DeadRanges}), and all others one by one.
  *
  * <h2>Why reads need no lock</h2>
  *

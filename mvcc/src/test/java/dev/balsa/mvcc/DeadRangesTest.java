@@ -15,6 +15,7 @@ import dev.balsa.mvcc.backend.RangeSpy;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.mvcc.backend.TestCipher;
+import dev.balsa.programs.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -95,7 +96,7 @@ class DeadRangesTest {
       churn(store, new Random(round), 2_000);
       compactAll(store);
     }
-    long deletions = spy.ranges() + spy.singles();
+    int deletions = spy.ranges() + spy.singles();
     assertTrue(deletions < store.compactedVersions() / 40, deletions + " deletions");
     assertEquals(store.view().versionCount(), records(spy).size());
   }
@@ -152,6 +153,19 @@ class DeadRangesTest {
       churn(each, new Random(2), 300);
       compactAll(each);
       assertNotNull(each.view().backend().get(Space.KEY, RevisionKey.of(1_000, 0, false)));
+    }
+  }
+
+  @Test
+  void theSpaceOfRangesIsFreedInTheBackground(@TempDir Path directory) {
+    try (Store store = Store.open(RocksBackend.open(directory), StoreConfig.DEFAULT)) {
+      churn(store, new Random(1), 10_000);
+      store.flush();
+      long full = store.sizeBytes();
+      compactAll(store);
+      store.flush();
+      Eventually.value("the last step", store::reclaimStep, more -> !more);
+      assertTrue(store.sizeBytes() < full / 20, store.sizeBytes() + " of " + full);
     }
   }
 

@@ -92,9 +92,10 @@ public interface Backend extends AutoCloseable {
    * Rewrites some of the files of which flushed deletions have made about half useless. May take
    * seconds.
    *
+   * @param deletedBelow files that begin at or above this key of the history are left alone
    * @return whether to call it again after a while, also if nothing more is deleted
    */
-  default boolean reclaimStep() {
+  default boolean reclaimStep(byte[] deletedBelow) {
     return false;
   }
 

@@ -87,8 +87,8 @@ public final class DamageRecordingBackend extends ForwardingBackend {
   }
 
   @Override
-  public boolean reclaimStep() {
-    return call(() -> target().reclaimStep());
+  public boolean reclaimStep(byte[] deletedBelow) {
+    return call(() -> target().reclaimStep(deletedBelow));
   }
 
   @Override

@@ -261,8 +261,8 @@ public final class EncryptedBackend implements Backend {
   }
 
   @Override
-  public boolean reclaimStep() {
-    return raw.reclaimStep();
+  public boolean reclaimStep(byte[] deletedBelow) {
+    return raw.reclaimStep(deletedBelow);
   }
 
   @Override

@@ -55,8 +55,8 @@ public abstract class ForwardingBackend implements Backend {
   }
 
   @Override
-  public boolean reclaimStep() {
-    return target().reclaimStep();
+  public boolean reclaimStep(byte[] deletedBelow) {
+    return target().reclaimStep(deletedBelow);
   }
 
   @Override

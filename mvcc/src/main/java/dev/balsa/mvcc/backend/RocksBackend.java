@@ -382,8 +382,8 @@ public final class RocksBackend implements Backend {
   }
 
   @Override
-  public boolean reclaimStep() {
-    return guarded("reclaim space in " + directory, sizes::reclaimStep);
+  public boolean reclaimStep(byte[] deletedBelow) {
+    return guarded("reclaim space in " + directory, () -> sizes.reclaimStep(deletedBelow));
   }
 
   @Override

@@ -29,10 +29,10 @@ import org.rocksdb.WriteOptions;
  *       several files, and the first level is small: the files below it contain leases with
  *       ascending ids and move down without being rewritten. Otherwise every compaction would
  *       rewrite all leases.
- *   <li>Deletions are scattered over the whole history, and merging a few of them would rewrite all
- *       of it. So they wait in the upper levels, each of which is half as large as the next. That
- *       sets no limit on the space of deleted records; {@link SpaceReclaimer} does. Files without
- *       deletions overlap with nothing, and are moved first.
+ *   <li>Deletions may be scattered over the whole history, and merging a few of them would rewrite
+ *       all of it. So they wait in the upper levels, each of which is half as large as the next.
+ *       That sets no limit on the space of deleted records; {@link SpaceReclaimer} does. Files
+ *       without deletions overlap with nothing, and are moved first.
  *   <li>Files and merges are small, so that the parts of the history with many deletions are
  *       rewritten and the others left alone.
  *   <li>A read has to look into each level's file of deletions; a Bloom filter spares it that.

@@ -165,8 +165,8 @@ final class RocksSizes {
     }
   }
 
-  boolean reclaimStep() throws RocksDBException {
-    return reclaimer.step();
+  boolean reclaimStep(byte[] deletedBelow) throws RocksDBException {
+    return reclaimer.step(deletedBelow);
   }
 
   void flushAndMerge(long historyRecords) throws RocksDBException {

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
@@ -124,24 +125,33 @@ final class SpaceReclaimer {
     return Math.round(bytes);
   }
 
-  /** Examines some files, and rewrites those for which it pays. True if another step is needed. */
-  boolean step() throws RocksDBException {
-    return reclaim(STEP_BYTES);
+  /**
+   * Examines some files, and rewrites those for which it pays. True if another step is needed.
+   *
+   * @param deletedBelow spares the newer files: a flushed file with both deletions and new records
+   *     overlaps with them all
+   */
+  boolean step(byte[] deletedBelow) throws RocksDBException {
+    return reclaim(
+        STEP_BYTES, file -> Arrays.compareUnsigned(file.smallestKey(), deletedBelow) < 0);
   }
 
   /** The same for all files. */
   void examineAll() throws RocksDBException {
-    reclaim(Long.MAX_VALUE);
+    reclaim(Long.MAX_VALUE, file -> true);
   }
 
-  private synchronized boolean reclaim(long maxBytes) throws RocksDBException {
+  private synchronized boolean reclaim(long maxBytes, Predicate<LiveFileMetaData> concerned)
+      throws RocksDBException {
     long sequence = db.getLatestSequenceNumber();
     List<Table> all = listTables();
     List<Table> deleting = all.stream().filter(table -> table.deletions > 0).toList();
     boolean unfinished = false;
     long bytes = 0;
     for (Table table : all) {
-      if (table.wasteful == null && deleting.stream().anyMatch(by -> mayDelete(by, table))) {
+      if (table.wasteful == null
+          && concerned.test(table.file)
+          && deleting.stream().anyMatch(by -> mayDelete(by, table))) {
         if (bytes >= maxBytes) {
           unfinished = true;
           break;

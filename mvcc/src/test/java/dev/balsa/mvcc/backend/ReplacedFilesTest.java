@@ -40,9 +40,9 @@ class ReplacedFilesTest {
               new ColumnFamilyCompaction(db),
               (from, to) -> false);
 
-      assertTrue(reclaimer.step(), "the first step finds the deletion");
+      assertTrue(reclaimer.step(new byte[] {2}), "the first step finds the deletion");
 
-      assertFalse(reclaimer.step());
+      assertFalse(reclaimer.step(new byte[] {2}));
       assertEquals(List.of(), db.getLiveFilesMetaData());
     }
   }

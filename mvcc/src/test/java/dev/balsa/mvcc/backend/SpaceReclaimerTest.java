@@ -108,7 +108,7 @@ class SpaceReclaimerTest {
   }
 
   private static void reclaim(Backend backend) {
-    for (int steps = 0; backend.reclaimStep(); steps++) {
+    for (int steps = 0; backend.reclaimStep(key(Integer.MAX_VALUE)); steps++) {
       assertTrue(steps < 100, "reclaiming comes to an end");
     }
   }
@@ -178,8 +178,8 @@ class SpaceReclaimerTest {
       int remaining;
       try (BackendSnapshot snapshot = backend.snapshot()) {
         remaining = delete(backend, pattern, 500);
-        assertTrue(backend.reclaimStep());
-        assertTrue(backend.reclaimStep());
+        assertTrue(backend.reclaimStep(key(Integer.MAX_VALUE)));
+        assertTrue(backend.reclaimStep(key(Integer.MAX_VALUE)));
         assertEquals(10_000, snapshot.get(Space.KEY, key(1)).length);
       }
       assertFreed(backend, remaining);
