@@ -33,6 +33,11 @@ final class BalsaStore implements Store {
   }
 
   @Override
+  public long compactRevision() {
+    return balsa.member(0).metrics().get("etcd_debugging_mvcc_compact_revision").longValue();
+  }
+
+  @Override
   public CompletionStage<?> put(String key) {
     return kv.put(key, value);
   }

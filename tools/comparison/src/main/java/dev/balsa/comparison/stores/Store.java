@@ -9,6 +9,11 @@ interface Store {
 
   boolean isLeader();
 
+  /** The revision up to which the history is compacted; 0 if the store keeps no history. */
+  default long compactRevision() {
+    return 0;
+  }
+
   /** Writes a value through consensus. */
   CompletionStage<?> put(String key);
 

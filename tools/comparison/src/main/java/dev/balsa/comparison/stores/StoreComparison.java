@@ -18,20 +18,27 @@ public final class StoreComparison {
 
   private static final String USAGE =
       """
-      usage: run stores [--earlier CHECKOUT] [--options OPTIONS] [--runs N] [--start-only]
-                        [--warmup SECONDS] [--keep]
-        --earlier     a built checkout of Balsa, for another column
-        --options     for the JVMs of all stores, separated by spaces
-        --runs        of each store, in turn; the table has the medians; default: 1
-        --start-only  end with the first write
-        --warmup      limit of the wait for idle compilers; default: 300
-        --keep        keep the members' logs and data, and the lists of their classes
-      Needs Linux. One run of one store takes up to 7 minutes.""";
+      usage: run stores [--earlier CHECKOUT] [--options OPTIONS] [--runs N] [--start-only | --map-only]
+                        [--warmup SECONDS] [--compactions N] [--keep]
+        --earlier      a built checkout of Balsa, for another column
+        --options      for the JVMs of all stores, separated by spaces
+        --runs         of each store, in turn; the table has the medians; default: 1
+        --start-only   end with the first write
+        --map-only     measure only the puts through a map
+        --warmup       limit of the wait for idle compilers; default: 300
+        --compactions  of Balsa's history during the puts through a map; default: 10
+        --keep         keep the members' logs and data, and the lists of their classes
+      Needs Linux. One run takes up to 10 minutes for each store.""";
+
+  /** Ends a run whose heap is so large that the history is rarely compacted. */
+  private static final int MAX_TURNS_PER_COMPACTION = 20;
 
   private final List<Column> columns = new ArrayList<>();
   private List<String> options = List.of();
   private int runs = 1;
   private boolean startOnly;
+  private boolean mapOnly;
+  private int compactions = 10;
   private Duration warmUp = Duration.ofSeconds(300);
   private boolean keep;
 
@@ -40,17 +47,22 @@ public final class StoreComparison {
     columns.add(new Column("RheaKV", StoreInstance.RHEAKV, libraries("rheakv")));
     for (var words = arguments.iterator(); words.hasNext(); ) {
       String option = words.next();
-      boolean hasValue = option.matches("--earlier|--options|--runs|--warmup") && words.hasNext();
+      boolean hasValue = option.matches("--earlier|--options|--runs|--warmup|--compactions") && words.hasNext();
       String value = hasValue ? words.next() : "";
       switch (option) {
         case "--earlier" -> columns.add(earlier(Path.of(value)));
         case "--options" -> options = jvmOptions(value);
         case "--runs" -> runs = positive(option, value);
         case "--start-only" -> startOnly = true;
+        case "--map-only" -> mapOnly = true;
+        case "--compactions" -> compactions = positive(option, value);
         case "--warmup" -> warmUp = Duration.ofSeconds(positive(option, value));
         case "--keep" -> keep = true;
         default -> throw new IllegalArgumentException("unknown option " + option);
       }
+    }
+    if (startOnly && mapOnly) {
+      throw new IllegalArgumentException("choose either --start-only or --map-only");
     }
   }
 
@@ -103,16 +115,25 @@ public final class StoreComparison {
     Map<Column, List<Map<StoreRow, Double>>> results = new LinkedHashMap<>();
     boolean complete = true;
     for (int run = 1; run <= runs; run++) {
-      for (Column column : columns) {
-        System.err.println("measuring " + column.title());
-        Path folder = work.folder(column.title() + "-" + run);
-        try (StoreTrial trial = new StoreTrial(column, options, folder)) {
-          var measured = startOnly ? trial.measureStart() : trial.measureAll(warmUp);
-          results.computeIfAbsent(column, any -> new ArrayList<>()).add(measured);
-        } catch (IOException e) {
-          System.err.println(column.title() + ": " + e.getMessage());
-          complete = false;
+      Map<Column, StoreTrial> trials = new LinkedHashMap<>();
+      try {
+        for (Column column : columns) {
+          System.err.println("measuring " + column.title());
+          trials.put(
+              column, new StoreTrial(column, options, work.folder(column.title() + "-" + run)));
+          measureAlone(trials.get(column));
         }
+        if (!startOnly) {
+          takeTurns(trials);
+        }
+        trials.forEach(
+            (column, trial) ->
+                results.computeIfAbsent(column, any -> new ArrayList<>()).add(trial.results()));
+      } catch (IOException e) {
+        System.err.println(e.getMessage());
+        complete = false;
+      } finally {
+        trials.values().forEach(StoreTrial::close);
       }
     }
     RatioTable<StoreRow> table = new RatioTable<>(columns.get(0).title(), StoreRow::title);
@@ -120,6 +141,36 @@ public final class StoreComparison {
     System.out.println(table);
     work.finish(keep || !complete);
     return complete;
+  }
+
+  private void measureAlone(StoreTrial trial) throws IOException {
+    if (startOnly) {
+      trial.measureStart();
+      trial.close();
+    } else if (mapOnly) {
+      trial.warmUpMap(warmUp);
+    } else {
+      trial.measureAlone(warmUp);
+    }
+  }
+
+  /** A run that ends before the history is removed would show only a part of a put's cost. */
+  private void takeTurns(Map<Column, StoreTrial> trials) throws IOException {
+    int turns = 0;
+    for (; !trials.values().stream().allMatch(each -> each.hasCompacted(compactions)); turns++) {
+      if (turns == compactions * MAX_TURNS_PER_COMPACTION) {
+        throw new IOException("too few compactions in " + turns + " turns: use a smaller heap");
+      }
+      for (StoreTrial trial : trials.values()) {
+        trial.takeTurn();
+      }
+    }
+    for (var each : trials.entrySet()) {
+      System.out.printf(
+          "%s: %d compactions in %d turns of puts through a map%n",
+          each.getKey().title(), each.getValue().compactions(), turns);
+    }
+    System.out.println();
   }
 
   private static Map<StoreRow, Double> medians(List<Map<StoreRow, Double>> runs) {

@@ -88,6 +88,9 @@ public final class StoreInstance {
     if (command[0].equals("leads")) {
       return store.isLeader() ? 1 : 0;
     }
+    if (command[0].equals("compacted")) {
+      return store.compactRevision();
+    }
     int argument = Integer.parseInt(command[1]);
     if (command[0].equals("at-least")) {
       return IntStream.rangeClosed(argument, MAX_LATENCY_MILLIS).mapToLong(latencies::get).sum();

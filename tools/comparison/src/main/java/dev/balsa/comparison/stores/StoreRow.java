@@ -14,9 +14,9 @@ enum StoreRow {
   WARM_PUT("after that, one put on a follower, ms"),
   WARM_PUTS("puts a second"),
   WARM_P99("their p99, ms"),
+  WARM_GETS("linearizable gets a second"),
   WARM_SHARED("puts through a map a second"),
-  WARM_SHARED_P99("their p99, ms"),
-  WARM_GETS("linearizable gets a second");
+  WARM_SHARED_P99("their p99, ms");
 
   private final String title;
 

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 
 /** Measures one store on a new cluster of three processes. */
 final class StoreTrial implements AutoCloseable {
@@ -23,6 +25,10 @@ final class StoreTrial implements AutoCloseable {
    */
   record Column(String title, String system, Path libraries) {}
 
+  private interface Load {
+    void run() throws IOException;
+  }
+
   private static final int IN_FLIGHT = 256;
   private static final int ROUNDS_IN_A_MINUTE = 6;
   private static final long SAMPLE_MILLIS = 5_000;
@@ -33,11 +39,23 @@ final class StoreTrial implements AutoCloseable {
   /** The share of one core that the compilers of all instances may take when they count as idle. */
   private static final double IDLE_COMPILERS = 0.1;
 
+  /** A store rests after its turn once its instances take less than this share of one core. */
+  private static final double RESTING_CORES = 0.5;
+
+  private static final double REST_CHECK_SECONDS = 0.1;
+  private static final int MAX_REST_CHECKS = 100;
+
   private final Column column;
   private final List<String> options;
   private final Path work;
   private final ThreeInstances instances = new ThreeInstances();
   private final Map<StoreRow, Double> results = new EnumMap<>(StoreRow.class);
+
+  /** How many requests of all turns took at least each number of milliseconds. */
+  private final Map<Integer, Double> turnRequests = new HashMap<>();
+
+  private double turnSeconds;
+  private int compactions;
 
   StoreTrial(Column column, List<String> options, Path work) {
     this.column = column;
@@ -46,7 +64,7 @@ final class StoreTrial implements AutoCloseable {
   }
 
   /** Measures the rows up to {@link StoreRow#LAMBDAS}. */
-  Map<StoreRow, Double> measureStart() throws IOException {
+  void measureStart() throws IOException {
     List<String> program = new ArrayList<>(options);
     program.addAll(
         List.of(
@@ -58,7 +76,6 @@ final class StoreTrial implements AutoCloseable {
     results.put(StoreRow.START_CPU, instances.sum(InstanceProcess::cpuSeconds));
     results.put(StoreRow.CLASSES, instances.sum(each -> classes(each, "")) / 3);
     results.put(StoreRow.LAMBDAS, instances.sum(each -> classes(each, "$$Lambda")) / 3);
-    return results;
   }
 
   private long classes(InstanceProcess instance, String part) throws IOException {
@@ -68,9 +85,11 @@ final class StoreTrial implements AutoCloseable {
   }
 
   /**
+   * Measures all rows but those of the map, which {@link #takeTurn} adds.
+   *
    * @param warmUp the limit of the wait for the compilers
    */
-  Map<StoreRow, Double> measureAll(Duration warmUp) throws IOException {
+  void measureAlone(Duration warmUp) throws IOException {
     measureStart();
     results.put(StoreRow.FIRST_PUTS, instances.askAll("latency 20", 10_000) / 3e6);
     for (int round = 0; round < ROUNDS_IN_A_MINUTE; round++) {
@@ -79,21 +98,70 @@ final class StoreTrial implements AutoCloseable {
     results.put(StoreRow.MINUTE_PUT, putMillis(SAMPLE_MILLIS));
     results.put(StoreRow.MINUTE_PUTS, rate("put", SAMPLE_MILLIS));
     results.put(StoreRow.MINUTE_P99, p99Millis());
-    results.put(StoreRow.COMPILER, awaitIdleCompilers(warmUp));
+    results.put(StoreRow.COMPILER, awaitIdleCompilers(warmUp, this::mixedLoad));
     results.put(StoreRow.WARM_PUT, putMillis(SAMPLE_MILLIS));
-    measureWarmPuts();
-    results.put(StoreRow.WARM_GETS, rate("get", SAMPLE_MILLIS));
-    return results;
-  }
-
-  /** The two kinds take turns, because a compaction of the history slows either for many seconds. */
-  private void measureWarmPuts() throws IOException {
     for (int i = 0; i < WARM_PUT_SAMPLES; i++) {
       addToMean(StoreRow.WARM_PUTS, rate("put", SAMPLE_MILLIS));
       addToMean(StoreRow.WARM_P99, p99Millis());
-      addToMean(StoreRow.WARM_SHARED, rate("shared", SAMPLE_MILLIS));
-      addToMean(StoreRow.WARM_SHARED_P99, p99Millis());
     }
+    results.put(StoreRow.WARM_GETS, rate("get", SAMPLE_MILLIS));
+  }
+
+  /** Starts the store, and warms up only what {@link #takeTurn} needs. */
+  void warmUpMap(Duration limit) throws IOException {
+    measureStart();
+    results.clear();
+    awaitIdleCompilers(limit, () -> rate("shared", SAMPLE_MILLIS));
+  }
+
+  /** Puts through a map for a few seconds, and updates the rows of the map. */
+  void takeTurn() throws IOException {
+    long compacted = compactRevision();
+    long startNanos = System.nanoTime();
+    instances.askAll("shared " + IN_FLIGHT, SAMPLE_MILLIS);
+    turnSeconds += secondsSince(startNanos);
+    double count = requestsOfAtLeast(0);
+    for (int millis = 0; count > 0; count = requestsOfAtLeast(++millis)) {
+      turnRequests.merge(millis, count, Double::sum);
+    }
+    awaitRest();
+    double all = turnRequests.getOrDefault(0, 0.0);
+    results.put(StoreRow.WARM_SHARED, all / turnSeconds);
+    results.put(
+        StoreRow.WARM_SHARED_P99,
+        (double) turnRequests.values().stream().filter(slower -> slower > all / 100).count());
+    compactions += compactRevision() > compacted ? 1 : 0;
+  }
+
+  /** What a store still has to do must not take the CPU from the next one, nor be free. */
+  private void awaitRest() throws IOException {
+    for (int check = 0; check < MAX_REST_CHECKS; check++) {
+      double before = instances.sum(InstanceProcess::cpuSeconds);
+      LockSupport.parkNanos((long) (REST_CHECK_SECONDS * 1e9));
+      double busy = instances.sum(InstanceProcess::cpuSeconds) - before;
+      if (busy < RESTING_CORES * REST_CHECK_SECONDS) {
+        return;
+      }
+      turnSeconds += busy / Runtime.getRuntime().availableProcessors();
+    }
+  }
+
+  private long compactRevision() throws IOException {
+    return instances.leaderLast().get(2).ask("compacted");
+  }
+
+  /** Whether the turns have included enough compactions, or the store needs none. */
+  boolean hasCompacted(int times) {
+    return compactions >= times || !column.system().equals(StoreInstance.BALSA);
+  }
+
+  /** The compactions during the turns; at most one counts for each. */
+  int compactions() {
+    return compactions;
+  }
+
+  Map<StoreRow, Double> results() {
+    return results;
   }
 
   private void addToMean(StoreRow row, double sample) {
@@ -109,14 +177,14 @@ final class StoreTrial implements AutoCloseable {
   }
 
   /** Returns their CPU time since the start. */
-  private double awaitIdleCompilers(Duration limit) throws IOException {
+  private double awaitIdleCompilers(Duration limit, Load load) throws IOException {
     long startNanos = System.nanoTime();
     double seconds = instances.sum(InstanceProcess::compilerSeconds);
     double cores;
     do {
       long roundNanos = System.nanoTime();
       double before = seconds;
-      mixedLoad();
+      load.run();
       seconds = instances.sum(InstanceProcess::compilerSeconds);
       cores = (seconds - before) / secondsSince(roundNanos);
     } while (cores > IDLE_COMPILERS && secondsSince(startNanos) < limit.toSeconds());
