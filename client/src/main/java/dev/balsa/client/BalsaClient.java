@@ -62,8 +62,6 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     leaseRenewer = new LeaseRenewer(engine);
     engine.restores().onRestore(leaseRenewer::restored);
     engine.restores().onRestore(watchStreams::restored);
-    engine.endpoints().onTransportFailure(watchStreams::recover);
-    engine.endpoints().onTransportFailure(leaseRenewer::recover);
     engine.endpoints().supervise(watchStreams);
     engine.endpoints().supervise(leaseRenewer);
     watches = new Watches(watchStreams, keys);

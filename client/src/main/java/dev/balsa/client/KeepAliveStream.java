@@ -90,6 +90,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
   void renew(Lease lease) {
     if (!ended) {
       pending.add(new Asked(lease, renewer.now(), clock.now()));
+      clock.wake();
       call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build());
     }
   }

@@ -3,11 +3,14 @@ package dev.balsa.client;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.engine.threads.Deliveries;
+import dev.balsa.client.env.Recovery;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * The queues of locks and elections in which a client waits, each with one watch, and the keys in
@@ -22,6 +25,8 @@ final class QueueWatches {
   final Watches watches;
   private final Set<Monitored> monitored;
   private final Map<List<Object>, QueueWatch> byQueue = new ConcurrentHashMap<>();
+  private final Consumer<QueueWatches> schedule = QueueWatches::schedule;
+  private final AtomicBoolean checkDue = new AtomicBoolean();
   private volatile boolean closed;
 
   /** A key that may need attention. One timer serves all, so that a short hold sets no alarm. */
@@ -39,8 +44,6 @@ final class QueueWatches {
     this.kv = kv;
     this.watches = watches;
     monitored = engine.environment().newConcurrentSet();
-    ClientTimer.Alarm ignored =
-        engine.timer().every(CHECK_NANOS, () -> monitored.removeIf(each -> !each.check()));
   }
 
   /** See {@link LeaseQueueKeys#noteDeleted}. */
@@ -50,6 +53,23 @@ final class QueueWatches {
 
   void monitor(Monitored key) {
     monitored.add(key);
+    checkLater();
+  }
+
+  private void checkLater() {
+    if (!checkDue.get() && !monitored.isEmpty() && checkDue.compareAndSet(false, true)) {
+      Recovery.run(schedule, this);
+    }
+  }
+
+  private void schedule() {
+    ClientTimer.Alarm ignored = engine.timer().after(CHECK_NANOS, this::check);
+  }
+
+  private void check() {
+    monitored.removeIf(each -> !each.check());
+    checkDue.set(false);
+    checkLater();
   }
 
   /**

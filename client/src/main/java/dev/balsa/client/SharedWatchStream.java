@@ -125,6 +125,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       Watcher watcher = watchers.get(id);
       if (watcher != null) {
         creating.add(id);
+        streams.engine.endpoints().clock().wake();
         WatchCreateRequest request = watcher.createRequest(id);
         firstKey = firstKey.isEmpty() ? request.getKey() : firstKey;
         call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());

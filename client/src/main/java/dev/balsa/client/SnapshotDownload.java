@@ -23,6 +23,8 @@ import java.util.function.LongConsumer;
 /** Downloads a snapshot in chunks. The next one is requested when the previous one is written. */
 final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
 
+  private static final long CONNECT_PAUSE_NANOS = 10_000_000;
+
   private final StreamContext engine;
   private final OutputStream out;
   private final LongConsumer onSize;
@@ -36,6 +38,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   private Status closed;
   private Runnable logInAgain;
   private boolean loggedInAgain;
+  private long connectEndNanos;
 
   SnapshotDownload(StreamContext engine, OutputStream out, LongConsumer onSize) {
     this.engine = engine;
@@ -44,6 +47,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   }
 
   Reply<Long> begin(SnapshotRequest request) {
+    connectEndNanos = engine.nanoTime() + engine.settings().requestTimeout().toNanos();
     if (engine.tokens().current() == null) {
       engine
           .tokens()
@@ -87,16 +91,13 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     Connection issuer = loggedInAgain ? engine.tokens().issuerOf(token) : null;
     connection = issuer != null ? issuer : engine.endpoints().pick(null);
     if (connection == null) {
-      long maxNanos = engine.settings().requestTimeout().toNanos();
-      Runnable late =
-          () -> {
-            ConnectionError reason = engine.endpoints().outages().connectionError();
-            fail(
-                new UnavailableException(
-                    ClientError.UNREACHABLE.message(reason.text()), reason.cause()));
-          };
-      if (!engine.endpoints().whenReady(maxNanos, () -> open(request, token), late)) {
-        fail(new RetryLaterException("too many requests are waiting for a connection", null));
+      if (engine.nanoTime() - connectEndNanos < 0) {
+        engine.pause(CONNECT_PAUSE_NANOS, () -> open(request, token));
+      } else {
+        ConnectionError reason = engine.endpoints().outages().connectionError();
+        fail(
+            new UnavailableException(
+                ClientError.UNREACHABLE.message(reason.text()), reason.cause()));
       }
       return;
     }

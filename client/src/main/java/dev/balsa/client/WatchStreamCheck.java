@@ -25,6 +25,10 @@ import java.util.regex.Pattern;
  * then owes an answer with at least that member's revision: a frozen member gives none, and one
  * that is cut off from its peers stays behind. Members answer both questions by themselves, so idle
  * clients cause no work for the leader.
+ *
+ * <p>With one address, the status may come from the stream's own member. If it comes within a tick
+ * and shows no new revision, it stands in for the stream in every second check. The other checks
+ * keep proxies from ending the stream, and find a member whose apply thread hangs.
  */
 final class WatchStreamCheck {
 
@@ -43,6 +47,9 @@ final class WatchStreamCheck {
   private boolean asked;
   private boolean passed;
 
+  /** Whether the status stands in for the stream in the latest check. */
+  private boolean skipped;
+
   /** The member that serves the stream. Another call to its address may reach another one. */
   private volatile long memberId;
 
@@ -51,6 +58,9 @@ final class WatchStreamCheck {
   private final AtomicInteger versionRetries = new AtomicInteger();
   private volatile String version;
   private volatile boolean statusRefused;
+
+  /** When the stream's own member last reported that nothing was written. */
+  private volatile long confirmedAt = NEVER;
 
   WatchStreamCheck(StreamContext engine, SharedWatchStream stream, Connection connection) {
     this.engine = engine;
@@ -83,16 +93,19 @@ final class WatchStreamCheck {
 
   /** Asks what is due, and reports a wait. Returns whether {@link #askMembers} has to follow. */
   boolean tick() {
-    boolean owed = asked || reached < expected.get();
+    boolean confirmed = confirmedAt == checkedAt;
+    boolean owed = asked || reached < expected.get() || (skipped && !confirmed);
     if (!owed && !stream.isCreating() && !isLeftBehind()) {
       waitingSince = NEVER;
     }
     boolean due = clock.since(checkedAt) >= clock.policy().streamCheckInterval();
     if (due) {
+      skipped = confirmed && !skipped && !owed && isOnlyConnection();
       checkedAt = clock.now();
     }
-    if (due || (owed && connection.health().state() != Health.SUSPECT)) {
-      ask(due);
+    clock.wakeAt(checkedAt + clock.policy().streamCheckInterval());
+    if ((due && !skipped) || (owed && connection.health().state() != Health.SUSPECT)) {
+      ask(due || skipped);
     }
     if (due || owed || stream.isCreating() || isLeftBehind()) {
       waitingSince = waitingSince == NEVER ? clock.now() : waitingSince;
@@ -107,12 +120,19 @@ final class WatchStreamCheck {
     }
     boolean first = !asked;
     asked = true;
+    skipped = false;
     if (first && stream.usesClientsIds() && answersProgressAtOnce(version)) {
       stream.askForUnorderedProgress(); // unlike a create request, it needs no valid token
     } else {
       // A server may leave a progress request unanswered, so the second question is another one.
       stream.askForRevision(first && due && hasReliableProgress(version), reached);
     }
+  }
+
+  private boolean isOnlyConnection() {
+    return engine.endpoints().size() == 1
+        && !connection.endpoint().isInProcess()
+        && connection.isHealthy();
   }
 
   /** Whether the client has given the stream's connection up for a better one. */
@@ -162,7 +182,8 @@ final class WatchStreamCheck {
       statusRefused = Failure.hasKind(failure, Kind.NOT_ALLOWED);
       return;
     }
-    if (status.getHeader().getMemberId() == memberId) {
+    boolean own = status.getHeader().getMemberId() == memberId;
+    if (own) {
       version = status.getVersion();
     } else if (version == null
         && member == connection.endpoint()
@@ -170,8 +191,11 @@ final class WatchStreamCheck {
         && versionRetries.incrementAndGet() <= MAX_VERSION_RETRIES) {
       askForStatus(member);
     }
-    if (engine.settings().requireLeader()) {
-      expected.accumulateAndGet(status.getHeader().getRevision(), Math::max);
+    long revision = engine.settings().requireLeader() ? status.getHeader().getRevision() : 0;
+    if (expected.getAndAccumulate(revision, Math::max) < revision) {
+      clock.wake();
+    } else if (own && member == connection.endpoint()) {
+      confirmedAt = clock.now();
     }
   }
 

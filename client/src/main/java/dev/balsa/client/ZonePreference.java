@@ -3,16 +3,12 @@ package dev.balsa.client;
 import dev.balsa.client.engine.StreamContext;
 import dev.balsa.client.engine.connection.Connection;
 import dev.balsa.client.engine.connection.MemberZone;
-import dev.balsa.client.engine.threads.ClientTimer;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Finds the members that are in the client's zone and know a leader, so that reads and watches go
  * there, and moves watches back when such a member returns.
  */
 final class ZonePreference {
-
-  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final StreamContext engine;
   private final WatchStreamPool watches;
@@ -26,15 +22,14 @@ final class ZonePreference {
 
   void begin() {
     if (!zone.isEmpty()) {
-      ClientTimer.Alarm ignored = engine.timer().every(TICK_NANOS, this::refresh);
+      engine.endpoints().afterEachTick(this::refresh);
     }
   }
 
   private void refresh() {
-    long now = engine.endpoints().clock().now();
     for (Connection each : engine.endpoints().ready()) {
       MemberZone location = each.location();
-      if (location.takeQuery(now)) {
+      if (location.takeQuery(engine.endpoints().clock())) {
         var unused =
             engine
                 .status(each.endpoint())

@@ -143,8 +143,11 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
 
   /** Sends what the member can send in its state. */
   void serve() {
-    boolean local = is("Status") || is("Watch");
-    if (!forgotten && (member.fault == Fault.NONE || (member.fault == Fault.CUT_OFF && local))) {
+    boolean local =
+        member.fault == Fault.CUT_OFF
+            ? is("Status") || is("Watch")
+            : member.fault == Fault.STALLED && is("Status");
+    if (!forgotten && (member.fault == Fault.NONE || local)) {
       sendEvents();
       while (!unanswered.isEmpty()) {
         answer(unanswered.remove());

@@ -25,6 +25,8 @@ final class FakeCluster {
     FROZEN,
     /** Clients reach the member, but its peers do not. */
     CUT_OFF,
+    /** The apply thread hangs, so the member answers nothing but requests for its status. */
+    STALLED,
     /** The member is down, and its proxy answers. */
     BAD_GATEWAY,
     /** The member is down, and its proxy has withdrawn the route. */
@@ -50,7 +52,9 @@ final class FakeCluster {
     }
 
     boolean knowsLeader() {
-      return fault == Fault.NONE || time.now() - faultAt < ELECTION_MILLIS;
+      return fault == Fault.NONE
+          || fault == Fault.STALLED
+          || time.now() - faultAt < ELECTION_MILLIS;
     }
 
     long revision() {

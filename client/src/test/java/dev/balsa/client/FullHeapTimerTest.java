@@ -21,18 +21,15 @@ class FullHeapTimerTest {
   @Test
   void aPeriodicTaskGoesOnAfterItHasThrown() throws InterruptedException {
     Semaphore runs = new Semaphore(0);
-    ClientEnvironment.Scheduler scheduler = ClientEnvironment.system().newScheduler();
-    try {
-      Runnable unused =
-          scheduler.every(
+    try (ClientTimer timer = new ClientTimer(ClientEnvironment.system())) {
+      ClientTimer.Alarm unused =
+          timer.every(
               PERIOD_NANOS,
               () -> {
                 runs.release();
                 throw new OutOfMemoryError("thrown by the test");
               });
       assertTrue(runs.tryAcquire(3, 30, TimeUnit.SECONDS));
-    } finally {
-      scheduler.close();
     }
   }
 

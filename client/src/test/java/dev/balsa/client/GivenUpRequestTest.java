@@ -10,7 +10,6 @@ import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.client.engine.Engine;
-import dev.balsa.client.engine.connection.EndpointPool;
 import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.env.ClientEnvironment;
@@ -25,8 +24,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -272,32 +269,5 @@ class GivenUpRequestTest {
       assertEquals("status", asked.take());
       assertFalse(unanswered.isDone());
     }
-  }
-
-  @Test
-  void aStreamThatStillFindsNoConnectionIsNotRepeatedUntilItsDeadline() throws Exception {
-    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Engine engine =
-          new Engine(
-              settings("127.0.0.1:" + silent.getLocalPort(), Runnable::run), Reply::isAwaited);
-      AtomicInteger attempts = new AtomicInteger();
-      try {
-        waitAgainAndAgain(engine.endpoints(), attempts);
-        engine.endpoints().wakeAll();
-        assertEquals(1, attempts.get());
-      } finally {
-        engine.close();
-      }
-    }
-  }
-
-  private static void waitAgainAndAgain(EndpointPool pool, AtomicInteger attempts) {
-    Runnable attempt =
-        () -> {
-          if (attempts.incrementAndGet() < 10) {
-            waitAgainAndAgain(pool, attempts);
-          }
-        };
-    assertTrue(pool.whenReady(LONG.toNanos(), attempt, () -> {}));
   }
 }

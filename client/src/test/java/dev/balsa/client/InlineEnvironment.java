@@ -87,11 +87,6 @@ final class InlineEnvironment extends SystemEnvironment {
       }
 
       @Override
-      public Runnable every(long nanos, Runnable task) {
-        return () -> {};
-      }
-
-      @Override
       public void close() {}
     };
   }

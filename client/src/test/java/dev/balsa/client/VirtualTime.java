@@ -26,6 +26,9 @@ final class VirtualTime extends SystemEnvironment {
   private long now;
   private long order;
 
+  /** How many tasks the client's timer has run. */
+  int timerRuns;
+
   /** Runs whenever the client reads the clock, and may throw. */
   Runnable onClockRead = () -> {};
 
@@ -107,12 +110,7 @@ final class VirtualTime extends SystemEnvironment {
     return new Scheduler() {
       @Override
       public Runnable after(long nanos, Runnable task) {
-        return schedule(nanos, task, false, new AtomicBoolean());
-      }
-
-      @Override
-      public Runnable every(long nanos, Runnable task) {
-        return schedule(nanos, task, true, new AtomicBoolean());
+        return schedule(nanos, task);
       }
 
       @Override
@@ -122,15 +120,14 @@ final class VirtualTime extends SystemEnvironment {
     };
   }
 
-  private Runnable schedule(long nanos, Runnable task, boolean again, AtomicBoolean cancelled) {
+  private Runnable schedule(long nanos, Runnable task) {
+    AtomicBoolean cancelled = new AtomicBoolean();
     in(
         (nanos + 999_999) / 1_000_000,
         () -> {
           if (!cancelled.get()) {
+            timerRuns++;
             task.run();
-            if (again) {
-              schedule(nanos, task, true, cancelled);
-            }
           }
         });
     return () -> cancelled.set(true);

@@ -8,6 +8,7 @@ import dev.balsa.api.MemberListRequest;
 import dev.balsa.client.FakeCluster.Fault;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +50,7 @@ class WatchFailoverTest {
 
   /** Lets the watch's member fail at every moment between two checks. */
   private void failAgainAndAgain(Fault fault, long maxMillis) {
-    for (int offset = 0; offset < 2_000; offset += 100) {
+    for (int offset = 0; offset < 4_000; offset += 100) {
       time.pass(20_000 + offset);
       FakeCluster.Member member = cluster.call("Watch").member;
       member.suffer(fault);
@@ -111,6 +112,39 @@ class WatchFailoverTest {
     assertEquals(stream, cluster.call("Watch"));
     assertEquals(0, cluster.count(MemberListRequest.class));
     assertTrue(cluster.requests.size() <= 70, cluster.requests.size() + " requests");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,1.5", "3,2"})
+  void eachCheckOfAQuietWatchTakesTwoTicksAndFewRequests(int addresses, double requests) {
+    watch(cluster.client(Arrays.copyOf(URLS, addresses)));
+    time.pass(9_000);
+    cluster.requests.clear();
+    time.timerRuns = 0;
+    time.pass(10 * 1_800);
+    assertEquals(10 * 2, time.timerRuns);
+    assertEquals(10 * requests, cluster.requests.size());
+  }
+
+  @Test
+  void aPauseOfAnIdleClientRightAfterARequestMakesNoMemberLookLate() {
+    watch(cluster.client(URLS));
+    cluster.rangeMillis = 150;
+    for (int offset = 0; offset < 2_000; offset += 100) {
+      time.pass(5_000 + offset);
+      Reply<?> read = client.kv().get("k");
+      time.pause(1_500);
+      time.pass(200);
+      assertTrue(read.isDone());
+    }
+    assertEquals(0, cluster.count(MemberListRequest.class));
+  }
+
+  @Test
+  void behindOneAddressAWatchLeavesAMemberThatOnlyReportsItsStatus() {
+    cluster.routeToHealthy();
+    watch(cluster.client(URLS[0]));
+    failAgainAndAgain(Fault.STALLED, 4_800);
   }
 
   @Test

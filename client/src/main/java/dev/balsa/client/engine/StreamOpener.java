@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -22,8 +21,6 @@ import java.util.function.Consumer;
  * methods are called.
  */
 public abstract class StreamOpener implements WaitingWork {
-
-  private static final long CONNECTION_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   public final StreamContext engine;
   private final Backoff backoff;
@@ -35,6 +32,7 @@ public abstract class StreamOpener implements WaitingWork {
 
   private boolean opening;
   private int failures;
+  private volatile boolean awaitsConnection;
 
   /** The server whose stream was lost last; null for none. */
   private Connection failed;
@@ -69,7 +67,7 @@ public abstract class StreamOpener implements WaitingWork {
   /** Ends all streams, whatever their state, so that their work goes to new ones. */
   protected abstract void discardStreams(Failure cause);
 
-  /** Starts over after something has thrown and may have left a stream half changed. */
+  @Override
   public final void recover(Throwable thrown) {
     Recovery.run(restart, thrown);
   }
@@ -155,12 +153,13 @@ public abstract class StreamOpener implements WaitingWork {
     opening = true;
     String token = token();
     Connection issuer = tokenRefused ? engine.tokens().issuerOf(token) : null;
+    awaitsConnection = true; // first, so that no new connection is missed
     Connection connection = issuer != null ? issuer : select(failed);
+    awaitsConnection = connection == null;
     if (connection == null) {
-      if (!engine.endpoints().whenReady(CONNECTION_WAIT_NANOS, this::retry, this::retry)) {
-        retryLater();
-      }
-    } else if (token == null) {
+      return;
+    }
+    if (token == null) {
       engine.tokens().logIn((fresh, refused) -> loggedIn(refused), restart);
     } else {
       opening = false;
@@ -174,16 +173,25 @@ public abstract class StreamOpener implements WaitingWork {
     }
   }
 
+  @Override
+  public final void recheck() {
+    if (awaitsConnection) {
+      retry();
+    }
+  }
+
   private void retry() {
     locked(
         () -> {
           opening = false;
+          awaitsConnection = false;
           openIfNeeded();
         });
   }
 
   private void retryLater() {
     opening = true;
+    awaitsConnection = false;
     ClientTimer.Alarm ignored =
         engine.timer().after(backoff.nanos(failures, engine.environment().random()), this::retry);
   }

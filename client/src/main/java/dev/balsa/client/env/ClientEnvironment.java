@@ -67,13 +67,6 @@ public interface ClientEnvironment {
      */
     Runnable after(long nanos, Runnable task);
 
-    /**
-     * Runs a task repeatedly with a fixed delay, until it throws.
-     *
-     * @return an action that cancels the task
-     */
-    Runnable every(long nanos, Runnable task);
-
     /** Drops the tasks that are not due yet. */
     void close();
   }

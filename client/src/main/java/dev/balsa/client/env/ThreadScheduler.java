@@ -48,45 +48,6 @@ final class ThreadScheduler implements ClientEnvironment.Scheduler {
   }
 
   @Override
-  public Runnable every(long nanos, Runnable task) {
-    Repetition repetition = new Repetition(nanos);
-    repetition.accept(task);
-    return repetition::cancel;
-  }
-
-  /** The JDK's pool drops a periodic task that throws, or that it has no memory to queue again. */
-  private final class Repetition implements Consumer<Runnable> {
-    private final long nanos;
-    private Runnable unschedule;
-    private boolean cancelled;
-
-    private Repetition(long nanos) {
-      this.nanos = nanos;
-    }
-
-    /** Schedules the next run. */
-    @Override
-    public synchronized void accept(Runnable task) {
-      if (!cancelled) {
-        unschedule = after(nanos, () -> runAndRepeat(task));
-      }
-    }
-
-    private void runAndRepeat(Runnable task) {
-      try {
-        task.run();
-      } finally {
-        Recovery.run(this, task);
-      }
-    }
-
-    private synchronized void cancel() {
-      cancelled = true;
-      unschedule.run();
-    }
-  }
-
-  @Override
   public void close() {
     pool.shutdown();
   }

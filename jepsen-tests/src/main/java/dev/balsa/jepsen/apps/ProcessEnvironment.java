@@ -78,10 +78,6 @@ final class ProcessEnvironment implements ClientEnvironment {
     @Override
     public Runnable after(long nanos, Runnable task) {
       process.allocate("a timer");
-      return schedule(nanos, task);
-    }
-
-    private Runnable schedule(long nanos, Runnable task) {
       if (closed) {
         return () -> {};
       }
@@ -93,37 +89,6 @@ final class ProcessEnvironment implements ClientEnvironment {
               task.run();
             }
           });
-    }
-
-    @Override
-    public Runnable every(long nanos, Runnable task) {
-      process.allocate("a periodic timer");
-      Periodic periodic = new Periodic(nanos, task);
-      periodic.next();
-      return () -> periodic.cancelled = true;
-    }
-
-    private final class Periodic {
-      private final long nanos;
-      private final Runnable task;
-      private boolean cancelled;
-
-      Periodic(long nanos, Runnable task) {
-        this.nanos = nanos;
-        this.task = task;
-      }
-
-      void next() {
-        Runnable unused =
-            schedule(
-                nanos,
-                () -> {
-                  if (!cancelled && !closed) {
-                    task.run();
-                    next();
-                  }
-                });
-      }
     }
 
     @Override

@@ -25,11 +25,6 @@ final class FullHeapInOnEnd extends SystemEnvironment {
       }
 
       @Override
-      public Runnable every(long nanos, Runnable task) {
-        return real.every(nanos, task);
-      }
-
-      @Override
       public void close() {
         real.close();
       }

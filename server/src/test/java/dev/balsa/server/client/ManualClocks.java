@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The environment of a client whose clocks and timers advance only when the test says so. */
 class ManualClocks extends SystemEnvironment {
 
-  private record Due(long nanos, long period, Runnable task, Object id) {}
+  private record Due(long nanos, Runnable task, Object id) {}
 
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicLong sleptMillis = new AtomicLong();
@@ -44,10 +44,7 @@ class ManualClocks extends SystemEnvironment {
       return null;
     }
     Due next = due.remove();
-    long now = nanos.accumulateAndGet(next.nanos(), Math::max);
-    if (next.period() > 0) {
-      due.add(new Due(now + next.period(), next.period(), next.task(), next.id()));
-    }
+    nanos.accumulateAndGet(next.nanos(), Math::max);
     return next;
   }
 
@@ -66,9 +63,9 @@ class ManualClocks extends SystemEnvironment {
     return nanos.get() / 1_000_000 + sleptMillis.get();
   }
 
-  private synchronized Runnable add(long delay, long period, Runnable task) {
+  private synchronized Runnable add(long delay, Runnable task) {
     Object id = new Object();
-    due.add(new Due(nanos.get() + delay, period, task, id));
+    due.add(new Due(nanos.get() + delay, task, id));
     return () -> remove(id);
   }
 
@@ -92,17 +89,12 @@ class ManualClocks extends SystemEnvironment {
       @Override
       public Runnable after(long delay, Runnable task) {
         if (delay > 0) {
-          return add(delay, 0, inTurn(task));
+          return add(delay, inTurn(task));
         }
         unfinished.incrementAndGet();
         Runnable cancel = immediate.after(0, inTurn(task));
         Runnable unused = immediate.after(0, unfinished::decrementAndGet);
         return cancel;
-      }
-
-      @Override
-      public Runnable every(long period, Runnable task) {
-        return add(period, period, inTurn(task));
       }
 
       @Override

@@ -84,7 +84,6 @@ public final class Dispatcher implements WaitingWork {
     core = new DispatchCore(endpoints, tokens, restores, tickets, environment);
     condition = core.condition();
     endpoints.supervise(this);
-    endpoints.onChange(this::recheck);
     endpoints.afterEachTick(() -> handle((it, none, step) -> it.tick(step), null));
   }
 
@@ -135,7 +134,8 @@ public final class Dispatcher implements WaitingWork {
     handle((it, none, step) -> it.failOver(step), null);
   }
 
-  private void recheck() {
+  @Override
+  public void recheck() {
     handle((it, none, step) -> it.recheck(step), null);
   }
 
@@ -256,6 +256,9 @@ public final class Dispatcher implements WaitingWork {
   /** Never throws. A listener may send the next request, so it is called after the turn. */
   private void perform(Step step) {
     performAll(step.effects(), false);
+    if (step.needsTick) {
+      endpoints.clock().wake();
+    }
     if (step.hasTurn) {
       Recovery.run(endTurn, step);
     }

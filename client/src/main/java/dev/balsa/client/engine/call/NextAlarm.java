@@ -18,6 +18,7 @@ final class NextAlarm {
 
   /** Has the calls checked again at this time, or before it. */
   void require(long nanos, Step step) {
+    step.needsTick = true;
     long delayNanos = nanos - step.nowNanos;
     if (delayNanos < HORIZON_NANOS && (!set || nanos - atNanos < 0)) {
       step.add(new Effect.SetAlarm(nanos, Math.max(0, delayNanos)));

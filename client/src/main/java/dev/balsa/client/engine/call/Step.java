@@ -18,6 +18,9 @@ final class Step {
   /** Whether this step has the {@link SendingTurn}, until its attempts have been started. */
   boolean hasTurn;
 
+  /** Whether a call waits, so that the next tick has to look at it. */
+  boolean needsTick;
+
   private List<Effect> effects = List.of();
 
   Step(long nowNanos, Failure outage) {

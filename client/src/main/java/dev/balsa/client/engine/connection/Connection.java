@@ -230,7 +230,11 @@ public final class Connection {
       take(policy.judgeHealth(now, health.healthFacts()));
     }
     Load load = requests.get() > 0 ? Load.REQUESTS : streams.get() > 0 ? Load.STREAMS : Load.NONE;
-    take(policy.judgeLife(now, clock.since(phaseSince), health.lifeFacts(load, addressWorks)));
+    FailoverPolicy.LifeFacts life = health.lifeFacts(load, addressWorks);
+    take(policy.judgeLife(now, clock.since(phaseSince), life));
+    if (!isHealthy() || (load != Load.NONE && life.idle() > policy.streamCheckInterval())) {
+      clock.wake();
+    }
   }
 
   private void take(Step step) {

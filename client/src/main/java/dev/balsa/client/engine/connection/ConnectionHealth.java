@@ -139,6 +139,7 @@ public final class ConnectionHealth {
       doubtedAt = clock.now();
       probedAt = NEVER;
       health = Health.DOUBTED;
+      clock.wake();
     }
   }
 
@@ -193,6 +194,7 @@ public final class ConnectionHealth {
   public void awaits(long askedAt, long bytes) {
     oldestQuestion = oldestQuestion == NEVER ? askedAt : Math.min(oldestQuestion, askedAt);
     requestBytes += bytes;
+    clock.wake();
   }
 
   synchronized HealthFacts healthFacts() {

@@ -17,19 +17,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The client's endpoints: selects the connection for each request, keeps the streams that wait for
- * one, and applies the {@link FailoverPolicy} at each tick. Thread-safe.
+ * The client's endpoints: selects the connection for each request, and applies the {@link
+ * FailoverPolicy} at each tick. Thread-safe.
  */
 public final class EndpointPool {
 
-  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(FailoverClock.TICK_MILLIS);
   private static final long CLOSING_MILLIS = 2_000;
 
   private final ClientSettings settings;
@@ -41,10 +38,7 @@ public final class EndpointPool {
   private final Runnable onConnect;
   private final Runnable onReconnect;
   private final AtomicInteger nextIndex;
-  private final ConnectionWaiters waiters;
-  private final List<Runnable> changeListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> tickListeners = new CopyOnWriteArrayList<>();
-  private final List<Consumer<Throwable>> transportListeners = new CopyOnWriteArrayList<>();
   private volatile Endpoint[] all = {};
 
   /** Other members, while the one in this JVM runs but is not healthy. */
@@ -77,10 +71,9 @@ public final class EndpointPool {
     this.onReconnect = onReconnect;
     this.settings = settings;
     this.timer = timer;
-    waiters = new ConnectionWaiters(timer);
     nextIndex = new AtomicInteger(settings.environment().random().nextInt());
     channels = new ChannelBuilder(settings);
-    clock = new FailoverClock(settings.silenceLimit());
+    clock = new FailoverClock(settings, timer, this::tick);
     Probes probes = new Probes(settings, clock, token);
     shared = new Endpoint.Shared(settings, channels, timer, clock, probes, this::changed);
     try {
@@ -89,22 +82,12 @@ public final class EndpointPool {
       channels.close();
       throw e;
     }
-    ClientTimer.Alarm ignored = timer.every(TICK_NANOS, this::tick);
-  }
-
-  /** Adds a listener for the death of an event loop, whose streams never report their end. */
-  public void onTransportFailure(Consumer<Throwable> listener) {
-    transportListeners.add(listener);
+    clock.start();
   }
 
   /** Adds work for the ticks to look after. */
   public void supervise(WaitingWork more) {
     work.add(more);
-  }
-
-  /** Adds a task for whenever work that waits for a connection should try again. */
-  public void onChange(Runnable task) {
-    changeListeners.add(task);
   }
 
   /** Adds a task for the end of each tick. */
@@ -124,14 +107,13 @@ public final class EndpointPool {
   }
 
   private void tick() {
-    clock.tick();
     closeRetired();
     List<Endpoint> every = everyEndpoint();
     transportFailed |= channels.dropBrokenEventLoops();
     if (transportFailed) {
       every.forEach(Endpoint::disconnect);
       Throwable cause = new IllegalStateException("an event loop of the client has died");
-      transportListeners.forEach(each -> each.accept(cause));
+      work.forEach(each -> each.recover(cause));
       transportFailed = false;
     }
     every.forEach(Endpoint::beginTick);
@@ -263,12 +245,7 @@ public final class EndpointPool {
   }
 
   private boolean hasHealthy() {
-    for (Connection each : ready) {
-      if (each.isHealthy()) {
-        return true;
-      }
-    }
-    return false;
+    return Arrays.stream(ready).anyMatch(Connection::isHealthy);
   }
 
   /** Whether there is a healthy server in the client's zone. */
@@ -284,12 +261,7 @@ public final class EndpointPool {
   /** Returns the server with this name, or null. */
   public Endpoint named(String name) {
     String uniform = normalize(name);
-    for (Endpoint each : all) {
-      if (each.name().equals(uniform)) {
-        return each;
-      }
-    }
-    return null;
+    return Stream.of(all).filter(each -> each.name().equals(uniform)).findAny().orElse(null);
   }
 
   public List<String> names() {
@@ -316,28 +288,6 @@ public final class EndpointPool {
   /** Whether some connection takes new work. */
   public boolean isConnected() {
     return ready.length > 0;
-  }
-
-  /**
-   * Runs {@code go} when a server is connected, or {@code late} after a timeout.
-   *
-   * @return false if too many are waiting already; then neither will run
-   */
-  public boolean whenReady(long maxNanos, Runnable go, Runnable late) {
-    if (!waiters.add(maxNanos, go, late)) {
-      return false;
-    }
-    if (closed) {
-      wakeAll();
-    } else if (isConnected()) {
-      wakeLater();
-    }
-    return true;
-  }
-
-  /** For callers that may hold a monitor, under which other requests must not complete. */
-  private void wakeLater() {
-    Recovery.run(timer::execute, (Runnable) this::wakeAll);
   }
 
   private void changed() {
@@ -372,8 +322,7 @@ public final class EndpointPool {
 
   /** Lets the work that waits for a connection try again. */
   public void wakeAll() {
-    changeListeners.forEach(Runnable::run);
-    waiters.wakeAll();
+    work.forEach(WaitingWork::recheck);
   }
 
   /** Replaces the endpoints. Connections to endpoints that stay in the list are kept. */
@@ -413,7 +362,7 @@ public final class EndpointPool {
     }
     fresh.forEach(Endpoint::connect);
     if (updateReady()) {
-      wakeLater();
+      Recovery.run(timer::execute, (Runnable) this::wakeAll); // the caller may hold a monitor
     }
   }
 

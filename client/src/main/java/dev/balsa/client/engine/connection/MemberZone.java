@@ -17,12 +17,13 @@ public final class MemberZone {
     return near;
   }
 
-  /** Returns whether to ask for the member's status at this time of the {@link FailoverClock}. */
-  public boolean takeQuery(long now) {
-    boolean due = now >= nextQueryAt;
+  /** Returns whether to ask for the member's status at this tick. */
+  public boolean takeQuery(FailoverClock clock) {
+    boolean due = clock.now() >= nextQueryAt;
     if (due) {
-      nextQueryAt = now + RECHECK_MILLIS;
+      nextQueryAt = clock.now() + RECHECK_MILLIS;
     }
+    clock.wakeAt(nextQueryAt);
     return due;
   }
 

@@ -8,4 +8,10 @@ public interface WaitingWork {
 
   /** Sends again what the {@link FailoverPolicy} repeats. Called if a connection is healthy. */
   void failOver();
+
+  /** Lets the work that waits for a connection try again. */
+  void recheck();
+
+  /** Starts over after the death of an event loop, whose streams never report their end. */
+  default void recover(Throwable cause) {}
 }

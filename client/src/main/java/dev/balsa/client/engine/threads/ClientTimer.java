@@ -11,6 +11,7 @@ import java.util.function.Consumer;
  */
 public final class ClientTimer implements Executor, AutoCloseable {
 
+  private final Consumer<Task> repeat = Task::repeat;
   private final ClientEnvironment.Scheduler scheduler;
 
   public ClientTimer(ClientEnvironment environment) {
@@ -25,16 +26,12 @@ public final class ClientTimer implements Executor, AutoCloseable {
 
   /** Runs a task after a delay; never if the client is closed before. */
   public Alarm after(long nanos, Runnable task) {
-    Task guarded = new Task(task, false);
-    guarded.unschedule = scheduler.after(nanos, guarded);
-    return guarded;
+    return new Task(task, 0).schedule(nanos);
   }
 
   /** Runs a task repeatedly, with a fixed delay. */
   public Alarm every(long nanos, Runnable task) {
-    Task guarded = new Task(task, true);
-    guarded.unschedule = scheduler.every(nanos, guarded);
-    return guarded;
+    return new Task(task, nanos).schedule(nanos);
   }
 
   @Override
@@ -45,19 +42,34 @@ public final class ClientTimer implements Executor, AutoCloseable {
   /** A task that is its own handler for {@link Recovery}. */
   private final class Task implements Runnable, Alarm, Consumer<Throwable> {
     private final Runnable action;
-    private final boolean periodic;
+
+    /** 0 for a task that runs once. */
+    private final long periodNanos;
+
     private volatile Runnable unschedule;
     private volatile boolean cancelled;
     private boolean failing;
 
-    private Task(Runnable action, boolean periodic) {
+    private Task(Runnable action, long periodNanos) {
       this.action = action;
-      this.periodic = periodic;
+      this.periodNanos = periodNanos;
+    }
+
+    private Task schedule(long nanos) {
+      unschedule = scheduler.after(nanos, this);
+      return this;
+    }
+
+    private void repeat() {
+      schedule(periodNanos);
     }
 
     @Override
     public void run() {
       Recovery.guard(Task::attempt, this, this);
+      if (periodNanos > 0 && !cancelled) {
+        Recovery.run(repeat, this);
+      }
     }
 
     private void attempt() {
@@ -72,8 +84,8 @@ public final class ClientTimer implements Executor, AutoCloseable {
       if (!failing) {
         Recovery.log(ClientTimer.class, "scheduled client task failed; it will run again", thrown);
       }
-      if (!periodic) {
-        unschedule = scheduler.after(Recovery.PAUSE_NANOS, this);
+      if (periodNanos == 0) {
+        schedule(Recovery.PAUSE_NANOS);
       }
       failing = true;
     }

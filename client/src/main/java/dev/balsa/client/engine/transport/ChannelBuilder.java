@@ -108,7 +108,7 @@ public final class ChannelBuilder implements AutoCloseable {
         foreign
             ? GrpcCompatibility.otherTransport(address, credentials)
             : netty(address, credentials, firstAddress)
-                .initialFlowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .withOption(
                     ChannelOption.CONNECT_TIMEOUT_MILLIS,
                     (int) settings.connectTimeout().toMillis());
