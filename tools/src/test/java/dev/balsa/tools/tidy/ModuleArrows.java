@@ -51,13 +51,14 @@ final class ModuleArrows implements Rule {
                   "dev.balsa.api.ServerError",
                   // For errors that may quote a stored value.
                   "dev.balsa.api.RedactedException",
+                  "dev.balsa.api.UnusableValueException",
                   "io.grpc.",
                   "org.springframework.",
                   "io.prometheus.metrics.model.",
                   "io.micrometer.",
                   // Only if the application has them, for JsonMaps.
-                  "com.fasterxml.jackson.databind.",
-                  "tools.jackson.databind.",
+                  "com.fasterxml.jackson.",
+                  "tools.jackson.",
                   // Only if the application has them, to log early messages with their own time.
                   "ch.qos.logback.",
                   "org.apache.commons.logging.", // Spring's own logging
