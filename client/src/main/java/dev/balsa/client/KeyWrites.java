@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes the writes of a client's maps and counters. It hands each event to the {@link WriteCore}
  * under its monitor, and then the same thread carries out the effects without it. Thread-safe.
+ *
+ * <p>Its writes wait in a backlog of their own. In the engine's, those behind a blocked function
+ * would take the room of all other requests.
  */
 final class KeyWrites {
 

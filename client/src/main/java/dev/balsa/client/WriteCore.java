@@ -118,9 +118,6 @@ final class WriteCore<W extends WriteCore.Write, T extends WriteCore.Part<T>> {
 
   private int maxOps = MAX_OPS;
 
-  /** What callers wait for that have found no room; null if there are none. */
-  private CompletableFuture<Void> room;
-
   private long progress;
 
   /**
@@ -132,11 +129,7 @@ final class WriteCore<W extends WriteCore.Write, T extends WriteCore.Part<T>> {
 
   /** Returns null if there is room for more writes; otherwise what to wait for. */
   CompletableFuture<Void> roomIfFull() {
-    if (!queued.isFull()) {
-      return null;
-    }
-    room = room == null ? new CompletableFuture<>() : room;
-    return room;
+    return queued.spaceIfFull();
   }
 
   /** Returns how many writes have left their queues. */
@@ -217,10 +210,7 @@ final class WriteCore<W extends WriteCore.Write, T extends WriteCore.Part<T>> {
       send(removals, step);
       send(others, step);
     }
-    if (queued.isHalfEmpty()) {
-      step.room = room;
-      room = null;
-    }
+    step.room = queued.spaceIfDue();
   }
 
   private void takeTurn(KeyQueue queue, Step<T> step) {

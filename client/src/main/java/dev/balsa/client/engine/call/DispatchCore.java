@@ -36,9 +36,6 @@ final class DispatchCore {
   private final SendCondition condition;
   private final Retries retries;
 
-  /** What threads wait for that have found the queue full; null if there are none. */
-  private CompletableFuture<Void> space;
-
   private boolean recheckDue;
   private boolean closed;
 
@@ -63,11 +60,7 @@ final class DispatchCore {
 
   /** Returns null if the queue takes another entry; otherwise what to wait for. */
   CompletableFuture<Void> spaceIfFull() {
-    if (closed || !queue.isFull()) {
-      return null;
-    }
-    space = space == null ? new CompletableFuture<>() : space;
-    return space;
+    return closed ? null : queue.held.spaceIfFull();
   }
 
   /** Whether the queue drains only while callbacks run, as the work of reservations needs them. */
@@ -315,14 +308,14 @@ final class DispatchCore {
         turn.exhaust(); // so that its write comes next
       }
     }
-    if (space != null && queue.isHalfEmpty()) {
+    CompletableFuture<Void> space = queue.held.spaceIfDue();
+    if (space != null) {
       step.add(new Effect.Unblock(space));
-      space = null;
     }
   }
 
   private void recheckLater(Step step) {
-    if (!recheckDue && (queue.first() != null || space != null)) {
+    if (!recheckDue && (queue.first() != null || queue.held.spaceIfDue() != null)) {
       step.add(new Effect.RecheckLater());
       recheckDue = true;
     }

@@ -25,7 +25,9 @@ final class RequestQueue {
   /** The beginning of the second section; null if that is empty. */
   private Entry firstHeld;
 
-  private final Backlog held = new Backlog();
+  /** The second section. If it is full, callers have to wait, too. */
+  final Backlog held = new Backlog();
+
   private int inFlight;
   private int reservationsInFlight;
   private long inFlightBytes;
@@ -48,11 +50,6 @@ final class RequestQueue {
     return roomLeft;
   }
 
-  /** Whether so many wait for room that callers have to wait, too. */
-  boolean isFull() {
-    return held.isFull();
-  }
-
   /** Whether only the end of a reservation can make room for the entries that wait for it. */
   boolean awaitsReservations() {
     return firstHeld != null && reservationsInFlight == inFlight && nextToAdmit() == null;
@@ -60,10 +57,6 @@ final class RequestQueue {
 
   boolean isFrontFull() {
     return entries.size() - held.entries() >= MAX_IN_FRONT;
-  }
-
-  boolean isHalfEmpty() {
-    return held.isHalfEmpty();
   }
 
   /** Adds an entry that needs room. */
