@@ -76,7 +76,7 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     locks = new Locks(queues, sessions);
     elections = new Elections(queues);
     cluster = new Cluster(calls);
-    maintenance = new Maintenance(calls, engine);
+    maintenance = new Maintenance(calls);
     history = new History(calls);
     auth = new Auth(calls);
     raw = new RawCalls(calls);

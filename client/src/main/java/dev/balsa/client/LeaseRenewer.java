@@ -1,6 +1,6 @@
 package dev.balsa.client;
 
-import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.StreamOpener;
 import dev.balsa.client.engine.connection.Connection;
 import dev.balsa.client.engine.failure.Failure;
@@ -45,7 +45,7 @@ final class LeaseRenewer extends StreamOpener {
 
   private volatile Timestamp lastClockCheck;
 
-  LeaseRenewer(StreamContext engine) {
+  LeaseRenewer(Engine engine) {
     super(engine, new Backoff(Duration.ofMillis(50), Duration.ofMillis(500)));
     lastReading = new AtomicReference<>(Timestamp.first(engine.environment()));
   }

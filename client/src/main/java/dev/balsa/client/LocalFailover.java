@@ -1,7 +1,7 @@
 package dev.balsa.client;
 
 import dev.balsa.client.LocalChannelFactory.Outage;
-import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.failure.Failure;
 import dev.balsa.client.engine.threads.ClientTimer;
 import java.util.List;
@@ -17,7 +17,7 @@ final class LocalFailover {
   private static final long SYNC_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LocalChannelFactory local;
-  private final StreamContext engine;
+  private final Engine engine;
   private final WatchStreamPool watches;
   private final MemberSync members;
   private final Runnable listener = this::update;
@@ -37,10 +37,7 @@ final class LocalFailover {
   private volatile boolean updateUnfinished;
 
   LocalFailover(
-      LocalChannelFactory local,
-      StreamContext engine,
-      WatchStreamPool watches,
-      MemberSync members) {
+      LocalChannelFactory local, Engine engine, WatchStreamPool watches, MemberSync members) {
     this.local = local;
     this.engine = engine;
     this.watches = watches;

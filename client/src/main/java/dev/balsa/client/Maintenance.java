@@ -8,10 +8,8 @@ import dev.balsa.api.DefragmentRequest;
 import dev.balsa.api.HashKVRequest;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.MoveLeaderRequest;
-import dev.balsa.api.SnapshotRequest;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
-import dev.balsa.client.engine.StreamContext;
 import dev.balsa.client.engine.call.RetrySafety;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -39,10 +37,8 @@ public final class Maintenance {
   private static final Duration LONG = Duration.ofMinutes(10);
 
   private final Calls calls;
-  private final StreamContext streams;
 
-  Maintenance(Calls calls, StreamContext streams) {
-    this.streams = streams;
+  Maintenance(Calls calls) {
     this.calls = calls;
   }
 
@@ -200,6 +196,6 @@ public final class Maintenance {
    *     measures a large store, it receives a growing lower bound every few seconds.
    */
   public Reply<Long> snapshot(OutputStream out, LongConsumer onSize) {
-    return new SnapshotDownload(streams, out, onSize).begin(SnapshotRequest.getDefaultInstance());
+    return new SnapshotDownload(calls.engine(), out, onSize).begin();
   }
 }

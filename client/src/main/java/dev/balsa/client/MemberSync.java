@@ -1,12 +1,12 @@
 package dev.balsa.client;
 
-import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.threads.ClientTimer;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Keeps the client's endpoints in sync with the members' client URLs. */
-record MemberSync(StreamContext engine, Cluster cluster) {
+record MemberSync(Engine engine, Cluster cluster) {
 
   void begin() {
     if (!engine.settings().syncInterval().isZero()) {

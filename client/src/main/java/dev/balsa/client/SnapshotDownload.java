@@ -5,7 +5,7 @@ import dev.balsa.api.ClientError;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.SnapshotRequest;
 import dev.balsa.api.SnapshotResponse;
-import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.connection.Connection;
 import dev.balsa.client.engine.connection.GrpcCalls;
 import dev.balsa.client.engine.failure.ConnectionError;
@@ -25,7 +25,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
 
   private static final long CONNECT_PAUSE_NANOS = 10_000_000;
 
-  private final StreamContext engine;
+  private final Engine engine;
   private final OutputStream out;
   private final LongConsumer onSize;
   private final Reply<Long> done = new Reply<>();
@@ -36,17 +36,17 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   private long size;
   private boolean writing;
   private Status closed;
-  private Runnable logInAgain;
+  private String sentToken;
   private boolean loggedInAgain;
   private long connectEndNanos;
 
-  SnapshotDownload(StreamContext engine, OutputStream out, LongConsumer onSize) {
+  SnapshotDownload(Engine engine, OutputStream out, LongConsumer onSize) {
     this.engine = engine;
     this.out = out;
     this.onSize = onSize;
   }
 
-  Reply<Long> begin(SnapshotRequest request) {
+  Reply<Long> begin() {
     connectEndNanos = engine.nanoTime() + engine.settings().requestTimeout().toNanos();
     if (engine.tokens().current() == null) {
       engine
@@ -54,14 +54,14 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
           .logIn(
               (token, refused) -> {
                 if (refused == null) {
-                  open(request, token);
+                  open(token);
                 } else {
                   fail(Failures.toException(refused));
                 }
               },
               abort);
     } else {
-      open(request, engine.tokens().current());
+      open(engine.tokens().current());
     }
     return done;
   }
@@ -79,11 +79,11 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     GrpcCalls.cancel(call, "failed to write the snapshot");
   }
 
-  private void open(SnapshotRequest request, String token) {
-    Recovery.guard(current -> send(request, current), token, abort);
+  private void open(String token) {
+    Recovery.guard(SnapshotDownload::send, this, token, abort);
   }
 
-  private void send(SnapshotRequest request, String token) {
+  private void send(String token) {
     if (engine.isClosed()) {
       fail(new ClientClosedException("the client is closed", null));
       return;
@@ -92,7 +92,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     connection = issuer != null ? issuer : engine.endpoints().pick(null);
     if (connection == null) {
       if (engine.nanoTime() - connectEndNanos < 0) {
-        engine.pause(CONNECT_PAUSE_NANOS, () -> open(request, token));
+        engine.pause(CONNECT_PAUSE_NANOS, () -> open(token));
       } else {
         ConnectionError reason = engine.endpoints().outages().connectionError();
         fail(
@@ -103,14 +103,10 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     }
     call = connection.newStream(MaintenanceGrpc.getSnapshotMethod());
     done.onCancel(() -> call.cancel("cancelled by the caller", null));
-    logInAgain =
-        () -> {
-          engine.tokens().refused(token);
-          var unused = begin(request);
-        };
+    sentToken = token;
     call.start(this, GrpcCalls.headers(token, false));
     call.request(1);
-    call.sendMessage(request);
+    call.sendMessage(SnapshotRequest.getDefaultInstance());
     call.halfClose();
   }
 
@@ -191,6 +187,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
       closed = null;
     }
     loggedInAgain = true;
-    logInAgain.run();
+    engine.tokens().refused(sentToken);
+    var unused = begin();
   }
 }

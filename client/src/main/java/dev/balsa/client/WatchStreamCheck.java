@@ -4,7 +4,7 @@ import static dev.balsa.client.engine.connection.FailoverPolicy.NEVER;
 
 import dev.balsa.api.StatusResponse;
 import dev.balsa.api.WatchResponse;
-import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.connection.Connection;
 import dev.balsa.client.engine.connection.Endpoint;
 import dev.balsa.client.engine.connection.FailoverClock;
@@ -37,7 +37,7 @@ final class WatchStreamCheck {
   /** Behind a proxy that balances each call, it takes a few to reach the stream's member. */
   private static final int MAX_VERSION_RETRIES = 20;
 
-  private final StreamContext engine;
+  private final Engine engine;
   private final FailoverClock clock;
   private final SharedWatchStream stream;
   private final Connection connection;
@@ -62,7 +62,7 @@ final class WatchStreamCheck {
   /** When the stream's own member last reported that nothing was written. */
   private volatile long confirmedAt = NEVER;
 
-  WatchStreamCheck(StreamContext engine, SharedWatchStream stream, Connection connection) {
+  WatchStreamCheck(Engine engine, SharedWatchStream stream, Connection connection) {
     this.engine = engine;
     this.stream = stream;
     this.connection = connection;

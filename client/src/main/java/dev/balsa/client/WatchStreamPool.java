@@ -2,7 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.api.ServerError;
 import dev.balsa.api.WatchResponse;
-import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.StreamOpener;
 import dev.balsa.client.engine.connection.Connection;
 import dev.balsa.client.engine.connection.RouteCheck;
@@ -62,7 +62,7 @@ final class WatchStreamPool extends StreamOpener {
   /** The epoch of {@link RestoreDetector} whose earlier watches and streams have been ended. */
   private long epoch;
 
-  WatchStreamPool(StreamContext engine) {
+  WatchStreamPool(Engine engine) {
     super(engine, new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000)));
   }
 

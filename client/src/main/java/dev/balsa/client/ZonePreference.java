@@ -1,6 +1,6 @@
 package dev.balsa.client;
 
-import dev.balsa.client.engine.StreamContext;
+import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.connection.Connection;
 import dev.balsa.client.engine.connection.MemberZone;
 
@@ -10,11 +10,11 @@ import dev.balsa.client.engine.connection.MemberZone;
  */
 final class ZonePreference {
 
-  private final StreamContext engine;
+  private final Engine engine;
   private final WatchStreamPool watches;
   private final String zone;
 
-  ZonePreference(StreamContext engine, WatchStreamPool watches) {
+  ZonePreference(Engine engine, WatchStreamPool watches) {
     this.engine = engine;
     this.watches = watches;
     zone = engine.settings().zone();

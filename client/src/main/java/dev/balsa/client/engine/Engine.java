@@ -27,7 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /** Creates, connects and closes the parts of a client's engine. Thread-safe. */
-public final class Engine implements StreamContext, AutoCloseable {
+public final class Engine implements ClientContext, AutoCloseable {
 
   private final ClientSettings settings;
   private final ClientTimer timer;
@@ -61,7 +61,7 @@ public final class Engine implements StreamContext, AutoCloseable {
     return dispatcher;
   }
 
-  @Override
+  /** Asks one server for a brief status. What depends on the result must not block. */
   public CompletableFuture<StatusResponse> status(Endpoint target) {
     StatusRequest.Builder message = StatusRequest.newBuilder();
     WireExtension.BRIEF_STATUS.set(message, 1);
@@ -153,17 +153,14 @@ public final class Engine implements StreamContext, AutoCloseable {
     return endpoints.permanentOutage();
   }
 
-  @Override
   public EndpointPool endpoints() {
     return endpoints;
   }
 
-  @Override
   public TokenCache tokens() {
     return tokens;
   }
 
-  @Override
   public RestoreDetector restores() {
     return restores;
   }

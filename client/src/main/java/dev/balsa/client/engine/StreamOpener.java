@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 public abstract class StreamOpener implements WaitingWork {
 
-  public final StreamContext engine;
+  public final Engine engine;
   private final Backoff backoff;
 
   /** The handler for a step that has thrown: it replaces all streams. */
@@ -46,7 +46,7 @@ public abstract class StreamOpener implements WaitingWork {
     }
   }
 
-  protected StreamOpener(StreamContext engine, Backoff backoff) {
+  protected StreamOpener(Engine engine, Backoff backoff) {
     this.engine = engine;
     this.backoff = backoff;
   }

@@ -8,7 +8,7 @@
  * Each uses only those below it.
  *
  * <pre>
- *   engine       Engine connects the parts. Locks see it as ClientContext; watches and leases as StreamContext
+ *   engine       Engine connects the parts. Locks see it as ClientContext, without its connections
  *   call         unary requests: the queue, logins, write IDs, attempts and retries
  *   restore      notices that the cluster was restored from a backup
  *   connection   endpoints, their connections and their health; FailoverPolicy makes the decisions

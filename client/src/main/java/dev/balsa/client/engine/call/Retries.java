@@ -16,15 +16,11 @@ import io.grpc.Status;
 import java.time.Duration;
 
 /** Decides what follows from a failed attempt for its call. Part of the {@link DispatchCore}. */
-final class Retries {
+record Retries(EndpointPool endpoints, TokenCache tokens, ClientEnvironment environment) {
 
   private static final Backoff BACKOFF =
       new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000));
   private static final int MAX_LOGINS = 2;
-
-  private final EndpointPool endpoints;
-  private final TokenCache tokens;
-  private final ClientEnvironment environment;
 
   /** What happens to the call. Except for the first, its last failure has been noted in it. */
   enum Verdict {
@@ -36,12 +32,6 @@ final class Retries {
     FAIL,
     /** It may have arrived, and must not be executed twice. */
     UNANSWERED
-  }
-
-  Retries(EndpointPool endpoints, TokenCache tokens, ClientEnvironment environment) {
-    this.endpoints = endpoints;
-    this.tokens = tokens;
-    this.environment = environment;
   }
 
   /** Notes where a login was answered, for the calls that are repeated with its token. */

@@ -15,7 +15,6 @@ import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.engine.threads.Callbacks;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -35,8 +34,6 @@ public final class TokenCache {
   private final ClientSettings settings;
   private final Sender sender;
   private final Callbacks callbacks;
-  private final Optional<String> user;
-  private final String password;
   private volatile String token;
 
   @GuardedBy("this")
@@ -67,18 +64,16 @@ public final class TokenCache {
     this.settings = settings;
     this.sender = sender;
     this.callbacks = callbacks;
-    user = settings.user();
-    password = settings.password();
   }
 
   /** Whether a user is configured. */
   public boolean canLogIn() {
-    return user.isPresent();
+    return settings.user().isPresent();
   }
 
   /** The token for requests; null if a login is needed first, empty if no user is configured. */
   public String current() {
-    return user.isPresent() ? token : "";
+    return canLogIn() ? token : "";
   }
 
   /**
@@ -216,7 +211,10 @@ public final class TokenCache {
   private void authenticate(
       Duration timeout, CompletableFuture<String> fetched, Consumer<Throwable> onThrow) {
     AuthenticateRequest message =
-        AuthenticateRequest.newBuilder().setName(user.orElseThrow()).setPassword(password).build();
+        AuthenticateRequest.newBuilder()
+            .setName(settings.user().orElseThrow())
+            .setPassword(settings.password())
+            .build();
     Request<AuthenticateRequest, AuthenticateResponse> login =
         Request.of(AuthGrpc.getAuthenticateMethod(), message, RetrySafety.READ, timeout);
     Recovery.whenDone(

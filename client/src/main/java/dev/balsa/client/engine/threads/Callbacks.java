@@ -18,11 +18,11 @@ public final class Callbacks implements AutoCloseable {
   private final Set<Pause> pauses;
   private final Executor executor;
 
-  /** Takes the tasks of {@link #executeOutside} that the executor rejects or runs directly. */
-  private final CallbackExecutor spare;
-
-  /** Ends the client's own threads, if it has any. */
-  private final Runnable closeExecutor;
+  /**
+   * The client's own threads, which start only when there is a task. They are the default executor,
+   * and take the tasks of {@link #executeOutside} that another rejects or runs directly.
+   */
+  private final CallbackExecutor own;
 
   private volatile boolean closed;
 
@@ -38,22 +38,12 @@ public final class Callbacks implements AutoCloseable {
       ClientSettings settings, ClientTimer timer, Predicate<CompletableFuture<?>> isAwaited) {
     this.timer = timer;
     pauses = settings.environment().newConcurrentSet();
-    spare = new CallbackExecutor(timer, isAwaited); // it has no threads until it gets a task
-    Executor given = settings.executor().orElse(null);
-    if (given == null) {
-      CallbackExecutor owned = new CallbackExecutor(timer, isAwaited);
-      executor = owned;
-      closeExecutor = owned::close;
-    } else if (CommonPool.is(given)) {
-      CommonPoolExecutor common =
-          new CommonPoolExecutor(
-              given, settings.environment(), timer, new CallbackExecutor(timer, isAwaited));
-      executor = common;
-      closeExecutor = common::close;
-    } else {
-      executor = given;
-      closeExecutor = () -> {};
-    }
+    own = new CallbackExecutor(timer, isAwaited);
+    Executor given = settings.executor().orElse(own);
+    executor =
+        CommonPool.is(given)
+            ? new CommonPoolExecutor(given, settings.environment(), timer, own)
+            : given;
   }
 
   /** Whether callbacks may depend on a fork-join pool whose workers all wait for them. */
@@ -110,7 +100,7 @@ public final class Callbacks implements AutoCloseable {
             return;
           }
           try {
-            spare.execute(new CallbackExecutor.Callback(task, CallbackExecutor.URGENT, null));
+            own.execute(new CallbackExecutor.Callback(task, CallbackExecutor.URGENT, null));
           } catch (RejectedExecutionException shutDown) {
             task.run();
           }
@@ -146,7 +136,9 @@ public final class Callbacks implements AutoCloseable {
   public void close() {
     closed = true;
     pauses.forEach(Pause::run);
-    closeExecutor.run();
-    spare.close();
+    if (executor instanceof CommonPoolExecutor common) {
+      common.close();
+    }
+    own.close();
   }
 }

@@ -18,11 +18,11 @@ final class CommonPoolExecutor implements Executor, AutoCloseable {
 
   private final Executor pool;
   private final Set<Runnable> queued;
-  private final CallbackExecutor fallback;
+  private final Executor fallback;
   private volatile boolean closed;
 
   CommonPoolExecutor(
-      Executor pool, ClientEnvironment environment, ClientTimer timer, CallbackExecutor fallback) {
+      Executor pool, ClientEnvironment environment, ClientTimer timer, Executor fallback) {
     this.pool = pool;
     queued = environment.newConcurrentSet();
     this.fallback = fallback;
@@ -67,6 +67,5 @@ final class CommonPoolExecutor implements Executor, AutoCloseable {
   public void close() {
     closed = true;
     check();
-    fallback.close();
   }
 }

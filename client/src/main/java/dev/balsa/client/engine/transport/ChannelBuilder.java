@@ -2,12 +2,12 @@ package dev.balsa.client.engine.transport;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.balsa.api.FrameLogs;
+import dev.balsa.api.GrpcProviders;
 import dev.balsa.api.GrpcVersions;
 import dev.balsa.api.NettyDefaults;
 import dev.balsa.api.SocketFileAddress;
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
-import dev.balsa.client.dns.MachineName;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.env.Recovery;
 import dev.balsa.client.tls.OddServers;
@@ -59,8 +59,7 @@ public final class ChannelBuilder implements AutoCloseable {
     this.settings = settings;
     sockets = new ClientSockets(settings.environment());
     NettyDefaults.apply();
-    GrpcCompatibility.complete();
-    MachineName.settle();
+    GrpcProviders.registerMissing();
     otherTransport = GrpcCompatibility.needOtherTransport();
     GrpcVersions.warnOfOtherTransports();
     if (GrpcVersions.transportDiffers()) {
@@ -135,8 +134,9 @@ public final class ChannelBuilder implements AutoCloseable {
     var socket = SocketFileAddress.ofEndpoint(address.socket());
     // A path cannot be the host name in a certificate. gRPC sets SO_KEEPALIVE, which only TCP has.
     return eventLoops()
-        .configureDomainSocket(NettyChannelBuilder.forAddress(socket, credentials))
-        .channelFactory(() -> FrameLogs.silenceOutgoing(new EpollDomainSocketChannel()))
+        .into(
+            NettyChannelBuilder.forAddress(socket, credentials),
+            () -> FrameLogs.silenceOutgoing(new EpollDomainSocketChannel()))
         .overrideAuthority(SOCKET_AUTHORITY)
         .withOption(ChannelOption.SO_KEEPALIVE, null);
   }

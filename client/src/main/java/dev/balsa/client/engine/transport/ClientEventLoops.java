@@ -53,14 +53,13 @@ final class ClientEventLoops implements AutoCloseable {
     return new NioEventLoopGroup(loops, threads);
   }
 
-  /** Makes a TCP channel use these event loops. */
+  /** Makes a channel use these event loops, with sockets from this factory. */
   NettyChannelBuilder into(NettyChannelBuilder channel, ChannelFactory<Channel> sockets) {
-    return configureDomainSocket(channel).channelFactory(sockets);
-  }
-
-  /** Makes a channel to a Unix domain socket use these event loops. */
-  NettyChannelBuilder configureDomainSocket(NettyChannelBuilder channel) {
-    return channel.eventLoopGroup(group).offloadExecutor(offloaded).intercept(new LateCallGuard());
+    return channel
+        .eventLoopGroup(group)
+        .offloadExecutor(offloaded)
+        .intercept(new LateCallGuard())
+        .channelFactory(sockets);
   }
 
   /** Whether a loop has ended. Netty ends one when an {@link Error} reaches it. */

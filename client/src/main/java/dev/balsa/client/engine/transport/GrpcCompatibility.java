@@ -1,6 +1,5 @@
 package dev.balsa.client.engine.transport;
 
-import dev.balsa.api.GrpcProviders;
 import dev.balsa.api.GrpcVersions;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
@@ -48,10 +47,5 @@ final class GrpcCompatibility {
       throw new IllegalStateException(
           "incompatible versions of gRPC artifacts: import grpc-bom", e);
     }
-  }
-
-  /** Registers the providers that are missing if service files are lost. */
-  static void complete() {
-    GrpcProviders.registerMissing();
   }
 }

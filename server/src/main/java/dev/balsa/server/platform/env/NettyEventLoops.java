@@ -1,6 +1,6 @@
 package dev.balsa.server.platform.env;
 
-import dev.balsa.client.dns.MachineName;
+import dev.balsa.api.NettyDefaults;
 import dev.balsa.server.platform.logging.LoggedThread;
 import io.grpc.netty.shaded.io.netty.channel.DefaultEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
@@ -28,7 +28,7 @@ public final class NettyEventLoops {
    */
   @SuppressWarnings("deprecation")
   public static EventLoopGroup group(int threads, String name) {
-    MachineName.settle();
+    NettyDefaults.apply();
     ThreadFactory factory = threads(name);
     // Of a conditional expression, javac 25 records the common superclass, which Netty 4.1 lacks.
     if (Epoll.isAvailable()) {
