@@ -5,7 +5,11 @@ import dev.balsa.mvcc.backend.Space;
 /** Tells how much a compaction at the current revision would free. */
 public final class HistorySize {
 
+  /** With this many times as much history as current values, the exact figure hardly matters. */
+  private static final int MOSTLY_HISTORY = 16;
+
   private final View view;
+  private long records;
   private long allBytes;
   private long currentBytes;
 
@@ -19,8 +23,8 @@ public final class HistorySize {
   }
 
   /**
-   * The part of the stored bytes that are no current values, from 0 to 1. Reads the whole store.
-   * Any thread.
+   * The part of the stored bytes that are no current values, from 0 to 1. Reads the whole store,
+   * unless nearly all of it is history. Any thread.
    *
    * @throws MvccException if the backend fails or is closed
    */
@@ -29,8 +33,37 @@ public final class HistorySize {
       return 0;
     }
     HistorySize size = new HistorySize(view);
-    view.backend().scan(Space.KEY, null, RevisionKey.of(view.revision() + 1, 0, false), size::add);
-    return (double) (size.allBytes - size.currentBytes) / Math.max(1, size.allBytes);
+    byte[] end = RevisionKey.of(view.revision() + 1, 0, false);
+    if (view.versionCount() > MOSTLY_HISTORY * view.keyCount()) {
+      view.index().ascend(KeyRange.from(new byte[0]), view.revision(), size::addCurrent);
+      view.backend().scan(Space.KEY, null, end, size::addUntilMostlyHistory);
+    } else {
+      view.backend().scan(Space.KEY, null, end, size::add);
+    }
+    return (double) Math.max(0, size.allBytes - size.currentBytes) / Math.max(1, size.allBytes);
+  }
+
+  private boolean addCurrent(IndexEntry entry) {
+    KeyHistory history = entry.history();
+    int position = history.visible(view.revision());
+    if (position >= 0) {
+      byte[] revisionKey = RevisionKey.of(history.main(position), history.sub(position), false);
+      byte[] value = view.backend().get(Space.KEY, revisionKey);
+      currentBytes +=
+          value == null ? 0 : revisionKey.length + value.length; // null: compacted since
+    }
+    return true;
+  }
+
+  /** The records that it leaves unread count as much as the average of the others. */
+  private boolean addUntilMostlyHistory(byte[] revisionKey, byte[] value) {
+    allBytes += (long) revisionKey.length + value.length;
+    records++;
+    if (allBytes <= MOSTLY_HISTORY * currentBytes) {
+      return true;
+    }
+    allBytes = Math.max(allBytes, allBytes / records * view.versionCount());
+    return false;
   }
 
   private boolean add(byte[] revisionKey, byte[] value) {
