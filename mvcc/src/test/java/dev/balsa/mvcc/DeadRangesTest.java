@@ -19,6 +19,7 @@ import dev.balsa.programs.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -122,6 +123,59 @@ class DeadRangesTest {
       endings.forEach(each -> assertEquals(each, records(raw)));
     }
     assertTrue(spy.ranges() > 0);
+  }
+
+  @Property(tries = 5, shrinking = ShrinkingMode.OFF)
+  void survivorsAreFoundInALargeIndexThatChangesMeanwhileOrWasSaved(@ForAll long seed)
+      throws IOException {
+    Random random = new Random(seed);
+    MemoryBackend raw = new MemoryBackend();
+    Store store = Store.open(raw, StoreConfig.DEFAULT);
+    Store twin = Store.open(new MemoryBackend(), StoreConfig.DEFAULT);
+    twin.contents().compactor.limitRanges(new DeadRanges.Limits(Integer.MAX_VALUE, 1, 2));
+    scatter(random, 10_000, 10_000, store, twin);
+    for (int round = 0; round < 12; round++) {
+      store.contents().compactor.limitRanges(new DeadRanges.Limits(2, 50, 2 << random.nextInt(9)));
+      scatter(random, 1_500, 20, store, twin);
+      long revision = store.revision() - random.nextInt(500);
+      schedule(store, revision);
+      schedule(twin, revision);
+      for (int steps = random.nextInt(150); steps > 0; steps--) {
+        store.compactStep(MAX_WORK);
+        scatter(random, 1, 20, store, twin);
+      }
+      if (random.nextInt(3) == 0) {
+        ByteArrayOutputStream image = new ByteArrayOutputStream();
+        store.saveIndex(Channels.newChannel(image));
+        raw = raw.crashed();
+        store = Store.open(raw, StoreConfig.DEFAULT, new SavedIndexTest.Saved(image.toByteArray()));
+      }
+      if (random.nextBoolean() || round == 11) {
+        finish(store);
+        finish(twin);
+        assertEquals(records(twin.view().backend()), records(raw));
+      }
+    }
+  }
+
+  /** Changes a few neighbouring keys of 10,000, and now and then any other. */
+  private static void scatter(Random random, int revisions, int neighbours, Store... stores) {
+    int first = random.nextInt(10_001 - neighbours);
+    List<Op> changes = new ArrayList<>();
+    for (int i = 0; i < revisions; i++) {
+      boolean any = random.nextInt(30) == 0;
+      byte[] key =
+          bytes("key" + (any ? random.nextInt(10_000) : first + random.nextInt(neighbours)));
+      changes.add(
+          random.nextInt(10) == 0
+              ? new Op.Delete(KeyRange.single(key), false)
+              : Op.Put.of(key, key));
+    }
+    for (Store store : stores) {
+      store.beginBatch();
+      changes.forEach(store::apply);
+      store.commitBatch(store.appliedIndex() + 1, 1);
+    }
   }
 
   @Test

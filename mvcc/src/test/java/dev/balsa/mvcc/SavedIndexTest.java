@@ -28,7 +28,7 @@ class SavedIndexTest {
   private static final StoreConfig SMALL = new StoreConfig(16, 64, records -> {});
 
   /** A saved index, which records how the store used it. */
-  private static final class Saved implements SavedIndex {
+  static final class Saved implements SavedIndex {
     private final byte[] bytes;
     private long usedRevision;
     private String refusal;
