@@ -24,6 +24,9 @@ final class StreamOutbox {
   private final ArrayDeque<WatchMessage> waiting = new ArrayDeque<>();
   private int waitingEvents;
 
+  /** Runs when no message waits any more; null if there is nothing to run. */
+  private Runnable whenEmpty;
+
   StreamOutbox(WatchSink sink, List<StreamOutbox> unflushed) {
     this.sink = sink;
     this.unflushed = unflushed;
@@ -140,7 +143,18 @@ final class StreamOutbox {
       sendNow(message);
       sent++;
     }
+    if (whenEmpty != null) {
+      whenEmpty(whenEmpty);
+    }
     return sent;
+  }
+
+  /** Runs a step now if no message waits, and otherwise after the last one has been sent. */
+  void whenEmpty(Runnable step) {
+    whenEmpty = waiting.isEmpty() ? null : step;
+    if (whenEmpty == null) {
+      step.run();
+    }
   }
 
   void clear() {

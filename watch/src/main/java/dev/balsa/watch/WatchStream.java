@@ -143,6 +143,17 @@ public final class WatchStream {
     }
   }
 
+  /**
+   * Runs a step as soon as no response is queued, in place of an earlier step that still waits. A
+   * transport that waits for this between its requests stays below {@link
+   * WatchConfig#maxQueuedReplies}. The step must not call the hub.
+   */
+  public void afterReplies(Runnable step) {
+    if (!closed) {
+      outbox.whenEmpty(step);
+    }
+  }
+
   /** Notifies the stream that the transport can take messages again. */
   public void onReady() {
     if (!closed) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.Event;
 import dev.balsa.watch.NaiveHistory.Write;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -30,6 +31,24 @@ class WatchHubTest {
     stream.create(WatchRequest.of("a".getBytes(UTF_8), "b".getBytes(UTF_8)));
     fixture.write(new Write("a", "1"));
     assertSame(sink.messages.get(2).batch(), sink.messages.get(3).batch());
+  }
+
+  @Test
+  void furtherRequestsWaitUntilTheTransportHasTakenTheLastResponse() {
+    RecordingSink sink = new RecordingSink();
+    WatchStream stream = fixture.hub.open(sink);
+    List<Integer> readAt = new ArrayList<>();
+    sink.room(0);
+    for (int i = 0; i < 3; i++) {
+      stream.create(PROGRESS);
+    }
+    stream.afterReplies(() -> readAt.add(sink.messages.size()));
+    for (int i = 0; i < 5; i++) {
+      sink.room(1);
+      stream.onReady();
+      fixture.settle();
+    }
+    assertEquals(List.of(3), readAt);
   }
 
   @Test

@@ -91,7 +91,12 @@ final class LocalWatchSession implements WatchSession {
 
   @Override
   public void afterRequests(Runnable step) {
-    node.execute(now -> step.run());
+    node.execute(
+        now -> {
+          if (stream != null) {
+            stream.afterReplies(step);
+          }
+        });
   }
 
   @Override

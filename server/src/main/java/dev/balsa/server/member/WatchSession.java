@@ -20,7 +20,10 @@ public interface WatchSession {
   /** Asks for a progress message for the whole stream. */
   boolean requestProgress();
 
-  /** Runs a short step when the requests so far have been handled. Never refused. */
+  /**
+   * Runs a short step when the transport has taken the responses to the requests so far, unless the
+   * session is closed first. Never refused.
+   */
   void afterRequests(Runnable step);
 
   /**

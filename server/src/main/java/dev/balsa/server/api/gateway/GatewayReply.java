@@ -20,6 +20,9 @@ public interface GatewayReply {
   /** Whether a part of a response would be sent without being queued. Any thread. */
   boolean isReady();
 
+  /** Stops reading the messages of a client that sends them one by one, or goes on. */
+  default void pauseInput(boolean paused) {}
+
   /** Sends a complete response. */
   void answer(int httpStatus, String json);
 

@@ -115,10 +115,6 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
       stop(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
       return;
     }
-    if (messages.size() > Gateway.MAX_MESSAGES) {
-      stop(Status.UNAVAILABLE.withDescription("too many pending messages"));
-      return;
-    }
     inputOpen = route.takesMany();
     deliver();
   }
@@ -225,6 +221,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
               .getRequestMarshaller()
               .parse(new ByteArrayInputStream(messages.poll())));
     }
+    reply.pauseInput(!messages.isEmpty());
     if (messages.isEmpty() && !inputOpen && !halfClosed && !ended) {
       halfClosed = true;
       listener.onHalfClose();

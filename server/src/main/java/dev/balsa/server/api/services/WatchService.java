@@ -32,7 +32,7 @@ final class WatchService {
   /** The smallest possible key: the start of a watch without a key. */
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
 
-  /** A stream is read only this far ahead of the hub, whose queue of responses is limited. */
+  /** A stream is read only this far ahead of its responses, because their queue is limited. */
   private static final int READ_AHEAD_REQUESTS = 256;
 
   private final ApiContext context;

@@ -45,6 +45,9 @@ final class HttpAdmission extends ChannelDuplexHandler {
   /** Whether the WebSocket message that is arriving has asked for a turn. */
   private boolean hasAsked;
 
+  /** Whether WebSocket messages wait for their handler, so that further ones stay in the socket. */
+  private boolean paused;
+
   HttpAdmission(ConnectionMemory memory, Channel channel, HttpTimeouts timeouts) {
     this.memory = memory;
     this.timeouts = timeouts;
@@ -78,13 +81,21 @@ final class HttpAdmission extends ChannelDuplexHandler {
     if (maxMessageBytes == 0) {
       timeouts.requestResumed();
     }
-    channel.config().setAutoRead(true);
+    channel.config().setAutoRead(!paused);
+  }
+
+  /** Stops reading WebSocket messages, or goes on. */
+  void pause(boolean pause) {
+    if (paused != pause) {
+      paused = pause;
+      channel.config().setAutoRead(!pause && (turn == null || !turn.isWaiting()));
+    }
   }
 
   /** The decoders ask for more as long as their request is incomplete. */
   @Override
   public void read(ChannelHandlerContext ctx) {
-    if (turn == null || !turn.isWaiting() || channel.config().isAutoRead()) {
+    if ((!paused && (turn == null || !turn.isWaiting())) || channel.config().isAutoRead()) {
       ctx.read();
     }
   }

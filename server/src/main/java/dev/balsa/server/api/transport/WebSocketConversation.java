@@ -121,6 +121,11 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
   }
 
   @Override
+  public void pauseInput(boolean paused) {
+    admission.pause(paused);
+  }
+
+  @Override
   public void answer(int httpStatus, String json) {
     line(httpStatus, json);
     end();

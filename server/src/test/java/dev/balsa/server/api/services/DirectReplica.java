@@ -491,7 +491,7 @@ public class DirectReplica
 
     @Override
     public void afterRequests(Runnable step) {
-      onApply(step);
+      onApply(() -> stream.afterReplies(step));
     }
 
     @Override
