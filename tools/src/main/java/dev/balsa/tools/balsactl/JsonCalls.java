@@ -13,20 +13,31 @@ import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 
 /**
  * Balsa's own API, {@code POST /balsa/...}, for what etcd's API does not offer: JSON over HTTP, on
- * the client port.
+ * the client port. The calls of one object share their connection and their login. Not thread-safe.
  */
-record JsonCalls(BalsaCtl ctl) {
+final class JsonCalls {
 
   private static final int OK = 200;
+  private static final int UNAUTHORIZED = 401;
   private static final int MISSING = 404;
+
+  private final BalsaCtl ctl;
+  private final Map<TlsLibrary, HttpClient> clients = new EnumMap<>(TlsLibrary.class);
+  private Optional<String> token = Optional.empty();
+
+  JsonCalls(BalsaCtl ctl) {
+    this.ctl = ctl;
+  }
 
   /**
    * Calls the first server that answers.
@@ -53,8 +64,10 @@ record JsonCalls(BalsaCtl ctl) {
   }
 
   Optional<JsonObject> find(List<String> endpoints, String call, JsonObject body) {
-    Optional<String> token =
-        ctl.flags().token().or(() -> ctl.flags().login(ctl.terminal()).map(this::token));
+    boolean isReused = token.isPresent();
+    if (!isReused) {
+      token = ctl.flags().token().or(() -> ctl.flags().login(ctl.terminal()).map(this::token));
+    }
     IOException last = null;
     for (String endpoint : endpoints) {
       HttpRequest.Builder request =
@@ -63,7 +76,12 @@ record JsonCalls(BalsaCtl ctl) {
               .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
       token.ifPresent(shown -> request.header("Authorization", shown));
       try {
-        return read(send(request.build()));
+        HttpResponse<String> response = send(request.build());
+        if (isReused && response.statusCode() == UNAUTHORIZED) {
+          token = Optional.empty(); // it has expired
+          return find(endpoints, call, body);
+        }
+        return read(response);
       } catch (IOException e) {
         last = e;
       } catch (InterruptedException e) {
@@ -90,7 +108,7 @@ record JsonCalls(BalsaCtl ctl) {
     Set<String> failures = new LinkedHashSet<>();
     for (TlsLibrary library : List.of(TlsLibrary.JDK, TlsLibrary.fastest(), TlsLibrary.JDK)) {
       try {
-        return http(library).send(request, BodyHandlers.ofString());
+        return clients.computeIfAbsent(library, this::http).send(request, BodyHandlers.ofString());
       } catch (SSLException e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
           if (String.valueOf(cause.getMessage()).startsWith("x509: ")) {
