@@ -21,7 +21,7 @@ record CommandOutput(
 
   /** A server's message; its JSON form is derived from it. */
   static CommandOutput of(Message message) {
-    return new CommandOutput(message, null, null, () -> GoJson.text(message), null);
+    return new CommandOutput(message, null, null, null, null);
   }
 
   /** Output that is not a single protobuf message. */
@@ -73,7 +73,14 @@ record CommandOutput(
     switch (format) {
       case simple -> supported(simple, format).get().forEach(terminal::println);
       case fields -> supported(fields, format).get().lines(hex).forEach(terminal::println);
-      case json -> terminal.println(RawBytes.of(supported(json, format).get()));
+      case json -> {
+        if (json != null) {
+          terminal.println(RawBytes.of(json.get()));
+        } else {
+          GoJson.write(message, part -> terminal.printPart(RawBytes.of(part)));
+          terminal.println("");
+        }
+      }
       case table ->
           supported(table, format)
               .get()

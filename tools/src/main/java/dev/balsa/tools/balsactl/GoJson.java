@@ -9,10 +9,12 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
+import dev.balsa.api.KeyValue;
 import java.math.BigInteger;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * Writes messages as etcdctl's JSON, which differs from protobuf's own mapping: original field
@@ -21,16 +23,30 @@ import java.util.Locale;
  */
 final class GoJson {
 
-  private GoJson() {}
+  private static final int PART_CHARS = 32 << 10;
+
+  private final StringBuilder out = new StringBuilder();
+  private final Consumer<String> parts;
+
+  private GoJson(Consumer<String> parts) {
+    this.parts = parts;
+  }
 
   static String text(JsonElement json) {
     return json.toString().replace("<", "\\u003c").replace(">", "\\u003e").replace("&", "\\u0026");
   }
 
   static String text(Message message) {
-    StringBuilder out = new StringBuilder();
-    writeMessage(message, out);
-    return out.toString();
+    StringBuilder text = new StringBuilder();
+    write(message, text::append);
+    return text.toString();
+  }
+
+  /** Passes the text on in parts, so that a long list is never in memory as a whole. */
+  static void write(Message message, Consumer<String> parts) {
+    GoJson json = new GoJson(parts);
+    json.writeMessage(message);
+    parts.accept(json.out.toString());
   }
 
   /** A small message as a tree, for a command that changes or embeds it. */
@@ -38,39 +54,78 @@ final class GoJson {
     return JsonParser.parseString(text(message)).getAsJsonObject();
   }
 
-  private static void writeMessage(Message message, StringBuilder out) {
-    int empty = out.append('{').length();
-    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-      if (field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field)) {
-        writeField(field, message.getField(field), out.length() > empty ? out.append(',') : out);
+  private void writeMessage(Message message) {
+    out.append('{');
+    if (message instanceof KeyValue kv) {
+      writeKeyValue(kv);
+    } else {
+      for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+        if (field.isRepeated()
+            ? message.getRepeatedFieldCount(field) > 0
+            : message.hasField(field)) {
+          writeField(field, message.getField(field));
+        }
       }
     }
     out.append('}');
   }
 
-  private static void writeField(FieldDescriptor field, Object value, StringBuilder out) {
+  /** Without reflection, which would take half the time of a long list. */
+  private void writeKeyValue(KeyValue kv) {
+    writeBytes("key", kv.getKey());
+    writeNumber("create_revision", kv.getCreateRevision());
+    writeNumber("mod_revision", kv.getModRevision());
+    writeNumber("version", kv.getVersion());
+    writeBytes("value", kv.getValue());
+    writeNumber("lease", kv.getLease());
+  }
+
+  private void writeBytes(String name, ByteString value) {
+    if (!value.isEmpty()) {
+      writeName(name).append('"').append(encoded(value)).append('"');
+    }
+  }
+
+  private void writeNumber(String name, long value) {
+    if (value != 0) {
+      writeName(name).append(value);
+    }
+  }
+
+  private StringBuilder writeName(String name) {
+    boolean isFirst = out.charAt(out.length() - 1) == '{';
+    return out.append(isFirst ? "\"" : ",\"").append(name).append("\":");
+  }
+
+  private void writeField(FieldDescriptor field, Object value) {
     OneofDescriptor oneof = field.getRealContainingOneof();
     if (oneof != null) {
-      out.append('"').append(camel(oneof.getName())).append("\":{");
+      writeName(camel(oneof.getName())).append('{');
     }
-    out.append('"').append(field.getName()).append("\":");
+    writeName(field.getName());
     if (field.isRepeated()) {
-      int empty = out.append('[').length();
+      char separator = '[';
       for (Object each : (List<?>) value) {
-        writeValue(field, each, out.length() > empty ? out.append(',') : out);
+        if (out.length() >= PART_CHARS) {
+          parts.accept(out.toString());
+          out.setLength(0);
+        }
+        out.append(separator);
+        writeValue(field, each);
+        separator = ',';
       }
       out.append(']');
     } else {
-      writeValue(field, value, out);
+      writeValue(field, value);
     }
     if (oneof != null) {
       out.append('}');
     }
   }
 
-  private static void writeValue(FieldDescriptor field, Object value, StringBuilder out) {
+  private void writeValue(FieldDescriptor field, Object value) {
     switch (field.getType()) {
-      case MESSAGE -> writeMessage((Message) value, out);
+      case MESSAGE -> writeMessage((Message) value);
       case BYTES -> out.append('"').append(encoded((ByteString) value)).append('"');
       case ENUM -> out.append(((EnumValueDescriptor) value).getNumber());
       case STRING -> out.append(text(new JsonPrimitive((String) value)));

@@ -215,8 +215,16 @@ final class Terminal {
 
   /** Prints a line of octets: unchanged into a pipe or file, escaped on a terminal. */
   void println(String octets) {
-    String line = screen ? escaped(octets, RawBytes::escaped) : octets;
-    write(out, (line + "\n").getBytes(StandardCharsets.ISO_8859_1));
+    write(out, (shown(octets) + "\n").getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /** The same for a part of a line, which must not end within a character. */
+  void printPart(String octets) {
+    write(out, shown(octets).getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  private String shown(String octets) {
+    return screen ? escaped(octets, RawBytes::escaped) : octets;
   }
 
   private static String escaped(String text, UnaryOperator<String> escape) {

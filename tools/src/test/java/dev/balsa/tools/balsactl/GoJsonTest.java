@@ -1,14 +1,17 @@
 package dev.balsa.tools.balsactl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.balsa.api.KeyValue;
 import dev.balsa.api.Member;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.api.ResponseOp;
 import dev.balsa.api.TxnResponse;
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 /** Messages are printed as etcdctl prints them, directly and through a tree. */
@@ -31,6 +34,22 @@ class GoJsonTest {
             .addPeerURLs("a")
             .setIsLearner(true)
             .build());
+  }
+
+  @Test
+  void aLongListComesInPartsAndHasEveryFieldOfAKey() {
+    KeyValue.Builder kv = KeyValue.newBuilder();
+    for (FieldDescriptor field : KeyValue.getDescriptor().getFields()) {
+      boolean isBytes = field.getType() == FieldDescriptor.Type.BYTES;
+      kv.setField(field, isBytes ? ByteString.fromHex("00") : (Object) (long) field.getNumber());
+    }
+    RangeResponse list =
+        RangeResponse.newBuilder().addAllKvs(Collections.nCopies(2_000, kv.build())).build();
+    String one =
+        "{'key':'AA==','create_revision':2,'mod_revision':3,'version':4,'value':'AA==','lease':6}";
+    assertEquals(6, kv.getAllFields().size());
+    assertJson("{'kvs':[" + String.join(",", Collections.nCopies(2_000, one)) + "]}", list);
+    GoJson.write(list, part -> assertTrue(part.length() < 50_000));
   }
 
   @Test
