@@ -18,6 +18,7 @@ import org.rocksdb.Snapshot;
 final class RocksSnapshot implements BackendSnapshot {
 
   private static final long READAHEAD_BYTES = 1L << 20;
+  private static final int SHORT_BYTES = 512;
 
   /** That of the last record which it sees. */
   final long sequence;
@@ -106,6 +107,10 @@ final class RocksSnapshot implements BackendSnapshot {
   private final class RocksCursor implements Cursor {
 
     private final byte[] probe = new byte[1];
+
+    /** Short keys and values pass through here, because native code allocates arrays slowly. */
+    private final byte[] buffer = new byte[SHORT_BYTES];
+
     private final Space space;
     private final byte[] from;
     private final RocksIterator iterator;
@@ -144,8 +149,9 @@ final class RocksSnapshot implements BackendSnapshot {
     public byte[] key() {
       enter();
       try {
-        byte[] key = iterator.key();
-        return space == Space.KEY ? key : Arrays.copyOfRange(key, 1, key.length);
+        int length = iterator.key(buffer);
+        byte[] key = length <= buffer.length ? buffer : iterator.key();
+        return Arrays.copyOfRange(key, space == Space.KEY ? 0 : 1, length);
       } finally {
         nativeGuard.leave();
       }
@@ -155,7 +161,8 @@ final class RocksSnapshot implements BackendSnapshot {
     public byte[] value() {
       enter();
       try {
-        return iterator.value();
+        int length = iterator.value(buffer);
+        return length <= buffer.length ? Arrays.copyOf(buffer, length) : iterator.value();
       } finally {
         nativeGuard.leave();
       }

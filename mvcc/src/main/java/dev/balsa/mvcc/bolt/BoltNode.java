@@ -1,8 +1,8 @@
 package dev.balsa.mvcc.bolt;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -83,10 +83,9 @@ final class BoltNode {
     count = 0;
     usedBytes = BoltFormat.PAGE_HEADER_BYTES;
     firstKey = null;
-    for (List<?> list : Arrays.asList(keys, values, children)) {
-      if (list != null) {
-        list.clear();
-      }
+    if (keys != null) {
+      keys.clear();
+      (leaf ? values : children).clear();
     }
   }
 
@@ -95,9 +94,8 @@ final class BoltNode {
    *
    * @param page the number of the first one
    */
-  byte[] encode(long page) {
-    byte[] bytes = new byte[pages() * BoltFormat.PAGE_BYTES];
-    ByteBuffer out = BoltFormat.littleEndian(bytes);
+  void encode(long page, PageSink sink) {
+    ByteBuffer out = sink.append(pages() * BoltFormat.PAGE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     BoltFormat.header(out, page, leaf ? BoltFormat.LEAF : BoltFormat.BRANCH, count, pages() - 1);
     int element = BoltFormat.PAGE_HEADER_BYTES;
     int data = element + count * BoltFormat.ELEMENT_BYTES;
@@ -121,6 +119,5 @@ final class BoltNode {
       }
       element += BoltFormat.ELEMENT_BYTES;
     }
-    return bytes;
   }
 }

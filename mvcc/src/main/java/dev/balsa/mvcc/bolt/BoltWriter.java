@@ -3,7 +3,6 @@ package dev.balsa.mvcc.bolt;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Writes a file sequentially, page by page, with a layout that {@link BoltLayout} computed from the
@@ -20,18 +19,14 @@ public final class BoltWriter {
   private final BoltPlan plan;
   private final TreeBuilder builder;
 
-  /**
-   * Writes the meta pages, the free list and the root.
-   *
-   * @param sink receives the bytes, one or more whole pages at a time, and may keep the arrays
-   */
-  public BoltWriter(BoltPlan plan, Consumer<byte[]> sink) {
+  /** Writes the meta pages, the free list and the root. */
+  public BoltWriter(BoltPlan plan, PageSink sink) {
     this.plan = plan;
-    this.builder = new TreeBuilder(FIRST_TREE_PAGE, sink::accept);
-    sink.accept(meta(0, plan.pages()));
-    sink.accept(meta(1, plan.pages()));
-    sink.accept(emptyFreeList());
-    sink.accept(root());
+    this.builder = new TreeBuilder(FIRST_TREE_PAGE, sink);
+    for (byte[] page :
+        List.of(meta(0, plan.pages()), meta(1, plan.pages()), emptyFreeList(), root())) {
+      sink.append(page.length).put(page);
+    }
   }
 
   /** The first bytes of every file, up to its number of pages. */

@@ -11,12 +11,6 @@ import java.util.List;
  */
 final class TreeBuilder {
 
-  /** Receives nodes in the order of their page numbers. */
-  @FunctionalInterface
-  interface PageSink {
-    void write(byte[] pages);
-  }
-
   /** Null while only measuring. */
   private final PageSink sink;
 
@@ -111,7 +105,7 @@ final class TreeBuilder {
     long page = nextPage;
     nextPage += node.pages();
     if (sink != null) {
-      sink.write(node.encode(page));
+      node.encode(page, sink);
     }
     node.clear();
     return page;

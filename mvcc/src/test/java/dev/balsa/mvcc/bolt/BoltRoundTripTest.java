@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -68,16 +67,19 @@ class BoltRoundTripTest {
           records.forEach((key, value) -> layout.measure(key, value.length));
         });
     BoltPlan plan = layout.finish();
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    BoltWriter writer = new BoltWriter(plan, bytes::writeBytes);
+    ByteBuffer file = ByteBuffer.allocate((int) plan.sizeBytes());
+    BoltWriter writer =
+        new BoltWriter(
+            plan,
+            bytes -> file.position(file.position() + bytes).slice(file.position() - bytes, bytes));
     content.forEach(
         (bucket, records) -> {
           writer.beginBucket(bucket.getBytes(UTF_8));
           records.forEach(writer::add);
         });
     writer.finish();
-    assertEquals(plan.sizeBytes(), bytes.size());
-    return bytes.toByteArray();
+    assertEquals(plan.sizeBytes(), file.position());
+    return file.array();
   }
 
   private static void assertContent(
@@ -166,7 +168,7 @@ class BoltRoundTripTest {
     BoltLayout layout = new BoltLayout();
     layout.beginBucket(new byte[] {'a'});
     layout.measure(new byte[] {1}, 10);
-    BoltWriter writer = new BoltWriter(layout.finish(), bytes -> {});
+    BoltWriter writer = new BoltWriter(layout.finish(), ByteBuffer::allocate);
     writer.beginBucket(new byte[] {'a'});
     writer.add(new byte[] {1}, new byte[10_000]);
     assertThrows(IllegalStateException.class, writer::finish);

@@ -1,14 +1,13 @@
 package dev.balsa.server.api.services;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import dev.balsa.api.SnapshotResponse;
 import dev.balsa.mvcc.bolt.BoltWriter;
 import dev.balsa.server.api.calls.ReplyLoop;
 import dev.balsa.server.api.calls.StreamCall;
 import dev.balsa.server.api.wire.MessageBatch;
-import dev.balsa.server.api.wire.WireMessage;
+import dev.balsa.server.api.wire.SnapshotBlob;
 import dev.balsa.server.platform.env.Clock;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
@@ -32,7 +31,7 @@ final class SnapshotResponses {
 
   private final StreamCall call;
   private final Clock clock;
-  private final String version;
+  private final byte[] version;
   private final byte[] prefix = BoltWriter.commonPrefix();
 
   // ---- Guarded by this.
@@ -49,7 +48,7 @@ final class SnapshotResponses {
   SnapshotResponses(StreamCall call, Clock clock, String version, long minBytes) {
     this.call = call;
     this.clock = clock;
-    this.version = version;
+    this.version = version.getBytes(StandardCharsets.UTF_8);
     this.sentNanos = clock.nanoTime();
     this.totalBytes = minBytes;
   }
@@ -78,9 +77,9 @@ final class SnapshotResponses {
     long silence = call.isReady() ? clock.nanoTime() - sentNanos : 0;
     if (silence >= PROGRESS_NANOS && sentBytes < prefix.length) {
       sentBytes++;
-      send(ByteString.copyFrom(prefix, aheadBytes++, 1));
+      send(prefix, aheadBytes++, 1);
     } else if (silence >= MAX_SILENCE_NANOS && sentBytes < totalBytes) {
-      send(ByteString.EMPTY);
+      send(prefix, 0, 0);
     }
   }
 
@@ -91,11 +90,10 @@ final class SnapshotResponses {
       int length = Math.min(BLOB_BYTES, count - at);
       sentBytes += length;
       aheadBytes = 0;
-      ByteString blob = UnsafeByteOperations.unsafeWrap(bytes, at, length);
       if (call.acceptsBatches()) {
-        batch.add(message(blob));
+        batch.add(new SnapshotBlob(totalBytes - sentBytes, bytes, at, length, version));
       } else {
-        send(blob);
+        send(bytes, at, length);
       }
     }
     if (batch.messages() > 0) {
@@ -105,20 +103,13 @@ final class SnapshotResponses {
   }
 
   synchronized void sendChecksum(byte[] sha256) {
-    send(ByteString.copyFrom(sha256));
+    send(sha256, 0, sha256.length);
   }
 
-  private void send(ByteString blob) {
+  /** Sends a copy, because the call may keep the message. */
+  private void send(byte[] bytes, int offset, int length) {
     sentNanos = clock.nanoTime();
-    call.send(message(blob));
-  }
-
-  private WireMessage message(ByteString blob) {
-    return WireMessage.of(
-        SnapshotResponse.newBuilder()
-            .setRemainingBytes(totalBytes - sentBytes)
-            .setBlob(blob)
-            .setVersion(version)
-            .build());
+    byte[] blob = Arrays.copyOfRange(bytes, offset, offset + length);
+    call.send(new SnapshotBlob(totalBytes - sentBytes, blob, 0, length, version));
   }
 }
