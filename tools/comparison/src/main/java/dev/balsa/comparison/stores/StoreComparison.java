@@ -28,7 +28,7 @@ public final class StoreComparison {
         --warmup       limit of the wait for idle compilers; default: 300
         --compactions  of Balsa's history during the puts through a map; default: 10
         --keep         keep the members' logs and data, and the lists of their classes
-      Needs Linux. One run takes up to 10 minutes for each store.""";
+      Needs Linux. One run takes up to a quarter of an hour for each store.""";
 
   /** Ends a run whose heap is so large that the history is rarely compacted. */
   private static final int MAX_TURNS_PER_COMPACTION = 20;

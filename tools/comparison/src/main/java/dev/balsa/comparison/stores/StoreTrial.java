@@ -105,6 +105,7 @@ final class StoreTrial implements AutoCloseable {
       addToMean(StoreRow.WARM_P99, p99Millis());
     }
     results.put(StoreRow.WARM_GETS, rate("get", SAMPLE_MILLIS));
+    awaitRest();
   }
 
   /** Starts the store, and warms up only what {@link #takeTurn} needs. */
@@ -112,6 +113,7 @@ final class StoreTrial implements AutoCloseable {
     measureStart();
     results.clear();
     awaitIdleCompilers(limit, () -> rate("shared", SAMPLE_MILLIS));
+    awaitRest();
   }
 
   /** Puts through a map for a few seconds, and updates the rows of the map. */
@@ -124,7 +126,7 @@ final class StoreTrial implements AutoCloseable {
     for (int millis = 0; count > 0; count = requestsOfAtLeast(++millis)) {
       turnRequests.merge(millis, count, Double::sum);
     }
-    awaitRest();
+    turnSeconds += awaitRest() / Runtime.getRuntime().availableProcessors();
     double all = turnRequests.getOrDefault(0, 0.0);
     results.put(StoreRow.WARM_SHARED, all / turnSeconds);
     results.put(
@@ -133,17 +135,19 @@ final class StoreTrial implements AutoCloseable {
     compactions += compactRevision() > compacted ? 1 : 0;
   }
 
-  /** What a store still has to do must not take the CPU from the next one, nor be free. */
-  private void awaitRest() throws IOException {
+  /** Waits so that the next store has the CPU to itself, and returns the CPU seconds meanwhile. */
+  private double awaitRest() throws IOException {
+    double seconds = 0;
     for (int check = 0; check < MAX_REST_CHECKS; check++) {
       double before = instances.sum(InstanceProcess::cpuSeconds);
       LockSupport.parkNanos((long) (REST_CHECK_SECONDS * 1e9));
       double busy = instances.sum(InstanceProcess::cpuSeconds) - before;
       if (busy < RESTING_CORES * REST_CHECK_SECONDS) {
-        return;
+        break;
       }
-      turnSeconds += busy / Runtime.getRuntime().availableProcessors();
+      seconds += busy;
     }
+    return seconds;
   }
 
   private long compactRevision() throws IOException {
