@@ -30,7 +30,7 @@ jobs:
         run: |
           sudo systemctl mask etcd haproxy
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends etcd-server etcd-client haproxy logrotate strace python3-etcd3 python3-etcd3gw
+          sudo apt-get install -y --no-install-recommends etcd-server etcd-client faketime haproxy logrotate nftables strace python3-etcd3 python3-etcd3gw
       - run: tools/dist/all-tests fbcc292ec
       - if: failure()
         uses: actions/upload-artifact@v7

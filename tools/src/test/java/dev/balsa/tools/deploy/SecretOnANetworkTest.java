@@ -44,10 +44,9 @@ class SecretOnANetworkTest {
     return command;
   }
 
-  private static String run(Path directory) throws Exception {
+  private static String run(String name, Path directory) throws Exception {
     String script;
-    try (InputStream in =
-        SecretOnANetworkTest.class.getResourceAsStream("secret-on-a-network.sh")) {
+    try (InputStream in = SecretOnANetworkTest.class.getResourceAsStream(name)) {
       script = new String(in.readAllBytes(), UTF_8);
     }
     Path output = directory.resolve("output");
@@ -73,7 +72,7 @@ class SecretOnANetworkTest {
   void onlyHoldersOfTheSecretAreServedAndNoValueCrossesTheNetworkReadably(@TempDir Path directory)
       throws Exception {
     Tutorial.assumeAllowed(isolated("ip link add br0 type bridge"));
-    String output = run(directory);
+    String output = run("secret-on-a-network.sh", directory);
     System.out.println(output);
 
     List<String> expected =
@@ -99,5 +98,17 @@ class SecretOnANetworkTest {
       assertTrue(output.lines().anyMatch(each -> each.matches(line)), line + " in\n" + output);
     }
     assertFalse(output.contains("has left files"), output);
+  }
+
+  @Test
+  @Timeout(600)
+  @Needs({Program.FAKETIME, Program.NFT})
+  void natWrongClocksAndChangedAddressesBreakNothing(@TempDir Path directory) throws Exception {
+    Tutorial.assumeAllowed(isolated("ip link add br0 type bridge && nft add table ip nat"));
+    String output = run("secret-on-an-odd-network.sh", directory);
+    System.out.println(output);
+
+    assertEquals(15, output.lines().filter(line -> line.endsWith(": served")).count(), output);
+    assertTrue(output.contains("the first write: hello"), output);
   }
 }
