@@ -3,11 +3,14 @@ package dev.balsa.comparison;
 import dev.balsa.comparison.process.WorkDirectory;
 import dev.balsa.comparison.table.RatioTable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Measures the systems, and prints a table in Markdown. They take turns, because the speed of a
@@ -17,21 +20,23 @@ public final class Comparison {
 
   private static final String USAGE =
       """
-      usage: run [--systems LIST] [--rows LIST] [--warmup SECONDS] [--seconds SECONDS] [--keep]
+      usage: run [--systems LIST] [--earlier CHECKOUT] [--rows LIST] [--warmup SECONDS]
+                 [--seconds SECONDS] [--keep]
         --systems  of balsa,zookeeper,hazelcast; default: all
+        --earlier  a built checkout of Balsa, for another column
         --rows     of write,lock,first,handovers,increments,distinct,update,crowd,spread,create,
                    stm,stm_spread,start,kill; default: all
         --warmup   limit of the warm-up, which ends when the compilers are idle; default: 300
         --seconds  duration of the measurement of each warm row; default: 7
         --keep     keep the members' logs and data
-      With the defaults, it takes up to 20 minutes. BALSA_CHECKOUT names another build of Balsa;
-      the rows from update to create need one that has SharedMap.
+      With the defaults, it takes up to 20 minutes.
       For RheaKV, see run stores --help; for a failing instance, run failover --help.""";
 
   /** Each system measures the warm rows so often. */
   private static final int ROUNDS = 7;
 
   private Set<Product> products = EnumSet.allOf(Product.class);
+  private Optional<Column> earlier = Optional.empty();
   private Set<Row> rows = EnumSet.allOf(Row.class);
   private Duration warmUp = Duration.ofSeconds(300);
   private Duration duration = Duration.ofSeconds(7);
@@ -43,6 +48,7 @@ public final class Comparison {
       String value = !option.equals("--keep") && words.hasNext() ? words.next() : "";
       switch (option) {
         case "--systems" -> products = choice(Product.class, option, value);
+        case "--earlier" -> earlier = Optional.of(Column.earlier(Path.of(value)));
         case "--rows" -> rows = choice(Row.class, option, value);
         case "--warmup" -> warmUp = seconds(option, value);
         case "--seconds" -> duration = seconds(option, value);
@@ -91,20 +97,22 @@ public final class Comparison {
   private boolean run() throws IOException {
     WorkDirectory work = WorkDirectory.create();
     RatioTable<Row> table = new RatioTable<>(Product.BALSA.title(), Row::title);
+    List<Column> columns =
+        Stream.concat(products.stream().map(Column::of), earlier.stream()).toList();
     List<Trial> trials = new ArrayList<>();
     try {
-      for (Product product : products) {
-        trials.add(new Trial(product, work.folder(product.toString()), rows));
+      for (Column column : columns) {
+        trials.add(new Trial(column, work.folder(column.name()), rows));
       }
       inTurn(trials, trial -> trial.begin(warmUp));
       for (int round = 0; round < ROUNDS; round++) {
         inTurn(trials, trial -> trial.round(duration.dividedBy(ROUNDS)));
       }
-      inTurn(trials, trial -> table.add(trial.product().title(), trial.finish()));
+      inTurn(trials, trial -> table.add(trial.column().title(), trial.finish()));
     } finally {
       trials.forEach(Trial::close);
     }
-    boolean complete = trials.size() == products.size();
+    boolean complete = trials.size() == columns.size();
     System.out.println(table);
     work.finish(keep || !complete);
     return complete;
@@ -120,7 +128,7 @@ public final class Comparison {
       try {
         step.applyTo(trial);
       } catch (IOException e) {
-        System.err.println(trial.product() + ": " + e.getMessage());
+        System.err.println(trial.column().name() + ": " + e.getMessage());
         trial.close();
         trials.remove(trial);
       }

@@ -2,7 +2,7 @@ package dev.balsa.comparison;
 
 import java.util.Locale;
 
-/** A system that is compared, and a column of the table. */
+/** A system that is compared. */
 enum Product {
   BALSA("Balsa, embedded"),
   ZOOKEEPER("ZooKeeper + Curator"),

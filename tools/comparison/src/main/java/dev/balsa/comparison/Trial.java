@@ -38,7 +38,7 @@ final class Trial implements AutoCloseable {
 
   private static final long WARM_UP_ROUND_MILLIS = 10_000;
 
-  private final Product product;
+  private final Column column;
   private final Path work;
   private final Set<Row> rows;
   private final List<Row> warm;
@@ -50,15 +50,15 @@ final class Trial implements AutoCloseable {
   /** Of the operations of the last load, in percent. */
   private double smallestShare;
 
-  Trial(Product product, Path work, Set<Row> rows) {
-    this.product = product;
+  Trial(Column column, Path work, Set<Row> rows) {
+    this.column = column;
     this.work = work;
     this.rows = rows;
     this.warm = WARM.stream().filter(rows::contains).toList();
   }
 
-  Product product() {
-    return product;
+  Column column() {
+    return column;
   }
 
   /**
@@ -67,7 +67,7 @@ final class Trial implements AutoCloseable {
    * @param warmUp the limit of the warm-up
    */
   void begin(Duration warmUp) throws IOException {
-    System.err.println("starting " + product);
+    System.err.println("starting " + column.name());
     record(Row.START, start());
     if (rows.contains(Row.FIRST)) {
       record(
@@ -134,7 +134,7 @@ final class Trial implements AutoCloseable {
     System.err.printf(
         Locale.ROOT,
         "%s: after a warm-up of %.0f s, the compilers %s: they ran %.0f %% of the time%n",
-        product,
+        column.name(),
         secondsSince(startNanos),
         cores > IDLE_COMPILERS ? "are STILL BUSY" : "are idle",
         100 * cores);
@@ -145,10 +145,8 @@ final class Trial implements AutoCloseable {
   }
 
   private double start() throws IOException {
-    String libraries =
-        System.getProperty(product == Product.BALSA ? "libraries.balsa" : "libraries.others");
     return instances.start(
-        Path.of(libraries), List.of(Instance.class.getName(), product.name()), work);
+        column.libraries(), List.of(Instance.class.getName(), column.product().name()), work);
   }
 
   private double sample(Row row, long millis) throws IOException {

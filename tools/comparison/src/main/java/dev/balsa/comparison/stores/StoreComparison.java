@@ -1,10 +1,10 @@
 package dev.balsa.comparison.stores;
 
+import dev.balsa.comparison.process.Checkout;
 import dev.balsa.comparison.process.WorkDirectory;
 import dev.balsa.comparison.stores.StoreTrial.Column;
 import dev.balsa.comparison.table.RatioTable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,8 @@ public final class StoreComparison {
     columns.add(new Column("RheaKV", StoreInstance.RHEAKV, libraries("rheakv")));
     for (var words = arguments.iterator(); words.hasNext(); ) {
       String option = words.next();
-      boolean hasValue = option.matches("--earlier|--options|--runs|--warmup|--compactions") && words.hasNext();
+      boolean hasValue =
+          option.matches("--earlier|--options|--runs|--warmup|--compactions") && words.hasNext();
       String value = hasValue ? words.next() : "";
       switch (option) {
         case "--earlier" -> columns.add(earlier(Path.of(value)));
@@ -71,10 +72,7 @@ public final class StoreComparison {
   }
 
   private static Column earlier(Path checkout) {
-    Path libraries = checkout.resolve("server/target/launch/lib");
-    if (checkout.toString().isEmpty() || !Files.isDirectory(libraries)) {
-      throw new IllegalArgumentException("'" + checkout + "' is not a built checkout");
-    }
+    Path libraries = Checkout.libraries(checkout);
     String name = checkout.toAbsolutePath().normalize().getFileName().toString();
     return new Column(name, StoreInstance.BALSA, libraries);
   }
