@@ -89,6 +89,7 @@ final class PeerStream {
 
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private long waitingBytes;
+  private SentEntries sent = new SentEntries();
   private ClientCall<Message, Pong> call;
 
   /** Whether {@link #tick} has yet to start the call; until then no other thread may touch it. */
@@ -199,6 +200,7 @@ final class PeerStream {
     halfClosed = false;
     open = false;
     unanswered = 0;
+    sent = new SentEntries();
     untilPing = pingTicks;
     call = channel().newCall(method, CallOptions.DEFAULT);
     starting = true;
@@ -257,6 +259,16 @@ final class PeerStream {
   /** Whether the current or last connection was opened by the other member. */
   synchronized boolean isReverse() {
     return isReverse;
+  }
+
+  /** Whether the other side has accepted the stream, and it has not ended. */
+  synchronized boolean isOpen() {
+    return call != null && open;
+  }
+
+  /** Whether the stream has been silent for the time of two pings. */
+  synchronized boolean isOverdue() {
+    return silentTicks >= 2 * pingTicks;
   }
 
   /** Index of the current or last dialled address. */
@@ -366,13 +378,18 @@ final class PeerStream {
       return false;
     }
     if (!starting && waiting.isEmpty() && canSend()) {
+      sent.add(message);
       call.sendMessage(message);
       return true;
+    }
+    if (sent.isRepeatedBy(message)) {
+      return true; // if the first copy is lost, the leader repeats it when the stream has room
     }
     boolean fits =
         waiting.isEmpty()
             || (waiting.size() < MAX_WAITING && waitingBytes + bytes <= MAX_WAITING_BYTES);
     if (fits) {
+      sent.add(message);
       waiting.add(new Waiting(message, bytes));
       waitingBytes += bytes;
     }

@@ -17,7 +17,6 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
 import io.prometheus.client.Histogram;
-import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,12 +154,13 @@ final class RemoteMember {
   }
 
   void tick() {
-    if (urgent.tick()) {
-      // Both streams use the same network path, so both connections are closed.
+    boolean isSilent = urgent.tick();
+    if (isSilent) {
       urgent.closeAsDead();
-      bulk.closeAsDead();
     }
-    if (bulk.tick()) {
+    // Both streams use the same network path. But a transfer that fills a narrow link may starve
+    // the urgent stream, so it goes on while it is answered.
+    if (bulk.tick() || (bulk.isOpen() ? !urgent.isOpen() && bulk.isOverdue() : isSilent)) {
       bulk.closeAsDead();
     }
     connectedTicks = isConnected() ? connectedTicks + 1 : 0;
@@ -340,9 +340,6 @@ final class RemoteMember {
           log.notOpened(status);
         }
         LOG.debug("peer stream failed", "peer-id", Long.toHexString(id), "status", status);
-      }
-      if (isUrgent && wasUp && status.getCause() instanceof IOException) {
-        bulk.closeAsDead(); // the kernel times out only the urgent stream's connection
       }
     }
 

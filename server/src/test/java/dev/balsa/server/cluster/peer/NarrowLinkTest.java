@@ -119,6 +119,34 @@ class NarrowLinkTest {
   }
 
   @Test
+  void aLargeEntryArrivesAlthoughTheOtherStreamLosesItsPackets() throws InterruptedException {
+    wire.throttleRequests(BYTES / 20);
+    List<Entry> large = List.of(new Entry(1, 1, EntryType.NORMAL, new byte[BYTES]));
+    from.send(List.of(new Message(MessageType.APPEND, A, B, 1, 0, 0, large, 0, false, 0, 7, null)));
+    wire.forget(0); // the urgent stream connects first
+    while (a.unreachable.poll(TICK_MILLIS, TimeUnit.MILLISECONDS) == null) {
+      from.tick();
+    }
+    a.unreachable.clear();
+    assertEquals(7, await(b.received).context());
+  }
+
+  @Test
+  void copiesOfAnEntryThatIsOnItsWayDoNotHoldUpTheNextOne() throws InterruptedException {
+    wire.hold();
+    for (int copy = 1; copy <= 20; copy++) {
+      List<Entry> large = List.of(new Entry(1, 1, EntryType.NORMAL, new byte[2 << 20]));
+      from.send(
+          List.of(new Message(MessageType.APPEND, A, B, 1, 0, 0, large, 0, false, 0, copy, null)));
+    }
+    List<Entry> next = List.of(new Entry(1, 2, EntryType.NORMAL, new byte[1]));
+    from.send(List.of(new Message(MessageType.APPEND, A, B, 1, 1, 1, next, 0, false, 0, 99, null)));
+    wire.restore();
+    assertEquals(1, await(b.received).context());
+    assertEquals(99, await(b.received).context());
+  }
+
+  @Test
   void aSnapshotArrivesAlthoughOneOfItsPartsTakesMoreThanHalfAMinute() throws InterruptedException {
     wire.throttleRequests(BYTES / 35);
     var mark = new SnapshotMetadata(9, 1, Members.ofVoters(A, B));

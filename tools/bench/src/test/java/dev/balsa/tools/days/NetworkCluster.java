@@ -166,13 +166,13 @@ final class NetworkCluster implements AutoCloseable {
   }
 
   static String putRequest(String key, int bytes) {
-    return "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64(key), base64(value(bytes)));
+    return "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64(key), base64(value(key, bytes)));
   }
 
   /** Text that a compression would not shrink much. */
-  static String value(int bytes) {
+  static String value(String key, int bytes) {
     byte[] noise = new byte[bytes];
-    new Random(bytes).nextBytes(noise);
+    new Random(key.hashCode()).nextBytes(noise);
     return Base64.getEncoder().encodeToString(noise).substring(0, bytes);
   }
 

@@ -102,7 +102,11 @@ enum NetworkDay {
       }
       default -> slow.link(DISTANT, 0);
     }
-    return () -> cluster.awaitKey(SLOW, "missed");
+    return () -> {
+      cluster.awaitKey(SLOW, "missed");
+      cluster.put("later", 1); // copies of what was missed must not block the link
+      cluster.awaitKey(SLOW, "later");
+    };
   }
 
   private Step prepareClient(NetworkCluster cluster) throws IOException {
@@ -110,7 +114,7 @@ enum NetworkDay {
     boolean isDistant = this == DISTANT_CLIENT;
     cluster.host(from).link(isDistant ? DISTANT : NEAR, isDistant ? 0 : CLIENT_KILOBITS);
     boolean own = this != ETCDCTL_PUT && this != ETCDCTL_BACKUP;
-    String large = value(CLIENT_BYTES);
+    String large = value("large", CLIENT_BYTES);
     String get = "{\"key\":\"" + base64("large") + "\"}";
     return switch (this) {
       case CLIENT_PUT, ETCDCTL_PUT ->
