@@ -209,7 +209,7 @@ public final class Kv {
    *
    * <p>The client retries if a response is lost, and the result is right even then. Where writes do
    * not take effect exactly once, as with etcd, the call fails with {@link OutcomeUnknownException}
-   * instead. To find out then who has won, give each caller a value of its own.
+   * instead, and may yet win. If each caller has its own value, a retry and a read tell who won.
    */
   public Reply<Boolean> putIfAbsent(Bytes key, Bytes value) {
     return create(key, Put.of(key, value), Long.MAX_VALUE);
@@ -222,7 +222,7 @@ public final class Kv {
 
   /**
    * Like {@link #putIfAbsent(Bytes, Bytes)}, for a key that expires. An existing key keeps its
-   * value and its deadline.
+   * value and its deadline. Polling for it costs up to two commits a second.
    *
    * @param ttl as in {@link Put#withTtl}
    * @throws IllegalArgumentException if the time is not positive
