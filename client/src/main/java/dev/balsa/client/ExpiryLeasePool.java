@@ -117,8 +117,7 @@ final class ExpiryLeasePool {
       if (isNew) {
         lease = add(longestLease(ttlSeconds));
       }
-      lease.writes++;
-      if (lease.writes >= MAX_KEYS) {
+      if (++lease.writes >= MAX_KEYS) {
         retire(lease);
       }
     }

@@ -49,10 +49,15 @@ public final class Engine implements ClientContext, AutoCloseable {
     callbacks = new Callbacks(settings, timer, isAwaited);
     restores = new RestoreDetector(timer, this::readAt);
     tokens = new TokenCache(settings, this::fetchUrgently, callbacks);
-    // Any new connection may lead to a restored cluster, while the old ones still look sound.
-    endpoints =
-        new EndpointPool(
-            settings, timer, tokens::current, restores::contactLost, tokens::markSuspect);
+    try {
+      // Any new connection may lead to a restored cluster, while the old ones still look sound.
+      endpoints =
+          new EndpointPool(
+              settings, timer, tokens::current, restores::contactLost, tokens::markSuspect);
+    } catch (RuntimeException e) { // such as for a missing certificate
+      timer.close();
+      throw e;
+    }
     dispatcher = new Dispatcher(settings, timer, endpoints, tokens, restores);
   }
 
@@ -80,13 +85,9 @@ public final class Engine implements ClientContext, AutoCloseable {
         Request.of(method, message, RetrySafety.READ, settings.requestTimeout()).at(target));
   }
 
-  private <Q, A> CompletableFuture<A> fetchUrgently(Request<Q, A> request) {
-    return fetch(request, this::executeUrgently);
-  }
-
   /** Blocked callbacks of every depth may depend on a login or a check of the engine's own. */
-  private void executeUrgently(Runnable completion) {
-    callbacks.execute(CallbackExecutor.URGENT, null, completion);
+  private <Q, A> CompletableFuture<A> fetchUrgently(Request<Q, A> request) {
+    return fetch(request, task -> callbacks.execute(CallbackExecutor.URGENT, null, task));
   }
 
   private <Q, A> CompletableFuture<A> fetch(Request<Q, A> request, Executor completer) {
