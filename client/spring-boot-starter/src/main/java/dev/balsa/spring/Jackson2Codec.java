@@ -25,6 +25,8 @@ import dev.balsa.client.ValueCodec;
 import java.lang.reflect.Member;
 import java.lang.reflect.Type;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Makes a codec of a mapper of Jackson 2; see {@link JacksonCodecs}. */
@@ -49,12 +51,7 @@ final class Jackson2Codec {
 
   private <V> ValueCodec<V> codec(boolean plainClass) throws JsonMappingException {
     check(stored, root, null, null);
-    ObjectWriter whole = Jackson2Writer.of(mapper, this::admit);
-    ObjectWriter zoneWriter =
-        whole
-            .with(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-            .without(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
-            .without(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
+    ObjectWriter whole = Jackson2Writer.of(mapper, stored, this::admit);
     ObjectReader zoneReader =
         mapper.reader().without(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
     boolean zones =
@@ -62,22 +59,31 @@ final class Jackson2Codec {
             time ->
                 zoneReader
                     .forType(ZonedDateTime.class)
-                    .readValue(zoneWriter.writeValueAsBytes(time)));
-    ObjectWriter untyped = zones ? zoneWriter : whole;
-    ObjectWriter writer = plainClass ? untyped : untyped.forType(root);
+                    .readValue(withZones(whole).writeValueAsBytes(time)));
+    JavaType written = plainClass ? null : root;
+    ObjectWriter writer = (zones ? withZones(whole) : whole).forType(written);
+    ObjectWriter sparse = (zones ? withZones(mapper.writer()) : mapper.writer()).forType(written);
     // A primitive field that an older record lacks counts as null.
     ObjectReader reader =
         (zones ? zoneReader : mapper.reader())
             .forType(root)
             .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
-    return StoredType.codec(
+    return stored.codec(
         mapper.getFactory().getFormatName(),
         value -> {
           admit(value.getClass(), null); // a writer for a type may not look at the value's class
           return writer.writeValueAsBytes(value);
         },
+        sparse::writeValueAsBytes,
         reader::readValue,
         reader::readValue);
+  }
+
+  private static ObjectWriter withZones(ObjectWriter writer) {
+    return writer
+        .with(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+        .without(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
+        .without(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
   }
 
   private void admit(Class<?> actual, BeanProperty place) {
@@ -145,12 +151,17 @@ final class Jackson2Codec {
     } else if (Jackson2Writer.isForBean(serializer)) {
       BeanDescription bean = mapper.getDeserializationConfig().introspect(type);
       if (!type.isAbstract()) {
-        checkProperties(found, bean, serializer);
+        checkProperties(found, raw, builderOr(bean), serializer);
       }
-      for (NamedType subtype :
-          config
-              .getSubtypeResolver()
-              .collectAndResolveSubtypesByClass(config, bean.getClassInfo())) {
+      List<NamedType> subtypes =
+          new ArrayList<>(
+              config
+                  .getSubtypeResolver()
+                  .collectAndResolveSubtypesByClass(config, bean.getClassInfo()));
+      if (raw.isSealed()) { // Jackson 3 finds these by itself
+        Arrays.stream(raw.getPermittedSubclasses()).map(NamedType::new).forEach(subtypes::add);
+      }
+      for (NamedType subtype : subtypes) {
         if (raw.isAssignableFrom(subtype.getType())) {
           check(
               found,
@@ -162,7 +173,18 @@ final class Jackson2Codec {
     }
   }
 
-  private void checkProperties(StoredType found, BeanDescription bean, JsonSerializer<?> serializer)
+  /** Returns the class whose properties the mapper reads. */
+  private BeanDescription builderOr(BeanDescription bean) {
+    Class<?> builder = bean.findPOJOBuilder();
+    return builder == null
+        ? bean
+        : mapper
+            .getDeserializationConfig()
+            .introspectForBuilder(mapper.constructType(builder), bean);
+  }
+
+  private void checkProperties(
+      StoredType found, Class<?> type, BeanDescription bean, JsonSerializer<?> serializer)
       throws JsonMappingException {
     var config = mapper.getDeserializationConfig();
     StoredBean fields = new StoredBean();
@@ -190,6 +212,6 @@ final class Jackson2Codec {
     if (parents != null) {
       parents.forEach(each -> fields.restores(each.getInternalName()));
     }
-    fields.requireAllFields(bean.getBeanClass(), bean.findAnySetterAccessor() != null);
+    fields.requireAllFields(type, bean.findAnySetterAccessor() != null);
   }
 }

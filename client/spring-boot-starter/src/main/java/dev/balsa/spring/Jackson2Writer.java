@@ -11,8 +11,10 @@ import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.ser.BasicSerializerFactory;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.SerializerFactory;
 import com.fasterxml.jackson.databind.ser.impl.SimpleFilterProvider;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.NullSerializer;
@@ -20,6 +22,8 @@ import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToEmptyObjectSerializer;
 import com.fasterxml.jackson.databind.util.Converter;
 import com.fasterxml.jackson.databind.util.StdConverter;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -35,33 +39,44 @@ final class Jackson2Writer extends BeanSerializerModifier {
         }
       };
 
+  private final StoredType stored;
   private final BiConsumer<Class<?>, BeanProperty> admit;
 
-  private Jackson2Writer(BiConsumer<Class<?>, BeanProperty> admit) {
+  private Jackson2Writer(StoredType stored, BiConsumer<Class<?>, BeanProperty> admit) {
+    this.stored = stored;
     this.admit = admit;
   }
 
   /**
    * @param admit gets each class of bean with its place, before one is first written there
    */
-  static ObjectWriter of(ObjectMapper mapper, BiConsumer<Class<?>, BeanProperty> admit) {
+  static ObjectWriter of(
+      ObjectMapper mapper, StoredType stored, BiConsumer<Class<?>, BeanProperty> admit) {
     SerializationConfig own = mapper.getSerializationConfig();
     var inclusions =
         new NopAnnotationIntrospector() {
           @Override
           public JsonInclude.Value findPropertyInclusion(Annotated it) {
-            return StoredType.omittingOnlyNulls(
+            return stored.omittingOnlyNulls(
                 own.getDefaultInclusion(it.getRawType(), it.getRawType(), JsonInclude.Value.empty())
                     .withOverrides(own.getAnnotationIntrospector().findPropertyInclusion(it)));
           }
         };
+    // The modifier that is added last runs first. The application's expect Jackson's serializers.
+    SerializerFactory factory =
+        mapper.getSerializerFactory().withSerializerModifier(new Jackson2Writer(stored, admit));
+    if (mapper.getSerializerFactory() instanceof BasicSerializerFactory original) {
+      Deque<BeanSerializerModifier> modifiers = new ArrayDeque<>();
+      original.getFactoryConfig().serializerModifiers().forEach(modifiers::push);
+      for (BeanSerializerModifier each : modifiers) {
+        factory = factory.withSerializerModifier(each);
+      }
+    }
     ObjectMapper copy = new ObjectMapper(mapper) {}; // copy() refuses the application's subclass
     return copy.setConfig(
             copy.getSerializationConfig().withInsertedAnnotationIntrospector(inclusions))
-        .setDefaultPropertyInclusion(
-            StoredType.omittingOnlyNulls(own.getDefaultPropertyInclusion()))
-        .setSerializerFactory(
-            mapper.getSerializerFactory().withSerializerModifier(new Jackson2Writer(admit)))
+        .setDefaultPropertyInclusion(stored.omittingOnlyNulls(own.getDefaultPropertyInclusion()))
+        .setSerializerFactory(factory)
         .writer(new SimpleFilterProvider().setFailOnUnknownId(false));
   }
 
@@ -76,8 +91,7 @@ final class Jackson2Writer extends BeanSerializerModifier {
     for (BeanPropertyWriter each : properties) {
       if (each.willSuppressNulls() && !each.hasNullSerializer()) {
         each.fixAccess(config);
-        if (StoredType.mayHaveDefault(
-            bean.getBeanClass(), () -> bean.instantiateBean(true), each::get)) {
+        if (stored.writesNull(bean.getBeanClass(), () -> bean.instantiateBean(true), each::get)) {
           each.assignNullSerializer(NullSerializer.instance);
         }
       }

@@ -49,12 +49,7 @@ final class Jackson3Codec {
 
   private <V> ValueCodec<V> codec(boolean plainClass) {
     check(stored, root, null, null);
-    ObjectWriter whole = Jackson3Writer.of(mapper, this::admit);
-    ObjectWriter zoneWriter =
-        whole
-            .with(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-            .without(DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
-            .without(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS);
+    ObjectWriter whole = Jackson3Writer.of(mapper, stored, this::admit);
     ObjectReader zoneReader =
         mapper.reader().without(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
     boolean zones =
@@ -62,22 +57,31 @@ final class Jackson3Codec {
             time ->
                 zoneReader
                     .forType(ZonedDateTime.class)
-                    .readValue(zoneWriter.writeValueAsBytes(time)));
-    ObjectWriter untyped = zones ? zoneWriter : whole;
-    ObjectWriter writer = plainClass ? untyped : untyped.forType(root);
+                    .readValue(withZones(whole).writeValueAsBytes(time)));
+    JavaType written = plainClass ? null : root;
+    ObjectWriter writer = (zones ? withZones(whole) : whole).forType(written);
+    ObjectWriter sparse = (zones ? withZones(mapper.writer()) : mapper.writer()).forType(written);
     // A primitive field that an older record lacks counts as null.
     ObjectReader reader =
         (zones ? zoneReader : mapper.reader())
             .forType(root)
             .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
-    return StoredType.codec(
+    return stored.codec(
         mapper.tokenStreamFactory().getFormatName(),
         value -> {
           admit(value.getClass(), null); // a writer for a type may not look at the value's class
           return writer.writeValueAsBytes(value);
         },
+        sparse::writeValueAsBytes,
         reader::readValue,
         reader::readValue);
+  }
+
+  private static ObjectWriter withZones(ObjectWriter writer) {
+    return writer
+        .with(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+        .without(DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
+        .without(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS);
   }
 
   private void admit(Class<?> actual, BeanProperty place) {
@@ -142,7 +146,7 @@ final class Jackson3Codec {
     } else if (Jackson3Writer.isForBean(serializer)) {
       BeanDescription bean = mapper._deserializationContext().introspectBeanDescription(type);
       if (!type.isAbstract()) {
-        checkProperties(found, bean, serializer);
+        checkProperties(found, raw, builderOr(bean), serializer);
       }
       for (NamedType subtype :
           config
@@ -159,8 +163,20 @@ final class Jackson3Codec {
     }
   }
 
+  /** Returns the class whose properties the mapper reads. */
+  private BeanDescription builderOr(BeanDescription bean) {
+    var config = mapper.deserializationConfig();
+    Class<?> builder =
+        config.getAnnotationIntrospector().findPOJOBuilder(config, bean.getClassInfo());
+    return builder == null
+        ? bean
+        : mapper
+            ._deserializationContext()
+            .introspectBeanDescriptionForBuilder(mapper.constructType(builder), bean);
+  }
+
   private void checkProperties(
-      StoredType found, BeanDescription bean, ValueSerializer<?> serializer) {
+      StoredType found, Class<?> type, BeanDescription bean, ValueSerializer<?> serializer) {
     var config = mapper.deserializationConfig();
     StoredBean fields = new StoredBean();
     List<BeanPropertyDefinition> properties = bean.findProperties();
@@ -187,6 +203,6 @@ final class Jackson3Codec {
     if (parents != null) {
       parents.forEach(each -> fields.restores(each.getInternalName()));
     }
-    fields.requireAllFields(bean.getBeanClass(), bean.findAnySetterAccessor() != null);
+    fields.requireAllFields(type, bean.findAnySetterAccessor() != null);
   }
 }

@@ -27,19 +27,22 @@ import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
 @SuppressWarnings("serial") // it belongs to a codec
 final class Jackson3Writer extends ValueSerializerModifier {
 
+  private final StoredType stored;
   private final BiConsumer<Class<?>, BeanProperty> admit;
 
-  private Jackson3Writer(BiConsumer<Class<?>, BeanProperty> admit) {
+  private Jackson3Writer(StoredType stored, BiConsumer<Class<?>, BeanProperty> admit) {
+    this.stored = stored;
     this.admit = admit;
   }
 
-  static ObjectWriter of(ObjectMapper mapper, BiConsumer<Class<?>, BeanProperty> admit) {
+  static ObjectWriter of(
+      ObjectMapper mapper, StoredType stored, BiConsumer<Class<?>, BeanProperty> admit) {
     SerializationConfig own = mapper.serializationConfig();
     var inclusions =
         new NopAnnotationIntrospector() {
           @Override
           public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated it) {
-            return StoredType.omittingOnlyNulls(
+            return stored.omittingOnlyNulls(
                 own.getDefaultInclusion(it.getRawType(), it.getRawType(), JsonInclude.Value.empty())
                     .withOverrides(own.getAnnotationIntrospector().findPropertyInclusion(own, it)));
           }
@@ -49,13 +52,18 @@ final class Jackson3Writer extends ValueSerializerModifier {
           @Override
           public void setupModule(SetupContext context) {
             context.insertAnnotationIntrospector(inclusions);
-            context.addSerializerModifier(new Jackson3Writer(admit));
           }
         };
+    // The modifier that is added last runs first. The application's expect Jackson's serializers.
     return mapper
         .rebuild()
+        .removeAllModules()
+        .addModule(
+            new SimpleModule(Jackson3Writer.class.getName() + ".modifier")
+                .setSerializerModifier(new Jackson3Writer(stored, admit)))
+        .addModules(mapper.registeredModules())
         .addModule(module)
-        .changeDefaultPropertyInclusion(StoredType::omittingOnlyNulls)
+        .changeDefaultPropertyInclusion(stored::omittingOnlyNulls)
         .build()
         .writer(new SimpleFilterProvider().setFailOnUnknownId(false));
   }
@@ -73,7 +81,7 @@ final class Jackson3Writer extends ValueSerializerModifier {
     for (BeanPropertyWriter each : properties) {
       if (each.willSuppressNulls() && !each.hasNullSerializer()) {
         each.fixAccess(config);
-        if (StoredType.mayHaveDefault(
+        if (stored.writesNull(
             bean.getBeanClass(), () -> bean.get().instantiateBean(true), each::get)) {
           each.assignNullSerializer(NullSerializer.instance);
         }

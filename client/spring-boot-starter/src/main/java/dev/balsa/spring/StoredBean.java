@@ -38,6 +38,7 @@ final class StoredBean {
   /** Notes a field that reads back, whether it is written or not. */
   void restores(String member) {
     stored.add(stem(member));
+    stored.add(member.toLowerCase(Locale.ROOT));
   }
 
   /**
@@ -48,7 +49,7 @@ final class StoredBean {
   void requireAllFields(Class<?> type, boolean hasAnySetter) {
     for (Field field : stateOf(type)) {
       if (!stored.contains(stem(field.getName()))
-          && !stored.contains(field.getName().toLowerCase(Locale.ROOT)) // _id with get_id
+          && !stored.contains("get" + field.getName().toLowerCase(Locale.ROOT)) // get_id, geteTag
           && !(hasAnySetter && Map.class.isAssignableFrom(field.getType()))) {
         throw new UnusableValueException(
             "JsonMaps would lose the field "
@@ -57,7 +58,8 @@ final class StoredBean {
                 + field.getName()
                 + ", because the application's mapper does not both write and read it. Store a"
                 + " class in which it is a plain @JsonProperty, without @JsonIgnore, READ_ONLY or"
-                + " WRITE_ONLY; mark it transient if it need not be stored; or pass your own"
+                + " WRITE_ONLY, and named like its getter; mark it transient if it need not be"
+                + " stored; or pass your own"
                 + " ValueCodec to client.kv().map.");
       }
     }

@@ -36,6 +36,9 @@ final class StoredType {
   private boolean hasTimePatterns;
   private boolean canKeepZones;
 
+  /** Whether the codec writes anything that the mapper would omit. */
+  private volatile boolean writesMore;
+
   /** Returns false for a type that was visited before in the same place. */
   boolean visit(Object type, Member place) {
     places.add(Optional.ofNullable(place));
@@ -109,9 +112,12 @@ final class StoredType {
   }
 
   /** Limits what a mapper omits to null properties. An empty list would read back as null. */
-  static JsonInclude.Value omittingOnlyNulls(JsonInclude.Value asked) {
+  JsonInclude.Value omittingOnlyNulls(JsonInclude.Value asked) {
     Include value = asked.getValueInclusion();
     boolean omits = value != Include.ALWAYS && value != Include.USE_DEFAULTS;
+    if (omits && value != Include.NON_NULL) {
+      writesMore = true;
+    }
     return JsonInclude.Value.construct(omits ? Include.NON_NULL : value, Include.ALWAYS);
   }
 
@@ -121,24 +127,35 @@ final class StoredType {
    *
    * @param blank returns a new object, or null if the class has no constructor without parameters
    */
-  static boolean mayHaveDefault(
-      Class<?> type, Callable<Object> blank, Converter<Object, Object> getter) {
+  boolean writesNull(Class<?> type, Callable<Object> blank, Converter<Object, Object> getter) {
+    boolean mayHaveDefault;
     try {
-      return !type.isRecord() && getter.convert(Objects.requireNonNull(blank.call())) != null;
+      mayHaveDefault =
+          !type.isRecord() && getter.convert(Objects.requireNonNull(blank.call())) != null;
     } catch (Exception unknown) {
-      return true;
+      mayHaveDefault = true;
     }
+    if (mayHaveDefault) {
+      writesMore = true;
+    }
+    return mayHaveDefault;
   }
 
-  static <V> ValueCodec<V> codec(
+  /**
+   * @param write omits only nulls
+   * @param writeSparse omits what the application's mapper omits
+   */
+  <V> ValueCodec<V> codec(
       String format,
       Converter<V, byte[]> write,
+      Converter<V, byte[]> writeSparse,
       Converter<byte[], V> readBytes,
       Converter<String, V> readText) {
     Converter<V, byte[]> unwrapping =
         value -> {
           try {
-            return write.convert(value);
+            byte[] whole = write.convert(value);
+            return writesMore ? readable(value, whole, write, writeSparse, readBytes) : whole;
           } catch (Exception e) { // the client would hide the message of Jackson's wrapper
             throw NestedExceptionUtils.getRootCause(e) instanceof UnusableValueException own
                 ? own
@@ -150,5 +167,27 @@ final class StoredType {
         ? ValueCodec.ofJson(
             value -> new String(unwrapping.convert(value), StandardCharsets.UTF_8), readText)
         : ValueCodec.ofBytes(unwrapping, readBytes);
+  }
+
+  /** A setter or a builder may refuse a null or a zero that it never gets from the mapper. */
+  private static <V> byte[] readable(
+      V value,
+      byte[] whole,
+      Converter<V, byte[]> write,
+      Converter<V, byte[]> writeSparse,
+      Converter<byte[], V> read)
+      throws Exception {
+    try {
+      V unused = read.convert(whole);
+      return whole;
+    } catch (Exception refused) {
+      byte[] sparse = writeSparse.convert(value);
+      if (Arrays.equals(whole, write.convert(read.convert(sparse)))) {
+        return sparse;
+      }
+      throw new UnusableValueException(
+          "a %s would not read back the same: it refuses one value that @JsonInclude omits, and needs another. Let its setters take null and empty values."
+              .formatted(value.getClass().getName()));
+    }
   }
 }

@@ -46,6 +46,7 @@ import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestContextManager;
+import org.springframework.util.Assert;
 
 /** What {@link JsonMaps} stores reads back whole, or the class is refused. */
 public class StoredClassesTest {
@@ -413,6 +414,100 @@ public class StoredClassesTest {
 
   @AutoConfigureJson
   static class JsonOnly {}
+
+  @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+  static class Endpoint {
+    private int port;
+
+    public int getPort() {
+      return port;
+    }
+
+    public void setPort(int port) {
+      Assert.isTrue(port > 0, "not a port");
+      this.port = port;
+    }
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  static class Note {
+    public final String title;
+    private String text;
+
+    Note(@JsonProperty("title") String title) {
+      this.title = title;
+    }
+
+    public String getText() {
+      return text;
+    }
+
+    public void setText(String text) {
+      this.text = text.strip();
+    }
+  }
+
+  @Test
+  void aValueThatTheClassWouldRefuseToReadStaysOmitted() {
+    Map<String, Note> notes = maps.of("notes/", Note.class).asMap();
+    notes.put("1", new Note("a"));
+    assertEquals("a", notes.get("1").title);
+
+    Map<String, Endpoint> endpoints = maps.of("endpoints/", Endpoint.class).asMap();
+    endpoints.put("1", new Endpoint());
+    assertEquals(0, endpoints.get("1").getPort());
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  static class TaggedNote extends Note {
+    public List<String> tags;
+
+    TaggedNote(@JsonProperty("title") String title) {
+      super(title);
+    }
+  }
+
+  @Test
+  void anObjectThatReadsBackNeitherWithNorWithoutItsOmittedValuesIsNotStored() {
+    TaggedNote note = new TaggedNote("a");
+    note.tags = List.of();
+    assertNotStored(maps.of("a/", TaggedNote.class), note, "$TaggedNote", "@JsonInclude");
+  }
+
+  static class Cached {
+    private String eTag;
+
+    @JsonProperty("eTag") // Jackson 3 does not find these two by their names
+    public String geteTag() {
+      return eTag;
+    }
+
+    @JsonProperty("eTag")
+    public void seteTag(String eTag) {
+      this.eTag = eTag;
+    }
+  }
+
+  @Test
+  void aGetterMayKeepTheSmallFirstLetterOfItsField() {
+    Map<String, Cached> all = maps.of("cached/", Cached.class).asMap();
+    Cached cached = new Cached();
+    cached.seteTag("a");
+    all.put("1", cached);
+    assertEquals("a", all.get("1").geteTag());
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
+  sealed interface Reminder {}
+
+  record Once(ZonedDateTime at) implements Reminder {}
+
+  @Test
+  void theSubclassesOfASealedTypeNeedNoListToKeepTheirZones() {
+    Map<String, Reminder> reminders = maps.of("reminders/", Reminder.class).asMap();
+    reminders.put("1", new Once(PARIS));
+    assertEquals(new Once(PARIS), reminders.get("1"));
+  }
 
   record OldUser(String name) {}
 
