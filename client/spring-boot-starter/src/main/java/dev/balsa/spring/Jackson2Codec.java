@@ -1,6 +1,8 @@
 package dev.balsa.spring;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -141,7 +143,7 @@ final class Jackson2Codec {
                 : place.findPropertyFormat(config, raw))
             .hasPattern());
     JsonSerializer<?> serializer =
-        chosen != null
+        chosen != null && !chosen.isUnwrappingSerializer() // whose names may have a prefix
             ? chosen
             : mapper.getSerializerProviderInstance().findPrimaryPropertySerializer(type, place);
     if (serializer instanceof ContainerSerializer<?> container) {
@@ -162,14 +164,17 @@ final class Jackson2Codec {
         Arrays.stream(raw.getPermittedSubclasses()).map(NamedType::new).forEach(subtypes::add);
       }
       for (NamedType subtype : subtypes) {
-        if (raw.isAssignableFrom(subtype.getType())) {
-          check(
-              found,
-              mapper.getTypeFactory().constructSpecializedType(type, subtype.getType()),
-              place,
-              null);
-        }
+        check(found, specialized(type, subtype.getType()), place, null);
       }
+    }
+  }
+
+  /** Returns null for a class that no value of this type can have. */
+  private JavaType specialized(JavaType type, Class<?> subclass) {
+    try {
+      return mapper.getTypeFactory().constructSpecializedType(type, subclass);
+    } catch (IllegalArgumentException doesNotFit) {
+      return null;
     }
   }
 
@@ -187,7 +192,8 @@ final class Jackson2Codec {
       StoredType found, Class<?> type, BeanDescription bean, JsonSerializer<?> serializer)
       throws JsonMappingException {
     var config = mapper.getDeserializationConfig();
-    StoredBean fields = new StoredBean();
+    StoredBean fields =
+        new StoredBean(config.isEnabled(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES));
     List<BeanPropertyDefinition> properties = bean.findProperties();
     var ignorals = config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
     for (BeanPropertyDefinition each : properties) {
@@ -199,12 +205,17 @@ final class Jackson2Codec {
           && !bean.getIgnoredPropertyNames().contains(each.getName())
           && (ignorals == null
               || !ignorals.findIgnoredForDeserialization().contains(each.getName()))) {
-        fields.reads(each.getName(), each.getInternalName());
+        var member = each.getPrimaryMember();
+        fields.reads(
+            StoredBean.nameOf(each.getName(), member.getAnnotation(JsonUnwrapped.class)),
+            member.getAnnotation(JsonAlias.class));
       }
     }
     for (var written = serializer.properties(); written.hasNext(); ) {
       if (written.next() instanceof BeanPropertyWriter property
-          && fields.writes(property.getName(), memberOf(property))) {
+          && fields.writes(
+              StoredBean.nameOf(property.getName(), property.getAnnotation(JsonUnwrapped.class)),
+              memberOf(property))) {
         check(found, property.getType(), property, property.getSerializer());
       }
     }

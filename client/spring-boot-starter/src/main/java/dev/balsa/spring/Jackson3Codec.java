@@ -1,6 +1,8 @@
 package dev.balsa.spring;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.balsa.client.ValueCodec;
 import java.lang.reflect.Member;
 import java.lang.reflect.Type;
@@ -136,7 +138,7 @@ final class Jackson3Codec {
                 : place.findPropertyFormat(config, raw))
             .hasPattern());
     ValueSerializer<?> serializer =
-        chosen != null
+        chosen != null && !chosen.isUnwrappingSerializer() // whose names may have a prefix
             ? chosen
             : mapper._serializationContext().findPrimaryPropertySerializer(type, place);
     if (serializer instanceof StdContainerSerializer<?> container) {
@@ -152,14 +154,17 @@ final class Jackson3Codec {
           config
               .getSubtypeResolver()
               .collectAndResolveSubtypesByClass(config, bean.getClassInfo())) {
-        if (raw.isAssignableFrom(subtype.getType())) {
-          check(
-              found,
-              mapper.getTypeFactory().constructSpecializedType(type, subtype.getType()),
-              place,
-              null);
-        }
+        check(found, specialized(type, subtype.getType()), place, null);
       }
+    }
+  }
+
+  /** Returns null for a class that no value of this type can have. */
+  private JavaType specialized(JavaType type, Class<?> subclass) {
+    try {
+      return mapper.getTypeFactory().constructSpecializedType(type, subclass);
+    } catch (IllegalArgumentException doesNotFit) {
+      return null;
     }
   }
 
@@ -178,7 +183,8 @@ final class Jackson3Codec {
   private void checkProperties(
       StoredType found, Class<?> type, BeanDescription bean, ValueSerializer<?> serializer) {
     var config = mapper.deserializationConfig();
-    StoredBean fields = new StoredBean();
+    StoredBean fields =
+        new StoredBean(config.isEnabled(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES));
     List<BeanPropertyDefinition> properties = bean.findProperties();
     var ignorals = config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
     for (BeanPropertyDefinition each : properties) {
@@ -190,12 +196,17 @@ final class Jackson3Codec {
           && !bean.getIgnoredPropertyNames().contains(each.getName())
           && (ignorals == null
               || !ignorals.findIgnoredForDeserialization().contains(each.getName()))) {
-        fields.reads(each.getName(), each.getInternalName());
+        var member = each.getPrimaryMember();
+        fields.reads(
+            StoredBean.nameOf(each.getName(), member.getAnnotation(JsonUnwrapped.class)),
+            member.getAnnotation(JsonAlias.class));
       }
     }
     for (var written = serializer.properties(); written.hasNext(); ) {
       if (written.next() instanceof BeanPropertyWriter property
-          && fields.writes(property.getName(), memberOf(property))) {
+          && fields.writes(
+              StoredBean.nameOf(property.getName(), property.getAnnotation(JsonUnwrapped.class)),
+              memberOf(property))) {
         check(found, property.getType(), property, property.getSerializer());
       }
     }

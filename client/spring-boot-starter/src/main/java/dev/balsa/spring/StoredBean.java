@@ -1,5 +1,7 @@
 package dev.balsa.spring;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.balsa.api.UnusableValueException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** Collects the properties of a class that a mapper reads and writes, and finds a field without. */
@@ -18,17 +21,31 @@ final class StoredBean {
   /** What conventions put before the name of a property: getName, isOpen, mName, _name. */
   private static final Pattern PREFIX = Pattern.compile("^(get|is|m)(?=[^\\p{Ll}])|^_");
 
-  private final Set<String> read = new HashSet<>();
+  private final Set<String> read;
   private final Set<String> stored = new HashSet<>();
 
-  void reads(String name, String internalName) {
+  StoredBean(boolean ignoresCase) {
+    read = ignoresCase ? new TreeSet<>(String.CASE_INSENSITIVE_ORDER) : new HashSet<>();
+  }
+
+  /** An unwrapped property has no name in JSON, and Jackson 3 invents one for its parameter. */
+  static String nameOf(String name, JsonUnwrapped unwrapped) {
+    return unwrapped != null && unwrapped.enabled() ? "@JsonUnwrapped" : name;
+  }
+
+  /**
+   * @param aliases null if the property has none
+   */
+  void reads(String name, JsonAlias aliases) {
     read.add(name);
-    read.add(stem(internalName));
+    if (aliases != null) {
+      read.addAll(List.of(aliases.value()));
+    }
   }
 
   /** Notes a property that is written, and returns whether it is one of those that are read. */
   boolean writes(String name, Member member) {
-    boolean both = member != null && (read.contains(name) || read.contains(stem(member.getName())));
+    boolean both = member != null && read.contains(name);
     if (both) {
       restores(member.getName());
     }

@@ -89,7 +89,7 @@ final class StoredType {
     }
     if (!readsBack(actual, read)) {
       throw new UnusableValueException(
-          "a %s would not read back as that class. Annotate %s with @JsonTypeInfo, or store a copy of that type."
+          "a %s would not read back as that class. Annotate %s with @JsonTypeInfo, whose defaultImpl reads the records without a type, or store a copy of that type."
               .formatted(actual.getName(), declared.getName()));
     }
     boolean zones = (hasZones || subclass.hasZones) && !subclass.hasTimePatterns;

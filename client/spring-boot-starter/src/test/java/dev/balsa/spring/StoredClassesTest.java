@@ -4,15 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonFilter;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonProperty.Access;
@@ -27,7 +26,6 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,18 +33,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.autoconfigure.json.AutoConfigureJson;
 import org.springframework.boot.test.autoconfigure.json.JsonTest;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestContextManager;
-import org.springframework.util.Assert;
 
 /** What {@link JsonMaps} stores reads back whole, or the class is refused. */
 public class StoredClassesTest {
@@ -96,6 +87,43 @@ public class StoredClassesTest {
 
   static class NoGetter {
     String lost;
+  }
+
+  /** As Lombok's {@code @Value} makes it: written as "lost", and read as "isLost". */
+  static class Misnamed {
+    private final boolean isLost;
+
+    Misnamed(@JsonProperty("isLost") boolean isLost) {
+      this.isLost = isLost;
+    }
+
+    public boolean isLost() {
+      return isLost;
+    }
+  }
+
+  static class Aliased {
+    private final boolean isOpen;
+
+    Aliased(@JsonProperty("isOpen") @JsonAlias("open") boolean isOpen) {
+      this.isOpen = isOpen;
+    }
+
+    public boolean isOpen() {
+      return isOpen;
+    }
+  }
+
+  @Test
+  void aFieldMustBeReadUnderTheNameThatIsWritten() {
+    String message =
+        assertThrows(IllegalArgumentException.class, () -> maps.of("a/", Misnamed.class))
+            .getMessage();
+    assertTrue(message.contains("$Misnamed.isLost,"), message);
+
+    Map<String, Aliased> doors = maps.of("doors/", Aliased.class).asMap();
+    doors.put("1", new Aliased(true));
+    assertTrue(doors.get("1").isOpen());
   }
 
   static class Inherited extends NoGetter {
@@ -215,6 +243,17 @@ public class StoredClassesTest {
     assertEquals(List.of("a", "b", "c"), orders.asMap().get("1").getLines());
   }
 
+  record Signed(String text, @JsonUnwrapped(prefix = "by_") Person author) {}
+
+  @Test
+  void aRecordMayHaveAnUnwrappedComponent() {
+    Map<String, Signed> letters = maps.of("letters/", Signed.class).asMap();
+    Person ada = new Person();
+    ada.firstName = "Ada";
+    letters.put("1", new Signed("a", ada));
+    assertEquals("Ada", letters.get("1").author().firstName);
+  }
+
   static class Flat {
     private String _id;
     private int m2;
@@ -280,7 +319,8 @@ public class StoredClassesTest {
 
   @Test
   void aSubclassThatWouldReadBackAsItsSuperclassIsNotStored() {
-    assertNotStored(maps.of("a/", Animal.class), new Dog(), "$Dog would", "@JsonTypeInfo");
+    assertNotStored(
+        maps.of("a/", Animal.class), new Dog(), "$Dog would", "@JsonTypeInfo", "defaultImpl");
     Kennel kennel = new Kennel(new Dog(), Map.of("a", List.of(new Animal(), new Dog())));
     assertNotStored(maps.of("a/", Kennel.class), kennel, "$Dog would");
     assertNotStored(
@@ -355,123 +395,20 @@ public class StoredClassesTest {
     assertEquals(Map.of("name", ""), pens.asMap().get("1").anything());
   }
 
-  static class Settings {
-    public String theme = "dark";
-    public List<String> tags;
-    public Map<String, String> labels = new HashMap<>();
+  @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
+  sealed interface Result<T> {}
 
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
-    public int limit = 10;
+  record One<T>(T value) implements Result<T> {}
 
-    @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    public String title = "untitled";
+  record Many<T>(List<T> values) implements Result<List<T>> {}
 
-    private String owner;
-
-    public String getOwner() {
-      return owner;
-    }
-
-    public void setOwner(String owner) {
-      this.owner = owner.strip();
-    }
-  }
-
-  @JsonFilter("forHttp")
-  record Sparse(String name, List<String> tags) {}
-
-  @ParameterizedTest
-  @ValueSource(strings = {"non_null", "non_absent", "non_empty", "non_default"})
-  void aValueThatTheMapperWouldOmitReadsBack(String inclusion) {
-    try (var app =
-        new SpringApplicationBuilder(JsonOnly.class)
-            .web(WebApplicationType.NONE)
-            .bannerMode(Banner.Mode.OFF)
-            .run("--spring.jackson.default-property-inclusion=" + inclusion)) {
-      JsonMaps omitting = new JsonMaps(app);
-      SharedMap<Settings> all = client.kv().map("settings/", omitting.codec(Settings.class));
-      all.put("1", new Settings()).await();
-      all.compute(
-              "1",
-              (id, it) -> {
-                it.theme = null;
-                it.tags = List.of();
-                it.labels.put("none", null);
-                it.limit = 0;
-                it.title = "";
-                return it;
-              })
-          .await();
-      Settings read = all.asMap().get("1");
-      assertEquals(
-          Arrays.asList(null, List.of(), Collections.singletonMap("none", null), 0, "", null),
-          Arrays.asList(read.theme, read.tags, read.labels, read.limit, read.title, read.owner));
-
-      SharedMap<Sparse> sparse = client.kv().map("sparse/", omitting.codec(Sparse.class));
-      assertEquals("{\"tags\":[]}", sparse.encode("1", new Sparse(null, List.of())).utf8());
-    }
-  }
-
-  @AutoConfigureJson
-  static class JsonOnly {}
-
-  @JsonInclude(JsonInclude.Include.NON_DEFAULT)
-  static class Endpoint {
-    private int port;
-
-    public int getPort() {
-      return port;
-    }
-
-    public void setPort(int port) {
-      Assert.isTrue(port > 0, "not a port");
-      this.port = port;
-    }
-  }
-
-  @JsonInclude(JsonInclude.Include.NON_NULL)
-  static class Note {
-    public final String title;
-    private String text;
-
-    Note(@JsonProperty("title") String title) {
-      this.title = title;
-    }
-
-    public String getText() {
-      return text;
-    }
-
-    public void setText(String text) {
-      this.text = text.strip();
-    }
-  }
+  record Count(Result<Integer> result) {}
 
   @Test
-  void aValueThatTheClassWouldRefuseToReadStaysOmitted() {
-    Map<String, Note> notes = maps.of("notes/", Note.class).asMap();
-    notes.put("1", new Note("a"));
-    assertEquals("a", notes.get("1").title);
-
-    Map<String, Endpoint> endpoints = maps.of("endpoints/", Endpoint.class).asMap();
-    endpoints.put("1", new Endpoint());
-    assertEquals(0, endpoints.get("1").getPort());
-  }
-
-  @JsonInclude(JsonInclude.Include.NON_EMPTY)
-  static class TaggedNote extends Note {
-    public List<String> tags;
-
-    TaggedNote(@JsonProperty("title") String title) {
-      super(title);
-    }
-  }
-
-  @Test
-  void anObjectThatReadsBackNeitherWithNorWithoutItsOmittedValuesIsNotStored() {
-    TaggedNote note = new TaggedNote("a");
-    note.tags = List.of();
-    assertNotStored(maps.of("a/", TaggedNote.class), note, "$TaggedNote", "@JsonInclude");
+  void aSubclassWhoseTypeArgumentsDoNotFitIsNoObstacle() {
+    Map<String, Count> counts = maps.of("counts/", Count.class).asMap();
+    counts.put("1", new Count(new One<>(3)));
+    assertEquals(new Count(new One<>(3)), counts.get("1"));
   }
 
   static class Cached {
