@@ -1,6 +1,5 @@
 package dev.balsa.mvcc;
 
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
@@ -52,11 +51,6 @@ public final class ResultReader implements AutoCloseable {
   /** The complete result; null if its versions take more than about this much memory. */
   public OpResult load(long maxBytes) {
     return read(view -> result.load(view.reader(), maxBytes));
-  }
-
-  /** The first versions of the result of one range: at least one, and then up to these limits. */
-  public List<KeyValue> firstVersions(long maxKeys, long maxBytes) {
-    return read(view -> cursor(outline(), maxBytes).versions(view.reader(), maxKeys, maxBytes));
   }
 
   /** Whether the result is that of one {@linkplain Op.Range#isPlainList plain list}. */

@@ -152,6 +152,18 @@ public final class View {
   }
 
   /**
+   * The versions of {@link #range}, up to the one that reaches about this size. Counts no keys.
+   *
+   * @throws MvccException as for {@link #range}
+   */
+  public List<KeyValue> firstVersions(Op.Range op, long maxBytes) {
+    return retrying(
+        view ->
+            new RangeCursor(view.reader.plan(op), maxBytes)
+                .versions(view.reader, Long.MAX_VALUE, maxBytes));
+  }
+
+  /**
    * Reads a list in wire format: the result of {@link #range} without an object for each key.
    *
    * @throws IllegalArgumentException if it is not a {@linkplain Op.Range#isPlainList plain list}

@@ -3,7 +3,6 @@ package dev.balsa.server.api.console;
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.Op;
-import dev.balsa.mvcc.ResultReader;
 import dev.balsa.mvcc.SortOrder;
 import dev.balsa.mvcc.SortTarget;
 import dev.balsa.mvcc.View;
@@ -38,8 +37,12 @@ final class KeyTree {
     int bytes();
   }
 
-  /** Keys with a common prefix. */
-  record Branch(byte[] prefix, long keys) implements Entry {
+  /**
+   * Keys with a common prefix.
+   *
+   * @param range wider than the prefix if branches were merged
+   */
+  record Branch(byte[] prefix, KeyRange range, long keys) implements Entry {
     @Override
     public int bytes() {
       return prefix.length;
@@ -129,7 +132,7 @@ final class KeyTree {
       return new Leaf(candidate);
     }
     KeyRange branch = keysBelow(key, fork);
-    return new Branch(branch.key(), count(branch));
+    return new Branch(branch.key(), branch, count(branch));
   }
 
   private KeyRange keysBelow(byte[] key, int fork) {
@@ -166,8 +169,7 @@ final class KeyTree {
           bytes += entry.bytes();
         }
         if (entry instanceof Branch branch) {
-          KeyRange skipped = KeyRange.prefix(branch.prefix());
-          at = skipped.isUnbounded() ? null : skipped.end();
+          at = branch.range().isUnbounded() ? null : branch.range().end();
           keys = Collections.emptyIterator();
           page = 1;
         }
@@ -178,9 +180,7 @@ final class KeyTree {
 
   /** Fewer if that many keys are too long together. */
   private List<KeyValue> firstKeys(KeyRange range, int count) {
-    try (ResultReader reader = view.read(rangeOp(range, 0, SortOrder.NONE, false))) {
-      return reader.firstVersions(count, MAX_BYTES);
-    }
+    return view.firstVersions(rangeOp(range, count, SortOrder.NONE, false), MAX_BYTES);
   }
 
   private static byte[] successor(byte[] key) {
@@ -197,7 +197,7 @@ final class KeyTree {
       end = next + separator.length;
       next = indexOf(separator, first, end);
     }
-    return new Branch(Arrays.copyOf(first, end), count(range));
+    return new Branch(Arrays.copyOf(first, end), range, count(range));
   }
 
   private long count(KeyRange range) {

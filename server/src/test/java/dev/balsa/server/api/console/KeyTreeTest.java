@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.mvcc.View;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -90,6 +91,31 @@ class KeyTreeTest {
   }
 
   @Test
+  void aCompactionWhileALevelIsReadDoesNotChangeIt() {
+    try (Store store = store("a/1", "c/1")) {
+      View view = store.view();
+      put(store, "b/1");
+      store.beginBatch();
+      store.compact(store.revision());
+      store.commitBatch(store.appliedIndex() + 1, 1);
+      var unused = store.compactStep(1_000);
+      KeyTree.Level level = new KeyTree(view, new byte[0], SLASH).read(new byte[0], 9);
+      assertEquals(List.of("a/ 1", "c/ 1"), texts(level));
+    }
+  }
+
+  @Test
+  void aBranchThatGrowsBetweenTwoPagesIsCountedOnce() {
+    try (Store store = store("a/b/1", "a/b/2", "c")) {
+      KeyTree.Level first = new KeyTree(store.view(), new byte[0], SLASH).read(new byte[0], 1);
+      assertEquals(List.of("a/b/ 2"), texts(first));
+      put(store, "a/z/1");
+      KeyTree.Level second = new KeyTree(store.view(), new byte[0], SLASH).read(first.next(), 9);
+      assertEquals(List.of("c"), texts(second));
+    }
+  }
+
+  @Test
   void withoutASeparatorItIsAPlainList() {
     try (Store store = store("a/b", "c")) {
       List<KeyTree.Entry> entries =
@@ -156,12 +182,20 @@ class KeyTreeTest {
 
   private static Store store(String... keys) {
     Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT);
+    put(store, keys);
+    return store;
+  }
+
+  private static void put(Store store, String... keys) {
     store.beginBatch();
     for (String key : keys) {
       store.apply(Op.Put.of(bytes(key), bytes("x")));
     }
-    store.commitBatch(1, 1);
-    return store;
+    store.commitBatch(store.appliedIndex() + 1, 1);
+  }
+
+  private static List<String> texts(KeyTree.Level level) {
+    return level.entries().stream().map(KeyTreeTest::text).toList();
   }
 
   private static String text(KeyTree.Entry entry) {
