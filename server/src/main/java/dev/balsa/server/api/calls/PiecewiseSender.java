@@ -35,6 +35,9 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
     /** The message is measured and will be sent; false if the call has ended. */
     boolean begin(long size);
 
+    /** The transport has another piece, so the message may need less memory. */
+    default void advanced() {}
+
     /** Sends the message in one piece. */
     void sendWhole(WireMessage message);
 
@@ -137,6 +140,7 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
         unsentBytes += length;
       }
       sink.sendPiece(piece, offset, size, () -> sent(length));
+      target.advanced();
     }
     offset += length;
     if (offset < size) {

@@ -59,6 +59,15 @@ final class ResponseRoom {
     return fits;
   }
 
+  /** Gives back the room beyond what a response of this size needs. */
+  void shrink(long messageBytes) {
+    long before = bytes;
+    long after = counted(messageBytes);
+    if (after < before && BYTES.compareAndSet(this, before, after)) {
+      limit.remove(before - after);
+    }
+  }
+
   /** Runs a step when a response of this size has room, which is then reserved for it. */
   void await(long messageBytes, Runnable step) {
     long responseBytes = counted(messageBytes);

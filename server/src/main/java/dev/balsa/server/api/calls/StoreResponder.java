@@ -161,6 +161,12 @@ final class StoreResponder {
       return begun;
     }
 
+    /** Other lists of the connection wait while this one holds much room. */
+    @Override
+    public void advanced() {
+      call.shrinkRoom(message.memoryBytes());
+    }
+
     @Override
     public void sendWhole(WireMessage whole) {
       call.send(whole);

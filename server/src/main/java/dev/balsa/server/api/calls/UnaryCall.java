@@ -335,6 +335,10 @@ public final class UnaryCall implements OpenCall {
     return room.take(bytes, isExecuted());
   }
 
+  void shrinkRoom(long bytes) {
+    room.shrink(bytes);
+  }
+
   /** Null if responses are not queued at the connection. */
   UnreadResponseLimit unread() {
     return room.limit();

@@ -57,6 +57,7 @@ final class KvPieces implements PiecewiseMessage {
   /** The versions of the start that have not been sent. */
   private final ArrayDeque<EncodedRange.Part> unsent = new ArrayDeque<>();
 
+  private long unsentBytes;
   private long partBytes;
   private long allBytes;
   private long entries;
@@ -189,10 +190,12 @@ final class KvPieces implements PiecewiseMessage {
         if (start != null) {
           cursor.skip(start);
           unsent.addAll(start.parts());
+          unsentBytes = start.bytes();
           start = null;
         }
       }
       if (!unsent.isEmpty()) {
+        unsentBytes -= unsent.element().length();
         piece.add(unsent.remove());
       } else if (cursor != null) {
         long room = PIECE_BYTES - piece.size();
@@ -218,7 +221,7 @@ final class KvPieces implements PiecewiseMessage {
   public long memoryBytes() {
     return PiecewiseMessage.super.memoryBytes()
         + (reader.sorts() ? sortBytes : 0)
-        + (start == null ? 0 : start.bytes());
+        + (start == null ? unsentBytes : start.bytes());
   }
 
   @Override

@@ -25,6 +25,7 @@ import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.platform.metrics.Metrics;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -54,14 +55,16 @@ class UnreadAnswersTest {
   private static final int VALUE_BYTES = 1 << 20;
 
   private final DirectReplica replica = new DirectReplica();
-  private final MemoryAccount memory = Accounts.forUnread(LIMIT_BYTES);
-  private final UnreadResponseLimit.Total unread = memory.unread();
+  private MemoryAccount memory = Accounts.forUnread(LIMIT_BYTES);
+  private UnreadResponseLimit.Total unread;
+  private int windowBytes = 65_535;
   private ClientPort port;
   private ManagedChannel reader;
   private ManagedChannel sleeper;
 
   @BeforeEach
   void start() throws IOException {
+    unread = memory.unread();
     Metrics metrics = new Metrics();
     port =
         ClientPort.open(
@@ -86,17 +89,21 @@ class UnreadAnswersTest {
     return NettyChannelBuilder.forAddress(port.addresses().get(0))
         .usePlaintext()
         .maxInboundMessageSize(Integer.MAX_VALUE)
-        .flowControlWindow(65_535) // and no more, however fast the connection
+        .flowControlWindow(windowBytes) // and no more, however fast the connection
         .build();
   }
 
   @AfterEach
   void stop() {
+    closePort();
+    replica.close();
+    Accounts.assertEmpties(memory);
+  }
+
+  private void closePort() {
     sleeper.shutdownNow();
     reader.shutdownNow();
     port.close();
-    replica.close();
-    Accounts.assertEmpties(memory);
   }
 
   private static PutRequest put(boolean prevKv) {
@@ -163,6 +170,23 @@ class UnreadAnswersTest {
 
     calls.forEach(call -> call.request(2));
     take(40, ends).forEach(end -> assertTrue(end.isOk(), end.toString()));
+    Eventually.value("nothing unread", unread::bytes, seen -> seen == 0);
+  }
+
+  @Test
+  void aSlowListGivesBackTheRoomOfItsStartSoThatOtherListsGoOn() throws Exception {
+    closePort();
+    memory = new MemoryAccount(MemoryPlan.ofServer(128 << 20), 200 << 20); // starts of 4 MiB
+    windowBytes = 7 << 20;
+    start();
+    putLargeValues(12);
+    ClientCall<?, ?> slow = request(KVGrpc.getRangeMethod(), list(), new LinkedBlockingQueue<>());
+    Eventually.value("an unread list", unread::bytes, seen -> seen > 0);
+
+    assertEquals(12, KVGrpc.newBlockingStub(sleeper).range(list()).getKvsCount());
+    Eventually.value("the room of a few pieces", unread::bytes, seen -> seen < 3 * VALUE_BYTES);
+    assertTrue(unread.bytes() > 0, "the slow list was given up");
+    slow.cancel("no longer needed", null);
     Eventually.value("nothing unread", unread::bytes, seen -> seen == 0);
   }
 
