@@ -28,7 +28,6 @@ import javax.net.ssl.SSLException;
 final class JsonCalls {
 
   private static final int OK = 200;
-  private static final int UNAUTHORIZED = 401;
   private static final int MISSING = 404;
 
   private final BalsaCtl ctl;
@@ -77,8 +76,8 @@ final class JsonCalls {
       token.ifPresent(shown -> request.header("Authorization", shown));
       try {
         HttpResponse<String> response = send(request.build());
-        if (isReused && response.statusCode() == UNAUTHORIZED) {
-          token = Optional.empty(); // it has expired
+        if (isReused && response.statusCode() != OK) {
+          token = Optional.empty(); // it may have expired, or be older than a change of the users
           return find(endpoints, call, body);
         }
         return read(response);
