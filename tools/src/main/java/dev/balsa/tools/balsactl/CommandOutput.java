@@ -74,12 +74,11 @@ record CommandOutput(
       case simple -> supported(simple, format).get().forEach(terminal::println);
       case fields -> supported(fields, format).get().lines(hex).forEach(terminal::println);
       case json -> {
-        if (json != null) {
-          terminal.println(RawBytes.of(json.get()));
-        } else {
-          GoJson.write(message, part -> terminal.printPart(RawBytes.of(part)));
-          terminal.println("");
-        }
+        String rest =
+            json != null
+                ? json.get()
+                : GoJson.write(message, part -> terminal.printPart(RawBytes.of(part)));
+        terminal.println(RawBytes.of(rest));
       }
       case table ->
           supported(table, format)

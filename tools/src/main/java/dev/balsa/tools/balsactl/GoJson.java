@@ -38,15 +38,19 @@ final class GoJson {
 
   static String text(Message message) {
     StringBuilder text = new StringBuilder();
-    write(message, text::append);
-    return text.toString();
+    String rest = write(message, text::append);
+    return text.append(rest).toString();
   }
 
-  /** Passes the text on in parts, so that a long list is never in memory as a whole. */
-  static void write(Message message, Consumer<String> parts) {
+  /**
+   * Passes the text of a long list on in parts, so that it is never in memory as a whole.
+   *
+   * @return the rest, which is all of a short message
+   */
+  static String write(Message message, Consumer<String> parts) {
     GoJson json = new GoJson(parts);
     json.writeMessage(message);
-    parts.accept(json.out.toString());
+    return json.out.toString();
   }
 
   /** A small message as a tree, for a command that changes or embeds it. */

@@ -11,7 +11,13 @@ import dev.balsa.api.Member;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.api.ResponseOp;
 import dev.balsa.api.TxnResponse;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Messages are printed as etcdctl prints them, directly and through a tree. */
@@ -49,7 +55,27 @@ class GoJsonTest {
         "{'key':'AA==','create_revision':2,'mod_revision':3,'version':4,'value':'AA==','lease':6}";
     assertEquals(6, kv.getAllFields().size());
     assertJson("{'kvs':[" + String.join(",", Collections.nCopies(2_000, one)) + "]}", list);
-    GoJson.write(list, part -> assertTrue(part.length() < 50_000));
+    String rest = GoJson.write(list, part -> assertTrue(part.length() < 50_000));
+    assertTrue(rest.length() < 50_000);
+  }
+
+  /** Otherwise the lines of commands that share a pipe or a file would run into each other. */
+  @Test
+  void aShortLineIsWrittenAtOnce() {
+    List<String> writes = new ArrayList<>();
+    ByteArrayOutputStream out =
+        new ByteArrayOutputStream() {
+          @Override
+          public void flush() {
+            writes.add(toString(StandardCharsets.UTF_8));
+            reset();
+          }
+        };
+    Terminal terminal =
+        new Terminal(InputStream.nullInputStream(), out, out, Map.of(), false, null);
+    CommandOutput.of(RangeResponse.newBuilder().setCount(2).build())
+        .print(terminal, CommandOutput.Format.json, false);
+    assertEquals(List.of("{\"count\":2}\n"), writes);
   }
 
   @Test
