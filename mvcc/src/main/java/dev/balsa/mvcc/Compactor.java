@@ -41,6 +41,9 @@ final class Compactor {
   private final Backend backend;
   private final Batch batch = new Batch();
 
+  /** The value of {@link #removing} when the store was opened. */
+  private final long removingAtStart;
+
   private long scheduled;
   private volatile long finished;
 
@@ -77,6 +80,7 @@ final class Compactor {
     this.scheduled = scheduled;
     this.finished = finished;
     this.removing = removing;
+    this.removingAtStart = removing;
     this.rangesAfter = Math.max(0, scheduled);
   }
 
@@ -283,10 +287,16 @@ final class Compactor {
     private boolean cut(IndexEntry entry, int gone, int dead) {
       KeyHistory history = entry.history();
       int count = gone;
+      // After an interrupted removal, a saved index may list oldest entries whose records are gone.
+      // An encrypted store counts deletions, and would overlook that many lost records.
+      boolean mayBeGone = finished < removingAtStart;
       for (; count < dead && work < maxWork; count++, work++) {
-        batch.delete(
-            Space.KEY,
-            RevisionKey.of(history.main(count), history.sub(count), history.isTombstone(count)));
+        byte[] key =
+            RevisionKey.of(history.main(count), history.sub(count), history.isTombstone(count));
+        mayBeGone = mayBeGone && backend.get(Space.KEY, key) == null;
+        if (!mayBeGone) {
+          batch.delete(Space.KEY, key);
+        }
       }
       if (count > 0) {
         cuts.add(new Cut(entry, count));

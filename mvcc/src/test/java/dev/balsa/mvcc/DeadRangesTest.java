@@ -184,6 +184,28 @@ class DeadRangesTest {
     Store store = Store.open(encrypted(raw), StoreConfig.DEFAULT);
     churn(store, new Random(1), 500);
     compactAll(store);
+    assertNoticesEachMissingRecord(store, raw);
+  }
+
+  @Test
+  void itDoesSoAlsoAfterAStopDuringTheRemoval() throws IOException {
+    MemoryBackend raw = new MemoryBackend();
+    Store store = Store.open(encrypted(raw), StoreConfig.DEFAULT);
+    churn(store, new Random(1), 500);
+    schedule(store, store.revision());
+    while (store.compactStep(MAX_WORK) > 0) {
+      ByteArrayOutputStream image = new ByteArrayOutputStream();
+      store.saveIndex(Channels.newChannel(image));
+      MemoryBackend stopped = copy(raw);
+      SavedIndex saved = new SavedIndexTest.Saved(image.toByteArray());
+      Store next = Store.open(encrypted(stopped), StoreConfig.DEFAULT, saved);
+      finish(next);
+      assertNoticesEachMissingRecord(next, stopped);
+    }
+  }
+
+  private static void assertNoticesEachMissingRecord(Store store, MemoryBackend raw)
+      throws IOException {
     assertEquals(store.view().versionCount(), records(encrypted(copy(raw))).size());
     for (String key : records(raw)) {
       Batch theft = new Batch();
