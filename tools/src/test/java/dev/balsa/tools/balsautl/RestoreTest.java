@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.mvcc.backend.Space;
 import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
@@ -54,8 +57,6 @@ class RestoreTest extends OwnDirectory {
   }
 
   private Path snapshot(int puts, IntFunction<byte[]> values) throws Exception {
-    Path file = directory.resolve("snapshot" + puts + ".db");
-    MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
     try (Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT)) {
       store.beginBatch();
       store.grantLease(7, 100);
@@ -63,18 +64,24 @@ class RestoreTest extends OwnDirectory {
         store.apply(Op.Put.of(("key" + i % 1_000).getBytes(UTF_8), values.apply(i)));
       }
       store.commitBatch(puts, 3);
-      try (StateFile state = new StateFile(store.snapshot(), "3.7.0");
-          OutputStream out = Files.newOutputStream(file);
-          DigestOutputStream digest = new DigestOutputStream(out, sha256)) {
-        while (state.measure(1_000)) {
-          // until everything has been checked
-        }
-        byte[] buffer = new byte[10_000];
-        for (int n = state.read(buffer); n > 0; n = state.read(buffer)) {
-          digest.write(buffer, 0, n);
-        }
-        out.write(sha256.digest());
+      return save(store.snapshot(), "snapshot" + puts + ".db");
+    }
+  }
+
+  private Path save(BackendSnapshot snapshot, String name) throws Exception {
+    Path file = directory.resolve(name);
+    MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+    try (StateFile state = new StateFile(snapshot, "3.7.0");
+        OutputStream out = Files.newOutputStream(file);
+        DigestOutputStream digest = new DigestOutputStream(out, sha256)) {
+      while (state.measure(1_000)) {
+        // until everything has been checked
       }
+      byte[] buffer = new byte[10_000];
+      for (int n = state.read(buffer); n > 0; n = state.read(buffer)) {
+        digest.write(buffer, 0, n);
+      }
+      out.write(sha256.digest());
     }
     return file;
   }
@@ -123,6 +130,51 @@ class RestoreTest extends OwnDirectory {
     } finally {
       servers.forEach(BalsaServer::close);
     }
+  }
+
+  @Test
+  void aBackupThatBeginsDuringARemovalRestoresEveryKeyAndNoDeletedOne() throws Exception {
+    try (Store store =
+        Store.open(RocksBackend.open(directory.resolve("old")), StoreConfig.DEFAULT)) {
+      store.beginBatch();
+      for (int i = 0; i < 3_000; i++) {
+        store.apply(
+            Op.Put.of((i % 100 == 0 ? "kept" + i : "hot" + i % 7).getBytes(UTF_8), new byte[9]));
+        if (i % 100 == 0) { // a survivor lies between each of these keys and its deletion
+          store.apply(new Op.Delete(KeyRange.single(("gone" + (i - 100)).getBytes(UTF_8)), false));
+          store.apply(Op.Put.of(("gone" + i).getBytes(UTF_8), new byte[9]));
+        }
+      }
+      store.compact(store.revision() - 5);
+      store.commitBatch(1, 1);
+      List<BackendSnapshot> begun = new ArrayList<>();
+      while (store.compactStep(32) > 0) {
+        if (countRecords(store) < store.view().versionCount()) { // the index loses a range later
+          begun.add(store.snapshot());
+        }
+      }
+      store.defragment();
+      for (int moment : new int[] {0, begun.size() - 1}) {
+        Path file = save(begun.get(moment), moment + ".db");
+        try (BalsaServer server = restoreAndStart(file, 1, 1, "--bump-revision=0").get(0);
+            HeldState restored = new HeldState(server.clientPort())) {
+          assertEquals(store.revision(), restored.revision());
+          assertEquals(store.view().keyCount(), restored.keys(0).size());
+          assertEquals(store.view().hashKv(0).hash(), restored.hashKv(0).hash());
+        }
+      }
+    }
+  }
+
+  private static long countRecords(Store store) {
+    long records = 0;
+    try (BackendSnapshot snapshot = store.snapshot();
+        BackendSnapshot.Cursor cursor = snapshot.cursor(Space.KEY)) {
+      while (cursor.next()) {
+        records++;
+      }
+    }
+    return records;
   }
 
   @Test
