@@ -151,7 +151,8 @@ final class SmallShares {
   /** Creates and deletes this many bytes of keys, so that only history grows. */
   private void churn(long bytes) {
     for (long written = 0; written < bytes; written += KEYS_PER_ROUND * KEY_BYTES) {
-      if (call(CommandKind.TXN, puts("brief/")) == EtcdError.HEAP_SHARE_EXCEEDED) {
+      EtcdError error = call(CommandKind.TXN, puts("brief/"));
+      if (error == EtcdError.HEAP_SHARE_EXCEEDED || error == EtcdError.REQUEST_TOO_MANY_REQUESTS) {
         // The only member that kept the history may have been replaced by one that does not.
         if (currentVoters().stream().anyMatch(keepers::contains)) {
           followTheWayOut();

@@ -145,7 +145,7 @@ class HeapAdmissionTest {
       putAndDelete();
     }
     PutRequest large = SimulatedMember.put("k".repeat((int) SHARE / 10), "");
-    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, error(CommandKind.PUT, large));
+    assertEquals(EtcdError.REQUEST_TOO_MANY_REQUESTS, error(CommandKind.PUT, large));
     pass(5);
     assertNull(error(CommandKind.PUT, large));
   }
@@ -233,7 +233,10 @@ class HeapAdmissionTest {
     pass(5);
     assertEquals(-1, machine.store.view().compactRevision());
     for (int i = 0; i < 10; i++) {
-      fill();
+      EtcdError refusal = putUntilRefused();
+      assertTrue(
+          refusal == EtcdError.HEAP_SHARE_EXCEEDED
+              || refusal == EtcdError.REQUEST_TOO_MANY_REQUESTS);
       pass(2);
     }
     assertTrue(machine.store.view().compactRevision() > 0, "the history goes last");
@@ -432,11 +435,15 @@ class HeapAdmissionTest {
   }
 
   private void fill() throws Exception {
+    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, putUntilRefused());
+  }
+
+  private EtcdError putUntilRefused() throws Exception {
     EtcdError refusal = null;
     while (refusal == null && keys < 1_000) {
       refusal = error(CommandKind.PUT, longPut());
     }
-    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, refusal);
+    return refusal;
   }
 
   private void fillWithShortKeys() throws Exception {

@@ -92,7 +92,11 @@ public final class HeapGuard {
     }
     // The leader knows only the reports, which may show more room than there is here.
     meter.refused(cost.addedBytes() + roomBytes(cost.priority(), 0) - room);
-    return new Admission(EtcdError.HEAP_SHARE_EXCEEDED, null);
+    return new Admission(
+        meter.freesSoon(cost.addedBytes() - room)
+            ? EtcdError.REQUEST_TOO_MANY_REQUESTS
+            : EtcdError.HEAP_SHARE_EXCEEDED,
+        null);
   }
 
   /** A request that fits only if those under way turn out smaller than estimated should retry. */

@@ -25,7 +25,13 @@ public final class HeapMeter implements Applier.DeletionCheck {
   /** Long enough for a refusal to reach the leader in a report. */
   private static final long REFUSAL_NANOS = 10_000_000_000L;
 
-  private record Refusal(long bytes, long compactedRevision, long atNanos) {}
+  /** Longer than the leader takes to order a compaction, shorter than a refused call waits. */
+  private static final long COMPACTION_DUE_NANOS = 4_000_000_000L;
+
+  /**
+   * @param sinceNanos when the refusals began that no compaction has followed
+   */
+  private record Refusal(long bytes, long compactedRevision, long atNanos, long sinceNanos) {}
 
   private final HeapShare share;
   private final ElasticShare limits;
@@ -48,7 +54,7 @@ public final class HeapMeter implements Applier.DeletionCheck {
   private volatile long watcherBytes;
   private volatile long historyBytes;
   private volatile long compactedRevision = Long.MIN_VALUE;
-  private volatile Refusal refusal = new Refusal(0, 0, 0);
+  private volatile Refusal refusal = new Refusal(0, 0, 0, 0);
 
   /**
    * What a compaction at the current revision has left: the keys deleted at exactly that revision.
@@ -146,7 +152,19 @@ public final class HeapMeter implements Applier.DeletionCheck {
 
   /** Notes that a write which needs this much was refused. Any thread. */
   void refused(long bytes) {
-    refusal = new Refusal(bytes, compactedRevision, clock.nanoTime());
+    long nowNanos = clock.nanoTime();
+    long sinceNanos = refusedBytes() > 0 ? refusal.sinceNanos : nowNanos;
+    refusal = new Refusal(bytes, compactedRevision, nowNanos, sinceNanos);
+  }
+
+  /**
+   * Whether a compaction is expected to free what a write that was just {@linkplain #refused
+   * refused} lacks. Only the leader knows whether one will come, so the wait for it is limited.
+   */
+  boolean freesSoon(long missingBytes) {
+    boolean underWay = store.view().compactRevision() > compactedRevision;
+    boolean due = !keepsHistory && clock.nanoTime() - refusal.sinceNanos < COMPACTION_DUE_NANOS;
+    return missingBytes <= historyBytes && (underWay || due);
   }
 
   /** What the last refused write needed, if that was recently and no compaction has followed. */
