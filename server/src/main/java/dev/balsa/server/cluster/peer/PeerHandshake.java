@@ -255,7 +255,9 @@ record PeerHandshake(
       PeerHandshake handshake = PeerHandshake.of(headers);
       String unproven = transport.proofError(handshake == null ? ANONYMOUS : handshake);
       boolean stranger = unproven != null && transport.isClosed();
-      if (asksForMembers(call) && (!stranger || awaitsNewMember(host))) {
+      // Release 0.1.0 asks without a proof. If it got no list after the loss of its disk, it would
+      // start as a founder and vote again.
+      if (asksForMembers(call) && !(stranger && host.cluster().has(ClusterFeature.SECRET_TLS))) {
         return next.startCall(call, headers);
       } else if (stranger) {
         logOnce(handshake, unproven, false);
@@ -302,12 +304,6 @@ record PeerHandshake(
       if (refused.size() < MAX_REMEMBERED && refused.add(from + rejection)) {
         LOG.warnUnless(hasLeft, "rejected peer connection: " + rejection, "from", from);
       }
-    }
-
-    /** After {@code member add}, release 0.1.0 needs the member list, and asks without a proof. */
-    private static boolean awaitsNewMember(PeerHost host) {
-      return !host.cluster().has(ClusterFeature.SECRET_TLS)
-          && !host.cluster().members().stream().allMatch(MemberInfo::isStarted);
     }
 
     private static boolean isMessageStream(ServerCall<?, ?> call) {

@@ -20,6 +20,7 @@ import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.SecretTls;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -187,13 +188,10 @@ class PeerSecretTest {
   }
 
   @Test
-  void aCallerWithoutTheSecretLearnsNeitherMembersNorIds() throws Exception {
+  void aCallerWithoutTheSecretGetsNeitherPagesNorAStream() throws Exception {
     URI url = listen(end(b, true, OLD));
     PeerTransport stranger = transport(a, Optional.empty());
 
-    assertNull(members(stranger, url));
-    assertNull(members(end(a, false, NEW).transport(), url));
-    assertNotNull(members(end(a, true, OLD).transport(), url));
     for (String page : List.of("/members", "/version")) {
       IOException refused =
           assertThrows(IOException.class, () -> url.resolve(page).toURL().openStream().close());
@@ -203,12 +201,27 @@ class PeerSecretTest {
     assertFalse(stranger.refusal(B).contains(Long.toHexString(CLUSTER)), stranger.refusal(B));
   }
 
+  /** It asks without a proof, and would otherwise vote again after the loss of its disk. */
   @Test
-  void aMemberOfTheOlderReleaseThatWasAddedByHandGetsTheMemberList() throws Exception {
+  void aMemberOfTheOlderReleaseLearnsThatItHasRunBefore() throws Exception {
     URI url = listen(end(b, true, OLD));
-    MemberInfo added = new MemberInfo(A, "", List.of("http://127.0.0.1:1"), List.of(), false);
-    b.members = List.of(added, b.members.get(0));
+    MemberInfo started =
+        new MemberInfo(A, "a", List.of("http://a:1"), List.of("http://a:2"), false);
+    b.members = List.of(started);
 
-    assertEquals(b.members, members(transport(a, Optional.empty()), url).members());
+    ClusterLookup.Found found = members(transport(a, Optional.empty()), url);
+    assertEquals(new ClusterLookup.Found(CLUSTER, b.members), found);
+  }
+
+  /** A port with an unchecked certificate of its own lacks the secret's TLS, too. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void afterTheUpgradeOnlyHoldersOfTheSecretGetTheMemberList(boolean speaksTls) throws Exception {
+    b.format = ClusterFormat.LATEST;
+    URI url = listen(end(b, speaksTls, OLD));
+
+    assertNull(members(transport(a, Optional.empty()), url));
+    assertNull(members(end(a, speaksTls, NEW).transport(), url));
+    assertNotNull(members(end(a, speaksTls, OLD).transport(), url));
   }
 }

@@ -12,8 +12,11 @@ import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.AutopilotState;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.Downgrade;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.storage.store.StoreLocation;
@@ -34,6 +37,7 @@ public class StubHost implements PeerHost {
   public final BlockingQueue<Message> undelivered = new LinkedBlockingQueue<>();
   public volatile List<MemberInfo> members = List.of();
   public volatile boolean removed;
+  volatile int format = ClusterFormat.FIRST;
 
   /** A member of the given cluster. */
   public StubHost(long id, long cluster) {
@@ -83,7 +87,8 @@ public class StubHost implements PeerHost {
 
   @Override
   public ClusterSnapshot cluster() {
-    return new ClusterSnapshot(members, List.of(), List.of(), null);
+    return new ClusterSnapshot(
+        members, List.of(), List.of(), null, Downgrade.NONE, false, AutopilotState.OFF, format);
   }
 
   @Override
