@@ -17,6 +17,7 @@ import dev.balsa.client.tls.SecretAuthority.Role;
 import dev.balsa.client.tls.SecretTrust;
 import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.programs.Eventually;
+import dev.balsa.programs.cluster.Relay;
 import dev.balsa.server.platform.logging.LogTap;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -306,6 +307,22 @@ class OneSecretTest extends ServerCluster {
     start("hidden", 0, "--balsa-join-secret=" + OLD);
     start("stranger", 1);
     awaitReason("stranger", peerUrl(0) + " (it has a join secret; set");
+  }
+
+  @Test
+  @Tag("extended")
+  void aNewMemberThatTheOthersCannotDialJoins() throws Exception {
+    flags.addAll(List.of(joinList(0), "--balsa-voters=1", "--balsa-join-secret=" + OLD));
+    start("a", 0);
+    put("a", "before");
+
+    try (Relay nat = new Relay(peerPort(1))) {
+      nat.cut();
+      start("b", 1, "--initial-advertise-peer-urls=http://127.0.0.1:" + nat.port());
+      assertEquals("before", get("b"));
+      put("b", "after");
+      assertEquals("after", get("a"));
+    }
   }
 
   @Test

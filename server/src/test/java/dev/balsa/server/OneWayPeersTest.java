@@ -4,10 +4,12 @@ import static dev.balsa.server.api.services.Calls.withRetries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.MemberAddRequest;
 import dev.balsa.api.MoveLeaderRequest;
 import dev.balsa.programs.cluster.Relay;
 import dev.balsa.server.config.BalsaConfig;
@@ -87,6 +89,20 @@ class OneWayPeersTest extends ServerCluster {
     assertEquals(UNREACHABLE, leader());
     queriesItsLeases();
     getsASnapshot();
+  }
+
+  @Test
+  @Tag("extended")
+  void anAddedMemberThatPeersCannotDialStarts() throws Exception {
+    portsAreChosen();
+    start(0, config(0, "new", 0));
+    put(0, "a", "1");
+    MemberAddRequest add =
+        MemberAddRequest.newBuilder().addPeerURLs(peerUrl(UNREACHABLE)).setIsLearner(true).build();
+    withRetries(() -> ClusterGrpc.newBlockingStub(channel(0)).memberAdd(add));
+
+    start(UNREACHABLE, config(UNREACHABLE, "existing", 0, UNREACHABLE));
+    assertEquals(2, server(UNREACHABLE).memberApi().cluster().members().size());
   }
 
   /** The log entries that it missed are gone when it returns. */

@@ -95,7 +95,7 @@ final class PeerPortOpener implements AutoCloseable {
     return self -> {
       if (!self.etcdMode().isOn()) {
         etcd.close();
-        return transport.join(self);
+        return transport.join(self, joined);
       }
       ExposureCheck.requireProtectionWithEtcd(config);
       LOG.info(

@@ -183,9 +183,14 @@ final class StartupMonitor {
             : cannotReachUs.stream().map(StartupMonitor::name).collect(Collectors.joining(", "))
                 + " cannot reach this member at its advertised peer URL "
                 + advertised;
+    // A new member has no member list before a leader has reached it.
+    String noObstacle =
+        advertised.isEmpty() && !status.hasLeader()
+            ? "check that the others can reach its advertised peer URL"
+            : "all members can be reached";
     String others =
         missing.isEmpty() && cannotReachUs.isEmpty()
-            ? "all members can be reached"
+            ? noObstacle
             : Stream.of(
                     unreachable.isEmpty() ? "" : "cannot reach " + unreachable, refusing, oneWay)
                 .filter(each -> !each.isEmpty())

@@ -34,6 +34,14 @@ class StartupMonitorTest {
   }
 
   @Test
+  void aNewMemberThatKnowsNoOthersDoesNotClaimToReachThem() {
+    assertEquals(
+        "clients are not served yet: this member has not heard from a leader;"
+            + " check that the others can reach its advertised peer URL",
+        StartupMonitor.reason(status(0), List.of(), other -> "", List.of(), ""));
+  }
+
+  @Test
   void aMemberThatIsRefusedSaysByWhomAndWhyAndNotThatNobodyIsThere() {
     MemberInfo third = new MemberInfo(0xc, "m3", List.of("http://10.0.0.3:2380"), List.of(), false);
     assertEquals(

@@ -73,6 +73,9 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   /** This member's URLs, if they may be newer than those in the member list. */
   private volatile List<String> currentUrls = List.of();
 
+  /** The URLs under which this member was added, until its own log has them. */
+  private volatile List<String> addedUrls = List.of();
+
   /** Distinguishes this process from another one with a copy of its data. */
   private final String process;
 
@@ -125,7 +128,22 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
 
   @Override
   public PeerLink join(PeerHost self) {
+    return join(self, List.of());
+  }
+
+  /**
+   * Calls the voters of the cluster that this member joins, before its log names them. A leader
+   * that cannot dial this member needs reverse connections to send that log.
+   */
+  public PeerLink join(PeerHost self, List<MemberInfo> joined) {
     host = self;
+    for (MemberInfo member : joined) {
+      if (member.id() == self.memberId()) {
+        addedUrls = member.peerUrls();
+      } else if (!member.learner()) {
+        learn(member.id(), member.peerUrls());
+      }
+    }
     return this;
   }
 
@@ -218,7 +236,9 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
 
   /** The handshake for all other calls. */
   PeerHandshake callHandshake(long to) {
-    return PeerHandshake.from(host, to).signed(secret, currentUrls);
+    PeerHandshake listed = PeerHandshake.from(host, to);
+    boolean unlisted = currentUrls.isEmpty() && listed.urls().isEmpty();
+    return listed.signed(secret, unlisted ? addedUrls : currentUrls);
   }
 
   /** Silence after which another member may be dead: about an election timeout. */
