@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsautl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -181,6 +182,25 @@ class FinishMoveTest extends ServerCluster {
     operator.ok(0, "finish-move", "--yes");
     startBalsa(0, secret);
     assertEquals("key\nfrom etcd\n", operator.ok(0, "get", "key"));
+  }
+
+  @Test
+  void aMemberWithASecretJoinsARunningEtcdOnlyOnRequest() throws Exception {
+    String secret = "--balsa-join-secret=" + "0123456789abcdef".repeat(4);
+    peerAutoTls = false;
+    founders = 1;
+    startEtcds();
+    operator.ok(0, "put", "key", "from etcd");
+    operator.ok(0, "member", "add", "m1", "--peer-urls=" + peerUrl(1));
+    founders = 2;
+    String existing = "--initial-cluster-state=existing";
+
+    Exception refusal = assertThrows(Exception.class, () -> startBalsa(1, existing, secret));
+    assertContains("until the move from etcd is finished", refusal.getMessage());
+    assertFalse(Files.exists(data(1).resolve("member/wal")), "a log was created");
+
+    startBalsa(1, existing, secret, "--balsa-insecure");
+    assertEquals("key\nfrom etcd\n", operator.ok(1, "get", "key"));
   }
 
   private void assertRefusedFor(String secret) {
