@@ -282,6 +282,28 @@ class OneSecretTest extends ServerCluster {
     assertEquals("replicated", get("b"));
   }
 
+  /** It would write a log, and vote under its old ID once its secret is corrected. */
+  @Test
+  void aFixedMemberThatLostItsDiskDoesNotStartWithAnotherSecret() throws Exception {
+    flags.clear();
+    flags.add("--initial-cluster=a=%s,b=%s".formatted(peerUrl(0), peerUrl(1)));
+    flags.add("--balsa-join-secret=" + OLD);
+    String urlOfB = "--initial-advertise-peer-urls=" + peerUrl(1);
+    start("a", 0, "--initial-advertise-peer-urls=" + peerUrl(0));
+    start("b", 1, urlOfB);
+    List.of("a", "b").forEach(name -> put(name, "before"));
+    kill("b");
+    wipe("b");
+
+    start("b", 1, urlOfB, "--balsa-join-secret=" + NEW);
+    String refusal = failureOf("b").getMessage();
+    assertTrue(refusal.contains(peerUrl(0) + " has another join secret"), refusal);
+
+    start("b", 1, urlOfB);
+    refusal = failureOf("b").getMessage();
+    assertTrue(refusal.contains("has already been bootstrapped"), refusal);
+  }
+
   @Test
   void aMemberWithASecretFollowsNoMemberWithoutOne() throws Exception {
     flags.addAll(List.of(joinList(0, 1), "--balsa-voters=2"));

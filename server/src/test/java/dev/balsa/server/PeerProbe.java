@@ -27,7 +27,8 @@ final class PeerProbe {
             tls,
             "");
     try {
-      return ClusterLookup.query(transport, URI.create(url), 1_000, TIMEOUT_MILLIS).join();
+      return ClusterLookup.query(transport, URI.create(url), 1_000, TIMEOUT_MILLIS, () -> {})
+          .join();
     } finally {
       transport.close();
       environment.close();

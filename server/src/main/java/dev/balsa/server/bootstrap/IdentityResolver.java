@@ -58,6 +58,9 @@ final class IdentityResolver {
   private final PeerTransport transport;
   private final EtcdLink etcd;
 
+  /** A member that gave no answer because the join secrets differ; null if there is none. */
+  private volatile URI withOtherSecret;
+
   /**
    * @param transport connects to Balsa members
    * @param etcd connects to etcd members
@@ -140,7 +143,19 @@ final class IdentityResolver {
    */
   private List<PeerSurvey.Response> ask(long timeoutMillis) throws StartException {
     int connectMillis = (int) Math.max(MIN_CONNECT_MILLIS, config.electionTimeout().toMillis() / 3);
-    return new PeerSurvey(transport, etcd, connectMillis).ask(others(), timeoutMillis, any -> true);
+    return survey(connectMillis).ask(others(), timeoutMillis, any -> true);
+  }
+
+  private PeerSurvey survey(int connectMillis) {
+    return new PeerSurvey(transport, etcd, connectMillis, url -> withOtherSecret = url);
+  }
+
+  /** Members with another secret do not say whether this one has run before, and lost its data. */
+  private void requireSameSecret(List<PeerSurvey.Response> responses) throws StartException {
+    if (responses.isEmpty() && withOtherSecret != null) {
+      throw new StartException(
+          withOtherSecret + " has another join secret: give all members the same one");
+    }
   }
 
   private RestoredDataCheck.Cluster queryOthers(long timeoutMillis) throws StartException {
@@ -153,6 +168,7 @@ final class IdentityResolver {
   /** Refuses, before a log is written, to found a cluster that is running already. */
   private void requireNotRunning(MemberConfig founder) throws StartException {
     List<PeerSurvey.Response> responses = ask(BOOTSTRAP_MILLIS);
+    requireSameSecret(responses);
     long clusterId =
         MemberIds.clusterId(founder.firstMembers().stream().map(MemberInfo::id).toList());
     for (PeerSurvey.Response response : responses) {
@@ -211,8 +227,9 @@ final class IdentityResolver {
 
   private MemberConfig join(MemberConfig initial) throws StartException {
     List<PeerSurvey.Response> responses =
-        new PeerSurvey(transport, etcd, JOIN_MILLIS)
+        survey(JOIN_MILLIS)
             .ask(others(), JOIN_MILLIS, each -> each.etcdProtocol() || awaitsThisMember(each));
+    requireSameSecret(responses);
     // A member that lags may not have applied the addition yet, or the removal before it.
     ClusterLookup.Found found =
         responses.stream()

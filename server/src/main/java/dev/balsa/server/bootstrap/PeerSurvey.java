@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -26,8 +27,10 @@ import java.util.function.Predicate;
  * @param transport connects to Balsa members
  * @param etcd connects to members that speak etcd's protocol
  * @param connectMillis the connect timeout in Balsa's protocol
+ * @param onOtherSecret takes each URL whose member has another join secret, on any thread
  */
-record PeerSurvey(PeerTransport transport, EtcdLink etcd, int connectMillis) {
+record PeerSurvey(
+    PeerTransport transport, EtcdLink etcd, int connectMillis, Consumer<URI> onOtherSecret) {
 
   private static final Log LOG = Log.of(PeerSurvey.class);
 
@@ -91,7 +94,8 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd, int connectMillis) {
     CompletableFuture<ClusterLookup.Found> reply =
         etcdProtocol
             ? EtcdLookup.members(etcd, url, timeoutMillis)
-            : ClusterLookup.query(transport, url, connectMillis, timeoutMillis);
+            : ClusterLookup.query(
+                transport, url, connectMillis, timeoutMillis, () -> onOtherSecret.accept(url));
     result.thenRun(() -> reply.cancel(false));
     reply.thenAccept(
         found -> {

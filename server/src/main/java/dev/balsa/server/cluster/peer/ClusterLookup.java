@@ -2,6 +2,7 @@ package dev.balsa.server.cluster.peer;
 
 import dev.balsa.api.MemberListRequest;
 import dev.balsa.api.MemberListResponse;
+import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.tls.HandshakeErrors;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -39,12 +40,17 @@ public final class ClusterLookup {
    *
    * @param transport provides the threads
    * @param connectMillis a host that takes longer to accept a connection counts as unreachable
+   * @param onOtherSecret runs first if there is no answer because the join secrets differ
    * @return completes with null if there is no answer; cancelling it closes the connection
    */
   public static CompletableFuture<Found> query(
-      PeerTransport transport, URI url, int connectMillis, long timeoutMillis) {
+      PeerTransport transport,
+      URI url,
+      int connectMillis,
+      long timeoutMillis,
+      Runnable onOtherSecret) {
     CompletableFuture<Found> found = new CompletableFuture<>();
-    query(transport, url, connectMillis, timeoutMillis, true, found);
+    query(transport, url, connectMillis, timeoutMillis, onOtherSecret, true, found);
     return found;
   }
 
@@ -53,6 +59,7 @@ public final class ClusterLookup {
       URI url,
       int connectMillis,
       long timeoutMillis,
+      Runnable onOtherSecret,
       boolean mayRetry,
       CompletableFuture<Found> found) {
     PeerEventLoops loops = transport.loops();
@@ -75,10 +82,22 @@ public final class ClusterLookup {
           @Override
           public void onError(Throwable error) {
             LOG.debug("no member list", "url", url, "status", Status.fromThrowable(error));
+            if (secretsDiffer(url, error)) {
+              onOtherSecret.run();
+            }
             if (mayRetry && !found.isDone() && HandshakeErrors.isTlsFailure(error)) {
               loops
                   .messages()
-                  .execute(() -> query(transport, url, connectMillis, timeoutMillis, false, found));
+                  .execute(
+                      () ->
+                          query(
+                              transport,
+                              url,
+                              connectMillis,
+                              timeoutMillis,
+                              onOtherSecret,
+                              false,
+                              found));
             } else {
               found.complete(null);
             }
@@ -89,5 +108,11 @@ public final class ClusterLookup {
             found.complete(null);
           }
         });
+  }
+
+  /** The TLS of an {@code http} URL is the secret's. On other URLs, the call's proof is refused. */
+  private static boolean secretsDiffer(URI url, Throwable error) {
+    return Status.fromThrowable(error).getCode() == Status.Code.FAILED_PRECONDITION
+        || (!UrlList.isSecure(url) && HandshakeErrors.isRejection(error));
   }
 }

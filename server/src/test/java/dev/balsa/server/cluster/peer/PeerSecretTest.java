@@ -184,7 +184,7 @@ class PeerSecretTest {
   }
 
   private static ClusterLookup.Found members(PeerTransport caller, URI url) {
-    return ClusterLookup.query(caller, url, 30_000, 30_000).join();
+    return ClusterLookup.query(caller, url, 30_000, 30_000, () -> {}).join();
   }
 
   @Test
