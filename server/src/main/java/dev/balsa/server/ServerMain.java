@@ -64,7 +64,7 @@ public final class ServerMain {
   /** Runs a server until it is told to stop. */
   public static void main(String[] args) {
     ServerLogging.installLogManager();
-    disableDnsCache();
+    shortenDnsCache();
     useEpollSelectors();
     setDefault(NETTY + "leakDetection.level", "disabled"); // takes stack traces; for tests
     NettyDefaults.apply();
@@ -88,16 +88,19 @@ public final class ServerMain {
   }
 
   /**
-   * Disables the JVM's DNS cache, so that members that return under another address are found at
-   * once; caching is left to the machine. The launcher has done this already, because setting it
-   * here makes the JDK search every jar.
+   * Shortens the JVM's DNS cache, so that members that return under another address are found soon.
+   * Without any cache, threads that wait for one name would each repeat the lookup in turn, and with
+   * a slow DNS server the queue would outlast every timeout.
    */
-  private static void disableDnsCache() {
-    for (String property :
-        List.of("networkaddress.cache.ttl", "networkaddress.cache.negative.ttl")) {
-      if (!"0".equals(Security.getProperty(property))) {
-        Security.setProperty(property, "0");
-      }
+  private static void shortenDnsCache() {
+    setSecurityProperty("networkaddress.cache.ttl", "1");
+    setSecurityProperty("networkaddress.cache.negative.ttl", "0");
+  }
+
+  /** The launcher has set it already, because setting it here makes the JDK search every jar. */
+  private static void setSecurityProperty(String name, String value) {
+    if (!value.equals(Security.getProperty(name))) {
+      Security.setProperty(name, value);
     }
   }
 
