@@ -15,6 +15,8 @@ public enum GrpcError {
   UNSENT("Abrupt GOAWAY closed unsent stream"),
   /** The status, among others, of calls that the channel can no longer begin to send. */
   CHANNEL_CLOSING("Channel shutdown invoked$|GOAWAY closed buffered stream"),
+  /** The status of the calls on a connection that the client has given up. */
+  CHANNEL_CLOSED("Channel shutdownNow invoked"),
   /** The response of a TLS port to a plaintext connection. */
   WITHOUT_TLS("(?s).*Client sent an HTTP request to an HTTPS server"),
   /** The response of a member's port that serves no gRPC. */

@@ -127,6 +127,9 @@ final class FakeCall<Q, A> extends ClientCall<Q, A> {
       end(Status.UNIMPLEMENTED.withDescription("unknown service balsa.Writes"));
       return;
     }
+    if (is("Put") && cluster.uploadMillis > 0) {
+      channel.busyUntil = Math.max(channel.busyUntil, cluster.time.now()) + cluster.uploadMillis;
+    }
     cluster.requests.add(message);
     unanswered.add(message);
     if (!cluster.scriptedStreams || method.getType().clientSendsOneMessage()) {

@@ -142,6 +142,9 @@ final class FakeCluster {
 
   long transferMillis;
 
+  /** For how long each put holds up all answers on its connection. */
+  long uploadMillis;
+
   FakeCluster() {
     this(URLS.length);
   }

@@ -10,6 +10,7 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.client.FakeCluster.Fault;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -209,6 +210,26 @@ class RequestFailoverTest {
     connect(cluster.client(URLS[0]).requestTimeout(Duration.ofMinutes(1)));
     cluster.connections.get(0).busyUntil = time.now() + 40_000;
     assertEquals(2, within(40_100, client.kv().put("k", "v".repeat(1 << 20))).revision());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void anUploadThatPassedForSilenceGetsMoreTimeWhenItIsRepeated(int endpoints) {
+    cluster.epoch = 7;
+    connect(cluster.client(Arrays.copyOf(URLS, endpoints)).requestTimeout(Duration.ofMinutes(5)));
+    cluster.uploadMillis = 60_000;
+    assertEquals(2, within(125_000, client.kv().put("k", "v".repeat(200_000))).revision());
+    assertEquals(1, cluster.stored.size());
+  }
+
+  @Test
+  void anUploadThatPassedForSilenceAndCannotBeRepeatedNamesTheRemedy() {
+    connect(cluster.client(URLS[0]).requestTimeout(Duration.ofMinutes(5)));
+    cluster.uploadMillis = 60_000;
+    Reply<PutResult> put = client.kv().put("k", "v".repeat(200_000));
+    String message =
+        assertThrows(OutcomeUnknownException.class, () -> within(30_000, put)).getMessage();
+    assertTrue(message.contains("raise silenceLimit"), message);
   }
 
   @Test

@@ -198,7 +198,8 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> implements Consumer<Thr
     ConnectionHealth health = connection.health();
     int copies = call.attempts.copies();
     long upload = FailoverPolicy.uploadTime(call.bytes, copies, health.leadsToSeveralMembers());
-    health.awaits(sentAt + upload, call.bytes);
+    // The silence may have been this upload, which the same limit would end again and again.
+    health.awaits(sentAt + upload, call.metSilence ? 10L * call.bytes : call.bytes);
   }
 
   /** Whether the policy sends another copy of the request. Called by the core. */

@@ -46,7 +46,10 @@ final class Call<Q, A> extends Entry implements Cancellable {
   Connection failedOn;
   Failure failure;
 
-  /** Whether a member has refused the token of that attempt. */
+  /** Whether the client has closed a silent connection under one of the attempts. */
+  boolean metSilence;
+
+  /** Whether a member has refused the token of the last attempt that has failed. */
   boolean tokenRefused;
 
   int failures;

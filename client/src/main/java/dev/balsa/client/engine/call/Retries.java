@@ -21,6 +21,8 @@ record Retries(EndpointPool endpoints, TokenCache tokens, ClientEnvironment envi
   private static final Backoff BACKOFF =
       new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000));
   private static final int MAX_LOGINS = 2;
+  private static final String GIVEN_UP =
+      "the client has given up the connection; if a slow link made it silent, raise silenceLimit";
 
   /** What happens to the call. Except for the first, its last failure has been noted in it. */
   enum Verdict {
@@ -47,6 +49,10 @@ record Retries(EndpointPool endpoints, TokenCache tokens, ClientEnvironment envi
     Call<?, ?> call = attempt.call;
     boolean timedOut = call.expired && attempt.status().getCode() == Status.Code.CANCELLED;
     Status status = timedOut ? Attempt.TIMED_OUT : attempt.status();
+    if (GrpcError.CHANNEL_CLOSED.is(status)) {
+      call.metSilence = true;
+      status = status.withDescription(GIVEN_UP);
+    }
     RetryDecision decision = classify(attempt, status);
     boolean executed = mayHaveBeenExecuted(attempt, decision, status);
     boolean isFinal = attempt.writeId == null || WriteIdentity.isFinal(status);
