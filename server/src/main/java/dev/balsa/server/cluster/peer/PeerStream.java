@@ -266,9 +266,14 @@ final class PeerStream {
     return call != null && open;
   }
 
-  /** Whether the stream has been silent for the time of two pings. */
-  synchronized boolean isOverdue() {
-    return silentTicks >= 2 * pingTicks;
+  /** Ticks since the other side accepted the stream; 0 unless it is open. */
+  synchronized int openTicks() {
+    return isOpen() ? openTicks : 0;
+  }
+
+  /** Whether the stream has been silent for the given ticks, and for the time of two pings. */
+  synchronized boolean isSilentFor(int ticks) {
+    return silentTicks >= Math.max(ticks, 2 * pingTicks);
   }
 
   /** Index of the current or last dialled address. */

@@ -159,8 +159,8 @@ final class RemoteMember {
       urgent.closeAsDead();
     }
     // Both streams use the same network path. But a transfer that fills a narrow link may starve
-    // the urgent stream, so it goes on while it is answered.
-    if (bulk.tick() || (bulk.isOpen() ? !urgent.isOpen() && bulk.isOverdue() : isSilent)) {
+    // the urgent stream, so it goes on if it has been answered since that one broke.
+    if (bulk.tick() || (bulk.isOpen() ? bulk.isSilentFor(urgent.openTicks()) : isSilent)) {
       bulk.closeAsDead();
     }
     connectedTicks = isConnected() ? connectedTicks + 1 : 0;

@@ -154,6 +154,21 @@ class HalfDeadConnectionTest {
   }
 
   @Test
+  @Tag("extended")
+  void afterAFirewallHasForgottenBothConnectionsEntriesDoNotWaitForTheirOwnLongTimeout()
+      throws Exception {
+    wire.forgetConnections();
+    List<Entry> entry = List.of(new Entry(1, 1, EntryType.NORMAL, new byte[1]));
+    int ticks = 0;
+    while (b.received.isEmpty()) {
+      from.send(List.of(message(MessageType.APPEND, entry)));
+      pass();
+      ticks++;
+    }
+    assertTrue(ticks <= 3 * TIMEOUT * ELECTION_TICKS, "ticks " + ticks);
+  }
+
+  @Test
   void aHandshakeThatTakesSeveralElectionTimeoutsSucceedsInTheEnd() throws Exception {
     int shortTicks = ELECTION_TICKS / 4;
     wire.delayOpening(Duration.ofMillis(shortTicks * TICK_MILLIS * 3));
