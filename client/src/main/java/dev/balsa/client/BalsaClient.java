@@ -309,8 +309,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     /**
      * Sets how long a server may be silent while a response is due. After that the client sends it
      * a status request; if that is not answered within the same time, the client replaces the
-     * connection. Default: 2.5 s. An upload adds 0.1 s for each kilobyte, or 1 s when the request is
-     * repeated after such a silence.
+     * connection. Default: 2.5 s. An upload adds 0.1 s for each kilobyte, or 1 s when the request
+     * is repeated after such a silence.
      *
      * <p>The steps that fail no request come sooner, and grow with this limit. By default, new
      * requests avoid a silent server after 0.3 s, its reads go to another one after 0.6 s, and

@@ -89,8 +89,8 @@ public final class ServerMain {
 
   /**
    * Shortens the JVM's DNS cache, so that members that return under another address are found soon.
-   * Without any cache, threads that wait for one name would each repeat the lookup in turn, and with
-   * a slow DNS server the queue would outlast every timeout.
+   * Without any cache, threads that wait for one name would each repeat the lookup in turn, and
+   * with a slow DNS server the queue would outlast every timeout.
    */
   private static void shortenDnsCache() {
     setSecurityProperty("networkaddress.cache.ttl", "1");

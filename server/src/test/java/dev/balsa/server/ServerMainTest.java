@@ -62,7 +62,8 @@ class ServerMainTest {
         answer.write("127.0.0.2 peer.test\n");
       }
       System.err.print(first.get() + " " + second.get() + " ");
-      System.err.print(Eventually.value("the new address", SlowLookup::address, "127.0.0.3"::equals));
+      System.err.print(
+          Eventually.value("the new address", SlowLookup::address, "127.0.0.3"::equals));
     }
 
     private static String address() throws UnknownHostException {

@@ -43,6 +43,15 @@ final class PeerStream {
     void broken(Status status, Metadata trailers, List<Message> unsent);
   }
 
+  /** What has become of a message. */
+  enum Outcome {
+    /** It was sent or queued. */
+    TAKEN,
+    /** Its entries are on their way. If they are lost, the leader repeats them again. */
+    REDUNDANT,
+    DROPPED
+  }
+
   /** Maximum backoff between connection attempts; it starts at one tick and doubles. */
   static final int MAX_BACKOFF_TICKS = 5;
 
@@ -377,18 +386,18 @@ final class PeerStream {
     return channels.isEmpty() ? null : channels.get(current);
   }
 
-  /** Sends a message, or queues it; false if it was dropped. */
-  synchronized boolean send(Message message, int bytes) {
+  /** Sends a message, or queues it. */
+  synchronized Outcome send(Message message, int bytes) {
     if (call == null || closed) {
-      return false;
+      return Outcome.DROPPED;
     }
     if (!starting && waiting.isEmpty() && canSend()) {
       sent.add(message);
       call.sendMessage(message);
-      return true;
+      return Outcome.TAKEN;
     }
     if (sent.isRepeatedBy(message)) {
-      return true; // if the first copy is lost, the leader repeats it when the stream has room
+      return Outcome.REDUNDANT;
     }
     boolean fits =
         waiting.isEmpty()
@@ -398,7 +407,7 @@ final class PeerStream {
       waiting.add(new Waiting(message, bytes));
       waitingBytes += bytes;
     }
-    return fits;
+    return fits ? Outcome.TAKEN : Outcome.DROPPED;
   }
 
   private synchronized void drain(ClientCall<Message, Pong> ready) {

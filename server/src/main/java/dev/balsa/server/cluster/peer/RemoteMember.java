@@ -195,10 +195,10 @@ final class RemoteMember {
           default -> false;
         };
     int bytes = MessageCodec.size(message);
-    if ((hasEntries ? bulk : urgent).send(message, bytes)) {
-      sentBytes.inc(bytes);
-    } else {
-      dropped(message);
+    switch ((hasEntries ? bulk : urgent).send(message, bytes)) {
+      case TAKEN -> sentBytes.inc(bytes);
+      case REDUNDANT -> {}
+      case DROPPED -> dropped(message);
     }
   }
 

@@ -57,6 +57,7 @@ class NarrowLinkTest {
       };
 
   private final SystemEnvironment environment = new SystemEnvironment("test");
+  private final Metrics metrics = new Metrics();
   private final PeerTransport from = transport(a);
   private final PeerTransport to = transport(b);
   private PeerPort port;
@@ -65,7 +66,7 @@ class NarrowLinkTest {
   private PeerTransport transport(StubHost host) {
     PeerTiming timing = PeerTiming.of(TICK_MILLIS * 1_000_000, 40, 5_000_000_000L);
     PeerTransport transport =
-        new PeerTransport(new Metrics().network, environment, timing, done -> done.accept(true));
+        new PeerTransport(metrics.network, environment, timing, done -> done.accept(true));
     transport.join(host);
     return transport;
   }
@@ -144,6 +145,7 @@ class NarrowLinkTest {
     wire.restore();
     assertEquals(1, await(b.received).context());
     assertEquals(99, await(b.received).context());
+    assertEquals(2 << 20, metrics.network.peerSentBytes.labels(Long.toHexString(B)).get(), 1_000);
   }
 
   @Test

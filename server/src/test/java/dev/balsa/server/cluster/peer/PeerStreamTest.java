@@ -1,7 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Eventually;
@@ -212,7 +211,7 @@ class PeerStreamTest {
     stream.tick();
     stream.close();
 
-    assertFalse(stream.send(PeerMethods.PING, 0));
+    assertEquals(PeerStream.Outcome.DROPPED, stream.send(PeerMethods.PING, 0));
     assertEquals(List.of("start", "cancel"), steps);
   }
 
