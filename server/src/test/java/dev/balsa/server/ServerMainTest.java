@@ -67,7 +67,7 @@ class ServerMainTest {
     }
 
     private static String address() throws UnknownHostException {
-      return InetAddress.getByName("peer.test").getHostAddress();
+      return InetAddress.getAllByName("peer.test")[0].getHostAddress();
     }
   }
 }
