@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Eventually;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.Writer;
 import java.lang.Thread.State;
 import java.net.InetAddress;
@@ -15,8 +17,6 @@ import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
@@ -33,11 +33,12 @@ class ServerMainTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @Needs(Program.MKFIFO)
   void threadsThatWaitForASlowLookupShareItsAnswerAndANewAddressIsStillFound(
       @TempDir Path directory) throws Exception {
     Path hosts = directory.resolve("hosts");
-    assertEquals(0, new ProcessBuilder("mkfifo", hosts.toString()).start().waitFor());
+    String mkfifo = Program.MKFIFO.path().toString();
+    assertEquals(0, new ProcessBuilder(mkfifo, hosts.toString()).start().waitFor());
     ChildJvm.Result server =
         ChildJvm.quick("-Djdk.net.hosts.file=" + hosts).run(SlowLookup.class, hosts);
     assertTrue(server.output().endsWith("127.0.0.2 127.0.0.2 127.0.0.3"), server.output());

@@ -33,6 +33,7 @@ public enum Program {
   HELM(""),
   IP("iproute2"),
   LOGROTATE("logrotate"),
+  MKFIFO("coreutils"),
   MOUNT("mount"),
   MVN("maven"),
   NFT("nftables"),
