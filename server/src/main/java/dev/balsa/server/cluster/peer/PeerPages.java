@@ -39,11 +39,13 @@ final class PeerPages extends SimpleChannelInboundHandler<FullHttpRequest> {
   protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
     boolean proven =
         transport.tls().server() == null && ctx.pipeline().get(SslHandler.class) != null;
-    FullHttpResponse response =
-        transport.isClosed() && !proven
-            ? page(HttpResponseStatus.FORBIDDEN, TEXT, "this port needs the join secret\n")
-            : answer(request);
+    FullHttpResponse response = transport.isClosed() && !proven ? needsSecret() : answer(request);
     ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+  }
+
+  /** Never 403: an etcd member would take that for its removal, and stop. */
+  static FullHttpResponse needsSecret() {
+    return page(HttpResponseStatus.UNAUTHORIZED, TEXT, "this port needs the join secret\n");
   }
 
   private FullHttpResponse answer(FullHttpRequest request) {

@@ -23,6 +23,7 @@ import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -195,10 +196,20 @@ class PeerSecretTest {
     for (String page : List.of("/members", "/version")) {
       IOException refused =
           assertThrows(IOException.class, () -> url.resolve(page).toURL().openStream().close());
-      assertTrue(refused.getMessage().contains("403"), refused::getMessage);
+      assertTrue(refused.getMessage().contains("code: 401"), refused::getMessage);
     }
     tickUntil(stranger, "a refusal", () -> stranger.refusal(B).contains("no join secret"));
     assertFalse(stranger.refusal(B).contains(Long.toHexString(CLUSTER)), stranger.refusal(B));
+  }
+
+  /** On 403, an etcd member stops, and tells its operator to delete its data. */
+  @Test
+  void anEtcdMemberWithAStaleAddressIsNotToldThatItWasRemoved() throws Exception {
+    URI url = listen(end(b, true, OLD));
+    HttpURLConnection message = (HttpURLConnection) url.resolve("/raft").toURL().openConnection();
+    message.setRequestMethod("POST");
+
+    assertEquals(HttpURLConnection.HTTP_UNAUTHORIZED, message.getResponseCode());
   }
 
   /** It asks without a proof, and would otherwise vote again after the loss of its disk. */
