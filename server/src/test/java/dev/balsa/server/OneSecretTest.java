@@ -284,7 +284,7 @@ class OneSecretTest extends ServerCluster {
 
   /** It would write a log, and vote under its old ID once its secret is corrected. */
   @Test
-  void aFixedMemberThatLostItsDiskDoesNotStartWithAnotherSecret() throws Exception {
+  void aFixedMemberThatLostItsDiskDoesNotStartWithAnotherSecretOrNone() throws Exception {
     flags.clear();
     flags.add("--initial-cluster=a=%s,b=%s".formatted(peerUrl(0), peerUrl(1)));
     flags.add("--balsa-join-secret=" + OLD);
@@ -292,15 +292,18 @@ class OneSecretTest extends ServerCluster {
     start("a", 0, "--initial-advertise-peer-urls=" + peerUrl(0));
     start("b", 1, urlOfB);
     List.of("a", "b").forEach(name -> put(name, "before"));
+    Eventually.until("refusal", () -> !allowsPlainPeers(0));
     kill("b");
     wipe("b");
 
-    start("b", 1, urlOfB, "--balsa-join-secret=" + NEW);
-    String refusal = failureOf("b").getMessage();
-    assertTrue(refusal.contains(peerUrl(0) + " has another join secret"), refusal);
+    for (String secret : List.of(NEW, "")) {
+      start("b", 1, urlOfB, "--balsa-join-secret=" + secret);
+      String refusal = failureOf("b").getMessage();
+      assertTrue(refusal.contains(peerUrl(0) + " has another join secret"), refusal);
+    }
 
     start("b", 1, urlOfB);
-    refusal = failureOf("b").getMessage();
+    String refusal = failureOf("b").getMessage();
     assertTrue(refusal.contains("has already been bootstrapped"), refusal);
   }
 

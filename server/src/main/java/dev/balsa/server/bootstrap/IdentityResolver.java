@@ -147,14 +147,20 @@ final class IdentityResolver {
   }
 
   private PeerSurvey survey(int connectMillis) {
-    return new PeerSurvey(transport, etcd, connectMillis, url -> withOtherSecret = url);
+    return new PeerSurvey(
+        transport,
+        etcd,
+        connectMillis,
+        JoinSettings.hasSecret(config),
+        url -> withOtherSecret = url);
   }
 
   /** Members with another secret do not say whether this one has run before, and lost its data. */
   private void requireSameSecret(List<PeerSurvey.Response> responses) throws StartException {
     if (responses.isEmpty() && withOtherSecret != null) {
       throw new StartException(
-          withOtherSecret + " has another join secret: give all members the same one");
+          withOtherSecret
+              + " has another join secret: correct that address, or give all members the same secret");
     }
   }
 

@@ -27,10 +27,15 @@ import java.util.function.Predicate;
  * @param transport connects to Balsa members
  * @param etcd connects to members that speak etcd's protocol
  * @param connectMillis the connect timeout in Balsa's protocol
+ * @param hasSecret whether this member has a join secret, which it proves only in Balsa's protocol
  * @param onOtherSecret takes each URL whose member has another join secret, on any thread
  */
 record PeerSurvey(
-    PeerTransport transport, EtcdLink etcd, int connectMillis, Consumer<URI> onOtherSecret) {
+    PeerTransport transport,
+    EtcdLink etcd,
+    int connectMillis,
+    boolean hasSecret,
+    Consumer<URI> onOtherSecret) {
 
   private static final Log LOG = Log.of(PeerSurvey.class);
 
@@ -91,11 +96,11 @@ record PeerSurvey(
       URI url, int number, long timeoutMillis, CompletableFuture<Response> result) {
     boolean etcdProtocol = number % 2 == 1;
     int attempts = 2 * (url.getScheme().endsWith("s") ? TLS_ATTEMPTS : 1); // https and unixs
+    Runnable differs = () -> onOtherSecret.accept(url);
     CompletableFuture<ClusterLookup.Found> reply =
         etcdProtocol
-            ? EtcdLookup.members(etcd, url, timeoutMillis)
-            : ClusterLookup.query(
-                transport, url, connectMillis, timeoutMillis, () -> onOtherSecret.accept(url));
+            ? EtcdLookup.members(etcd, url, timeoutMillis, hasSecret ? () -> {} : differs)
+            : ClusterLookup.query(transport, url, connectMillis, timeoutMillis, differs);
     result.thenRun(() -> reply.cancel(false));
     reply.thenAccept(
         found -> {

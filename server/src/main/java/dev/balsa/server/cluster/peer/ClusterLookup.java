@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 /** Fetches the member list from a peer URL, for a member that does not know its cluster yet. */
 public final class ClusterLookup {
 
+  /** The page with which a peer port refuses HTTP/1.1 without the join secret. */
+  public static final String NEEDS_SECRET = "this port needs the join secret\n";
+
   private static final Log LOG = Log.of(ClusterLookup.class);
 
   /**

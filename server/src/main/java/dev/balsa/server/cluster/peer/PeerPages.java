@@ -45,7 +45,7 @@ final class PeerPages extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   /** Never 403: an etcd member would take that for its removal, and stop. */
   static FullHttpResponse needsSecret() {
-    return page(HttpResponseStatus.UNAUTHORIZED, TEXT, "this port needs the join secret\n");
+    return page(HttpResponseStatus.UNAUTHORIZED, TEXT, ClusterLookup.NEEDS_SECRET);
   }
 
   private FullHttpResponse answer(FullHttpRequest request) {

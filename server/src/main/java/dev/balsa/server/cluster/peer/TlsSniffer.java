@@ -4,6 +4,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseEncoder;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +56,8 @@ final class TlsSniffer extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-    boolean tls = in.getByte(in.readerIndex()) == PeerEncryption.HANDSHAKE_RECORD;
+    byte first = in.getByte(in.readerIndex());
+    boolean tls = first == PeerEncryption.HANDSHAKE_RECORD;
     if (tls || encryption.allowsPlain(ctx.channel())) {
       ctx.pipeline().addAfter(ctx.name(), null, (tls ? secure : plain).get());
       ctx.fireUserEventTriggered(negotiationEvent);
@@ -66,6 +68,11 @@ final class TlsSniffer extends ByteToMessageDecoder {
           .server()
           .rejected()
           .log(ctx, "it has no join secret, or runs release 0.1.0" + PeerHandshake.WHILE_ADDING);
+      if (first == 'G') {
+        // A founder without the secret asks by GET. After silence it would write a log.
+        ctx.pipeline().addBefore(ctx.name(), null, new HttpResponseEncoder());
+        ctx.writeAndFlush(PeerPages.needsSecret());
+      }
       ctx.close();
     }
   }

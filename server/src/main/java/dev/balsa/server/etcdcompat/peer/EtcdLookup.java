@@ -92,19 +92,24 @@ public final class EtcdLookup {
   /**
    * Asks one URL for the member list alone, without blocking.
    *
+   * @param onNeedsSecret runs first if the port asks for a join secret, which these requests lack
    * @return completes with null if no member answers there in etcd's protocol
    */
   public static CompletableFuture<ClusterLookup.Found> members(
-      EtcdLink link, URI url, long timeoutMillis) {
+      EtcdLink link, URI url, long timeoutMillis, Runnable onNeedsSecret) {
     EtcdLookup lookup = new EtcdLookup(link, timeoutMillis, 0);
     Consumer<Throwable> onFailure = why -> LOG.debug("no member list", "url", url, "error", why);
     return lookup
         .send(url, PROBE, onFailure)
         .thenCompose(
-            alive ->
-                alive != null && alive.isOk()
-                    ? lookup.send(url, "/members", onFailure)
-                    : CompletableFuture.completedFuture(null))
+            alive -> {
+              if (alive != null && alive.text().equals(ClusterLookup.NEEDS_SECRET)) {
+                onNeedsSecret.run();
+              }
+              return alive != null && alive.isOk()
+                  ? lookup.send(url, "/members", onFailure)
+                  : CompletableFuture.completedFuture(null);
+            })
         .thenApply(response -> memberList(url, response));
   }
 
