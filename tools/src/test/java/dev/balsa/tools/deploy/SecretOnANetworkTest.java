@@ -56,7 +56,6 @@ class SecretOnANetworkTest {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     builder.environment().keySet().retainAll(List.of("PATH", "JAVA_HOME"));
-    builder.environment().put("ETCDCTL_API", "3");
     Process process = builder.start();
     try {
       assertTrue(process.waitFor(8, TimeUnit.MINUTES), Files.readString(output));
