@@ -65,7 +65,8 @@ record PeerHandshake(
   static final Metadata.Key<String> REMOVED_KEY = key("balsa-removed");
 
   /** Follows the reason for refusing a member that lacks the secret. */
-  static final String WHILE_ADDING = "; to add a secret by a rolling restart, set --balsa-insecure";
+  static final String WHILE_ADDING =
+      "; only while you add a secret by a rolling restart, admit all callers with --balsa-insecure";
 
   private static final Metadata.Key<String> PROCESS_KEY = key("balsa-process");
   private static final Metadata.Key<String> HISTORY_KEY = key("balsa-history");
