@@ -121,7 +121,7 @@ final class PortSniffer extends ByteToMessageDecoder {
     if (length == PREFACE.length && hasFirstFrame(in, start + PREFACE.length)) {
       if (!isAllowed(ctx)) {
         log(ctx, HandshakeErrors.NO_TLS);
-        refuse(ctx, in, WrongProtocolReply.ofPlainHttp2());
+        refuse(ctx, in, WrongProtocolReply.ofPlainHttp2(rules.tls()));
       } else if (rules.grpc()) {
         becomeGrpc(ctx);
       } else if (rules.http() != null && rules.http().pages().isWaiting()) {
@@ -211,7 +211,7 @@ final class PortSniffer extends ByteToMessageDecoder {
     }
     if (!isAllowed(ctx)) {
       log(ctx, HandshakeErrors.NO_TLS);
-      refuse(ctx, in, WrongProtocolReply.ofPlainHttp());
+      refuse(ctx, in, WrongProtocolReply.ofPlainHttp(rules.tls()));
       return;
     }
     if (rules.http() == null) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.platform.tls.TlsServer;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,8 @@ final class WrongProtocolReply {
 
   private static final byte[] EMPTY_SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
   private static final String TO_PLAIN = "Client sent an HTTP request to an HTTPS server.";
+  private static final String NO_SECRET =
+      " Give the client the cluster's join secret, or a certificate from it.";
   private static final String TO_TLS = "Client sent a TLS handshake to an HTTP server.";
   private static final String NO_HTTP2 = "This port serves HTTP/1.1 only.";
   private static final String NO_HTTP = "This port serves gRPC only.";
@@ -25,8 +28,8 @@ final class WrongProtocolReply {
   private WrongProtocolReply() {}
 
   /** For HTTP/1 on a TLS port. */
-  static ByteBuf ofPlainHttp() {
-    return http(TO_PLAIN);
+  static ByteBuf ofPlainHttp(TlsServer tls) {
+    return http(toPlain(tls));
   }
 
   /**
@@ -43,13 +46,17 @@ final class WrongProtocolReply {
   }
 
   /** For HTTP/2 without TLS on a TLS port. */
-  static ByteBuf ofPlainHttp2() {
-    return http2(INADEQUATE_SECURITY, TO_PLAIN);
+  static ByteBuf ofPlainHttp2(TlsServer tls) {
+    return http2(INADEQUATE_SECURITY, toPlain(tls));
   }
 
   /** For HTTP/2 on a port that does not serve it. */
   static ByteBuf ofHttp2() {
     return http2(HTTP_1_1_REQUIRED, NO_HTTP2);
+  }
+
+  private static String toPlain(TlsServer tls) {
+    return tls != null && tls.config().isOfSecret() ? TO_PLAIN + NO_SECRET : TO_PLAIN;
   }
 
   /** An empty SETTINGS frame, and a GOAWAY frame with the reason. */
