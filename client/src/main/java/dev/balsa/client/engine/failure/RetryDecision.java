@@ -158,9 +158,6 @@ public record RetryDecision(Advice advice, Failure failure) {
     return (where.isEmpty() ? "" : where + ": ")
         + status.getCode()
         + (text == null ? "" : ": " + text)
-        + deepest
-        + (GrpcError.WITHOUT_TLS.is(status)
-            ? " This port needs the cluster's secret or https://"
-            : "");
+        + deepest;
   }
 }

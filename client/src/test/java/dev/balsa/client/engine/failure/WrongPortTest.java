@@ -1,7 +1,6 @@
 package dev.balsa.client.engine.failure;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import java.util.List;
@@ -18,15 +17,5 @@ class WrongPortTest {
           Status.UNAVAILABLE.withDescription("GOAWAY shut down transport. debug data: " + reply);
       assertEquals(RetryDecision.Advice.ELSEWHERE, RetryDecision.of(status, true).advice(), reply);
     }
-  }
-
-  @Test
-  void aPlainRequestToATlsPortNamesTheSecret() {
-    Status status =
-        Status.UNAVAILABLE.withDescription(
-            "Abrupt GOAWAY closed sent stream. HTTP/2 error code: INADEQUATE_SECURITY, debug data:"
-                + " Client sent an HTTP request to an HTTPS server.");
-    String message = RetryDecision.of(status, true).failure().getMessage();
-    assertTrue(message.endsWith("This port needs the cluster's secret or https://"), message);
   }
 }
