@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the client sends copies of a write that is late, in virtual time. */
 class WriteCopiesTest {
@@ -83,8 +84,10 @@ class WriteCopiesTest {
     }
   }
 
-  @Test
-  void aWriteThatWasLostInAShortOutageIsRepeatedAsSoonAsALaterOneIsAnswered() {
+  /** The shorter outage ends before the connection is suspect. */
+  @ParameterizedTest
+  @ValueSource(ints = {500, 700})
+  void aWriteThatWasLostInAShortOutageIsRepeatedAsSoonAsALaterOneIsAnswered(int millis) {
     FakeCluster cluster = new FakeCluster(1);
     cluster.epoch = 7;
     try (BalsaClient client = cluster.client(cluster.urls()).build()) {
@@ -94,7 +97,7 @@ class WriteCopiesTest {
       var lost = client.kv().put("k", "lost");
       cluster.call("Put").forgotten = true;
       cluster.members.get(0).suffer(FakeCluster.Fault.FROZEN);
-      cluster.time.pass(700);
+      cluster.time.pass(millis);
       cluster.members.get(0).suffer(FakeCluster.Fault.NONE);
       var later = client.kv().put("k", "later");
       cluster.time.pass(300);

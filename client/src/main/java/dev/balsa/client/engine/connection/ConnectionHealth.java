@@ -33,6 +33,10 @@ public final class ConnectionHealth {
   private volatile long doubtedAt;
   private volatile long provenAt = NEVER;
   private volatile long recoveredAt = NEVER;
+
+  /** When an outage last ended, even one that was too short to make the connection suspect. */
+  private volatile long resumedAt = NEVER;
+
   private volatile long electionAt = NEVER;
   private volatile long probedAt = NEVER;
   private volatile long pingedAt = NEVER;
@@ -126,6 +130,9 @@ public final class ConnectionHealth {
         if (health == Health.SUSPECT) {
           recoveredAt = clock.now();
         }
+        if (health == Health.SUSPECT || hasOutlastedProbe()) {
+          resumedAt = clock.now();
+        }
         health = Health.HEALTHY;
         leaderless = false;
       }
@@ -145,7 +152,11 @@ public final class ConnectionHealth {
 
   /** Whether a doubt is not confirmed yet, but has outlasted the usual time of a probe. */
   boolean hasLateProbe() {
-    return health == Health.DOUBTED && probing && clock.since(doubtedAt) > clock.policy().latency();
+    return health == Health.DOUBTED && probing && hasOutlastedProbe();
+  }
+
+  private boolean hasOutlastedProbe() {
+    return clock.since(doubtedAt) > clock.policy().latency();
   }
 
   void doubtUnlessProvenSince(long time) {
@@ -227,7 +238,7 @@ public final class ConnectionHealth {
       overtaken = clock.hasAnsweredWriteAfter(askedAt);
       // A member that has recovered has the write, and a copy would only add to its backlog.
       // If a later write passes it, it was lost on its way to the leader, or is still uploading.
-      disturbed |= overtaken && recoveredAt >= askedAt && FailoverPolicy.isUploaded(bytes, waited);
+      disturbed |= overtaken && resumedAt >= askedAt && FailoverPolicy.isUploaded(bytes, waited);
     } else {
       disturbed |= recoveredAt >= askedAt;
     }
