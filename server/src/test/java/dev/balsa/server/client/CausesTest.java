@@ -40,7 +40,7 @@ class CausesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   /** The server's words, if they have reached the request; otherwise the client's. */
-  private static final String NEEDS_TLS = "to an HTTPS server|need https://";
+  private static final String NEEDS_TLS = "to an HTTPS server|need (its secret or )?https://";
 
   /**
    * A mistake, and what its exception says.
