@@ -33,7 +33,7 @@
 
   <!-- All versions are defined here, each with the reason for the choice. -->
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes builds reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -52,15 +52,15 @@
     <!-- The oldest and newest versions that applications may use instead; only for tests. -->
     <grpc.oldest.version>1.62.2</grpc.oldest.version>
     <protobuf.oldest.version>3.25.5</protobuf.oldest.version>
-    <protobuf.newest.version>4.36.2</protobuf.newest.version>
+    <protobuf.newest.version>4.37.1</protobuf.newest.version>
     <!-- Storage under the MVCC store: an LSM tree with atomic flush and cheap checkpoints. -->
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- gRPC depends on two flavours of Guava, and the launchers need exactly one. -->
     <guava.version>33.8.0-jre</guava.version>
     <!-- Nullness annotations on the public API. Not needed at run time; Guava depends on them anyway. -->
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <!-- Primitive collections without boxing. -->
-    <agrona.version>2.6.1</agrona.version>
+    <agrona.version>2.7.2</agrona.version>
     <!-- Bounded lock-free queues for hand-offs between agents; its atomic-array family needs no JVM flag. -->
     <jctools.version>4.0.7</jctools.version>
     <!-- Member records are JSON inside log entries, as in etcd. gRPC depends on Gson anyway. -->
@@ -69,11 +69,11 @@
       etcd stores passwords as bcrypt hashes, and the JDK has no bcrypt. This jar needs no other part of Spring, and it is not signed:
       a signature keeps an application's fat jar from starting.
     -->
-    <spring-security-crypto.version>6.5.11</spring-security-crypto.version>
+    <spring-security-crypto.version>7.2.1</spring-security-crypto.version>
     <!-- JSON Web Tokens, with all of etcd's algorithms from the JDK. Loaded only if they are configured, so embedders may exclude it. -->
     <jose4j.version>0.9.7</jose4j.version>
     <!-- Reads the config file; tests also use it for the deployment files. -->
-    <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <!-- Metrics in Prometheus' text format. -->
     <simpleclient.version>0.16.0</simpleclient.version>
     <!--
@@ -92,24 +92,24 @@
       Backups in S3: the SDK has the usual credentials, retries and paging. With the JDK's HTTP client instead of Netty and Apache's, it is
       9 MB. It logs through SLF4J, which the launchers silence. Optional for applications that embed the server.
     -->
-    <aws-sdk.version>2.61.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- Lets allocations fail in jepsen-tests/bin/sweep. JDK 17 has no API for class files. -->
-    <asm.version>9.10.1</asm.version>
-    <!-- A real S3 server for tests, which run it as a process. -->
-    <s3proxy.version>2.6.0</s3proxy.version>
+    <!-- Lets allocations fail in jepsen-tests/bin/sweep. -->
+    <asm.version>9.11.1</asm.version>
+    <!-- A real S3 server for tests, which run it as a process. Later releases have no jar that runs by itself. -->
+    <s3proxy.version>4.1.0</s3proxy.version>
     <!-- The starter is compiled against the oldest supported Spring Boot, and tested with both versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <!-- client/bin/spring-cloud tests the starter beside Vault's and the config server's clients; the releases for those of Spring Boot. -->
     <spring-cloud.version>2025.0.0</spring-cloud.version>
     <spring-cloud-for-boot-4.version>2026.0.0</spring-cloud-for-boot-4.version>
     <!-- The starter's optional LockRegistry; the versions that those of Spring Boot manage. -->
     <spring-integration.version>6.5.10</spring-integration.version>
-    <spring-integration-7.version>7.2.0</spring-integration-7.version>
+    <spring-integration-7.version>7.2.1</spring-integration-7.version>
     <!-- The member's metrics on /actuator/prometheus; likewise the versions that Spring Boot manages. -->
     <micrometer.version>1.15.12</micrometer.version>
-    <micrometer-for-boot-4.version>1.18.0</micrometer-for-boot-4.version>
+    <micrometer-for-boot-4.version>1.18.1</micrometer-for-boot-4.version>
     <!-- The starter's optional JsonMaps, for both lines of Jackson; likewise. -->
     <jackson-2.version>2.21.4</jackson-2.version>
     <jackson-3.version>3.1.8</jackson-3.version>
@@ -126,23 +126,23 @@
     <!-- The usual Java client for etcd; only for interoperability tests and client-bench. -->
     <jetcd.version>0.8.7</jetcd.version>
     <!-- Used by examples in the client's README, which a test compiles. -->
-    <reactor.version>3.9.0</reactor.version>
+    <reactor.version>3.9.1</reactor.version>
     <rxjava.version>3.1.12</rxjava.version>
     <!-- Microbenchmarks; only in tests. -->
     <jmh.version>1.37</jmh.version>
     <!-- Mutation testing, only in the profile "mutation". The plugin for JUnit 5 also runs jqwik's properties. -->
-    <pitest.version>1.22.1</pitest.version>
+    <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <!-- Kubernetes' model classes, with which a test validates our manifests. -->
-    <kubernetes.version>24.0.0</kubernetes.version>
+    <kubernetes.version>27.0.1</kubernetes.version>
     <gsonfire.version>1.9.0</gsonfire.version>
-    <!-- Static analysis in the compiler. 2.42 is the last line that runs on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <!-- Runs Error Prone inside the compiler plugin. Maven 3.8 cannot load the class files of 2.16. -->
-    <plexus-errorprone.version>2.15.0</plexus-errorprone.version>
-    <!-- The formatter. 1.28 is the last version that Spotless runs on JDK 17. -->
-    <googlejavaformat.version>1.28.0</googlejavaformat.version>
-    <spotless.version>3.11.0</spotless.version>
+    <!-- Static analysis in the compiler. -->
+    <errorprone.version>2.54.0</errorprone.version>
+    <!-- Runs Error Prone inside the compiler plugin. -->
+    <plexus-errorprone.version>2.16.2</plexus-errorprone.version>
+    <!-- The formatter. Spotless cannot run 1.37, and 2.0 has another style. -->
+    <googlejavaformat.version>1.36.1</googlejavaformat.version>
+    <spotless.version>3.12.0</spotless.version>
 
     <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
@@ -151,11 +151,11 @@
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
     <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
-    <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
     <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
     <!-- Source and Javadoc jars, for install and for releases. -->
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
-    <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
+    <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
     <!-- The SBOM of a release; only with -Prelease. -->
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
     <!-- The coverage report; only with -Pcoverage. -->
@@ -163,9 +163,9 @@
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
     <!-- Relocates the libraries in balsa-testkit. -->
-    <maven-shade-plugin.version>3.6.1</maven-shade-plugin.version>
+    <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
     <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
-    <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
+    <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
 
     <!-- Modules with generated code append exclusions here. -->
     <errorprone.excluded>.*/target/generated-sources/.*</errorprone.excluded>
@@ -176,9 +176,10 @@
     <test.jvm.memory>-Xmx1g -Xmn128m -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.memory>
     <!-- Verifying bytecode takes a third of the time for loading classes. The extended tests and the processes that tests start keep it. -->
     <test.jvm.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.verifier>
-    <!-- Set by the profiles for Linux and for newer JDKs. -->
+    <!-- Set by the profile for Linux. -->
     <test.jvm.pages></test.jvm.pages>
-    <test.jvm.args></test.jvm.args>
+    <!-- RocksDB and Netty load native libraries. -->
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
     <!-- Set by the profile "coverage". -->
     <test.jvm.agent></test.jvm.agent>
     <!-- Tests, and the servers that they start, do not run long enough to gain from the JVM's optimizing compiler. -->
@@ -695,6 +696,15 @@
                   <arg>-Werror</arg>
                   <!-- Byte arrays are passed on without a copy, and by convention never modified. -->
                   <arg>-Xep:ArrayRecordComponent:OFF</arg>
+                  <!-- The same holds for the collections that methods return. -->
+                  <arg>-Xep:MixedMutabilityReturnType:OFF</arg>
+                  <!-- It asks for Error Prone's own annotations, which are no dependency of Balsa's. -->
+                  <arg>-Xep:AnnotateFormatMethod:OFF</arg>
+                  <!-- Matters of taste: both forms read well. -->
+                  <arg>-Xep:IfChainToSwitch:OFF</arg>
+                  <arg>-Xep:InlineFormatString:OFF</arg>
+                  <arg>-Xep:RefactorSwitch:OFF</arg>
+                  <arg>-Xep:UnnamedVariable:OFF</arg>
                   <!-- These checks are about libraries that Balsa does not use, and would take a tenth of Error Prone's time. -->
                   <arg>-Xep:ASTHelpersSuggestions:OFF</arg>
                   <arg>-Xep:AutoValueSubclassLeaked:OFF</arg>
@@ -752,10 +762,10 @@
                 <configuration>
                   <rules>
                     <requireMavenVersion>
-                      <version>[3.8,)</version>
+                      <version>[3.10,)</version>
                     </requireMavenVersion>
                     <requireJavaVersion>
-                      <version>[17,)</version>
+                      <version>[25,)</version>
                     </requireJavaVersion>
                     <requirePluginVersions>
                       <message>Pin the version of every plugin in the root pom.xml.</message>
@@ -1157,18 +1167,6 @@
       </activation>
       <properties>
         <test.jvm.pages>-XX:+UseTransparentHugePages</test.jvm.pages>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Settings that newer JDKs need to behave like JDK 17. -->
-      <id>jdk-21-and-newer</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <!-- The oldest formatter that runs on JDK 25; formats as 1.28 does. -->
-        <googlejavaformat.version>1.30.0</googlejavaformat.version>
-        <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
       </properties>
     </profile>
   </profiles>

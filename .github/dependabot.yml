@@ -28,9 +28,8 @@ updates:
         update-types: [version-update:semver-major]
       - dependency-name: net.jqwik:*
         versions: ['[1.10,)']
-      - dependency-name: com.google.errorprone:*
-        versions: ['[2.43,)']
       - dependency-name: com.google.googlejavaformat:*
+      - dependency-name: org.gaul:s3proxy
       - dependency-name: org.springframework.boot:*
         update-types: [version-update:semver-major]
   - package-ecosystem: gomod

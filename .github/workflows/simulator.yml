@@ -27,8 +27,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn -B -ntp -q -Dmaven.test.skip.exec package
       - name: Simulate fresh seeds for an hour
         run: jepsen-tests/bin/sim ${{ matrix.options }} --minutes 60

@@ -18,7 +18,6 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm, macos-latest, windows-latest]
-        java: [17, 25]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
@@ -28,8 +27,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - name: Install etcd for the tests that compare with it
         if: runner.os == 'Linux'
         run: |
@@ -40,5 +42,5 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-reports-${{ matrix.os }}-${{ matrix.java }}
+          name: test-reports-${{ matrix.os }}
           path: '**/target/surefire-reports'

@@ -1,4 +1,4 @@
-# Finds Java 17 or newer, and prints the commands that replace a shell with the JVM. A launcher sources this in a subshell and evaluates
+# Finds Java 25 or newer, and prints the commands that replace a shell with the JVM. A launcher sources this in a subshell and evaluates
 # its output, because a shell passes on every assignment to a name that its caller has exported. It first sets all of these:
 #
 #   self           its own path, with symbolic links resolved
@@ -93,9 +93,9 @@ for candidate in "${JAVA_HOME:-/none}/bin/java" "$(command -v java)" /usr/lib/jv
   /usr/local/opt/openjdk*/bin/java; do
   [ -x "$candidate" ] || continue
   describe_java "$candidate"
-  [ "$version" -ge 17 ] && java=$candidate && break
+  [ "$version" -ge 25 ] && java=$candidate && break
 done
-[ -n "$java" ] || fail "no Java 17 or newer found: set JAVA_HOME or install one"
+[ -n "$java" ] || fail "no Java 25 or newer found: set JAVA_HOME or install one"
 
 # All of the user's options, including those that the JVM reads from its own variables. The launcher must not override them.
 all_user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $user_options ${_JAVA_OPTIONS:-}"
@@ -142,10 +142,10 @@ has_collector() {
   has_option -XX:+UseSerialGC -XX:+UseParallelGC -XX:+UseG1GC -XX:+UseZGC -XX:+UseShenandoahGC -XX:+UseEpsilonGC -XX:+AggressiveHeap
 }
 
-# Sets memory to the KiB that this process may use: the machine's memory, or the limit of its cgroup, which also becomes limit.
+# Sets memory to the KiB that this process may use: the machine's memory, or the limit of its cgroup.
 # Inside a container, the cgroup may be listed under its path on the host.
 find_memory() {
-  memory=0 limit=
+  memory=0
   [ -r /proc/meminfo ] && [ -r /proc/self/cgroup ] || return 0
   while read -r key value _; do
     [ "$key" = MemTotal: ] && memory=$value && break
@@ -160,7 +160,7 @@ find_memory() {
       [ -r "/sys/fs/cgroup$file" ] && read -r bytes <"/sys/fs/cgroup$file" || continue
       case $bytes in
         max | ????????????????*) ;;
-        *) [ $((bytes / 1024)) -ge "$memory" ] || memory=$((bytes / 1024)) limit=$((bytes / 1024)) ;;
+        *) [ $((bytes / 1024)) -ge "$memory" ] || memory=$((bytes / 1024)) ;;
       esac
     done
   done </proc/self/cgroup
@@ -174,29 +174,18 @@ temporary=
 done
 
 # Prints the commands that run the main class with the launcher's arguments. With the argument archive-classes, it runs the training
-# class instead, and writes the loaded classes to archives/NAME-BUILD.jsa (from Java 25 on, an ahead-of-time cache, .aot). The archive
-# shortens later starts and changes nothing else. It fits one build of the JVM and these jars, on Linux even if their directory is moved.
+# class instead, and writes the loaded classes to an ahead-of-time cache in archives/. This archive shortens later starts and changes
+# nothing else. It fits one build of the JVM and these jars, even if their directory is moved.
 start_java() { # name training-class options main-class arguments...
-  archive=$home/archives/$1-${build:-$version}$vendor
+  # The JVM does not detect changed jars, so the name contains a checksum of their sizes and timestamps.
+  checksum=$(cd "$home/lib" && { stat -c '%n %s %Y' -- *.jar || stat -f '%N %z %m' -- *.jar; } 2>/dev/null | cksum)
+  archive=$home/archives/$1-${build:-$version}$vendor-${checksum%% *}.aot
   training=$2
-  options="$3 -Dfile.encoding=UTF-8"
+  options="$3 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
   main=$4
   work_dir=$home/archives/making-$1
   shift 4
 
-  if [ "$version" -ge 25 ]; then
-    # This JVM does not detect changed jars, so the name contains a checksum of their sizes and timestamps.
-    jars=$(cd "$home/lib" && { stat -c '%n %s %Y' -- *.jar || stat -f '%N %z %m' -- *.jar; } 2>/dev/null | cksum)
-    archive=$archive-${jars%% *}.aot use=-XX:AOTCache create=-XX:AOTCacheOutput log='all=error,cds*=off,aot*=off'
-  else
-    archive=$archive.jsa use=-XX:SharedArchiveFile create=-XX:ArchiveClassesAtExit log='all=error,cds*=off'
-  fi
-  [ "$version" -lt 24 ] || options="$options --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
-  # Before version 25, a JVM may overlook the limit on Linux 6.12 and newer (JDK-8347811), and size its heap for the whole machine.
-  [ "$version" -ge 25 ] || [ -z "$limit" ] || has_option '-XX:MaxRAM=*' -XX:-UseContainerSupport ||
-    options="$options -XX:MaxRAM=${limit}k"
-
-  jars=$home
   if [ "${1:-}" = archive-classes ]; then
     umask 022
     mkdir -p "$home/archives" 2>/dev/null && [ -w "$home/archives" ] ||
@@ -205,26 +194,13 @@ start_java() { # name training-class options main-class arguments...
     mkdir "$work_dir" 2>/dev/null || fail "$work_dir exists: another process is creating the archive"
     trap 'rm -rf "$work_dir"' EXIT
     trap 'exit 1' HUP INT PIPE TERM
-    if [ "$version" -lt 25 ] && [ -d /proc/self/fd ]; then
-      # Copies often get new timestamps, and the JVM does not check those of jars that were archived with timestamp 0. Without /proc,
-      # the archive would keep the path of this copy, so it is created from the jars in their place.
-      cp -RL "$home/lib" "$work_dir/lib"
-      TZ=UTC0 touch -t 197001010000 "$work_dir"/lib/*.jar
-      jars=$work_dir
-    fi
     set -- "$training" "$work_dir"
   else
     work_dir=
     set -- "$main"
   fi
 
-  # Before version 25, the JVM compares the jars' paths with those in the archive. This path is the same wherever they are.
-  if [ "$version" -lt 25 ] && exec 9<"$jars" && [ -d /proc/self/fd/9/lib ]; then
-    quote "$jars"
-    [ -n "$work_dir" ] || printf 'exec 9<%s\n' "$quoted"
-    jars=/proc/self/fd/9
-  fi
-  [ -n "$classpath" ] || for jar in "$jars"/lib/*.jar; do
+  [ -n "$classpath" ] || for jar in "$home"/lib/*.jar; do
     [ -f "$jar" ] || fail "$home/lib contains no jars: run mvn -q -DskipTests package first"
     classpath=${classpath:+$classpath:}$jar
   done
@@ -246,17 +222,17 @@ start_java() { # name training-class options main-class arguments...
   done
   [ -z "$defaults" ] || set -- "-XX:Flags=$defaults" "$@"
   # shellcheck disable=SC2086
-  set -- $options "-Dbalsa.launcher=$0" -Xlog:disable "-Xlog:$log:stderr" "$@"
+  set -- $options "-Dbalsa.launcher=$0" -Xlog:disable '-Xlog:all=error,cds*=off,aot*=off:stderr' "$@"
   if [ -n "$work_dir" ]; then
     # The training run logs warnings that would only confuse, so the end of its log is shown only if it fails.
-    "$java" "$create=$work_dir/archive" "$@" >"$work_dir/log" 2>&1 && mv "$work_dir/archive" "$archive" && echo exit 0 && exit
+    "$java" "-XX:AOTCacheOutput=$work_dir/archive" "$@" >"$work_dir/log" 2>&1 && mv "$work_dir/archive" "$archive" && echo exit 0 && exit
     tail -n 5 "$work_dir/log" >&2
     echo exit 1 && exit
   fi
-  [ -n "$has_archive" ] || [ ! -r "$archive" ] || set -- "$use=$archive" "$@"
+  [ -n "$has_archive" ] || [ ! -r "$archive" ] || set -- "-XX:AOTCache=$archive" "$@"
   quote "$@"
   printf 'set --%s "$@"\n' "$caller_properties$quoted"
-  # Before version 22, a JVM cannot tell a terminal from a file.
+  # The JVM cannot tell for each stream whether it is a terminal.
   printf '[ ! -t %s ] || set -- -Dbalsa.terminal.%s=true "$@"\n' 0 in 1 out 2 err
   [ -z "$jvm_variables" ] || printf 'export%s\n' "$jvm_variables"
   quote "$java"

@@ -63,7 +63,7 @@ to_kib() { # size as the JVM takes it
 
 # G1's pauses depend on the young generation alone, which is limited here; its minimum keeps a busy machine, where every pause is
 # late, from collecting ever more often. The heap starts small, and PeriodicCollection lets it shrink. Regions of 4 MiB hold the largest
-# request as an ordinary object. Up to Java 25, G1 doubles the heap as soon as pauses take a hundredth of the time, although that
+# request as an ordinary object. In Java 25, G1 doubles the heap as soon as pauses take a hundredth of the time, although that
 # does not shorten them; it is told to grow a region at a time, and as late as possible (a GCTimeRatio of 0 would mean the default).
 # Huge pages save CPU time, but the JVM warns if the system has none.
 tune_g1() {
@@ -101,13 +101,8 @@ else
   fi
 fi
 
-# glibc keeps the memory that the JIT compiler and RocksDB have freed, unless the JVM asks for it. Early releases cannot.
-case $build in
-  17.0.[1-9][0-9]* | 21.0.[1-9]* | 2[2-9]* | [3-9][0-9]*)
-    collector="$collector -XX:+UnlockExperimentalVMOptions"
-    add_default -XX:TrimNativeHeapInterval=10000
-    ;;
-esac
+# glibc keeps the memory that the JIT compiler and RocksDB have freed, unless the JVM asks for it.
+add_default -XX:TrimNativeHeapInterval=10000
 
 # Long reads yield to short requests only if the JVM applies thread priorities. It then sets the niceness of all threads, so this is
 # skipped if the operator has chosen a niceness. The JVM also warns ordinary users that they cannot raise priorities, and that

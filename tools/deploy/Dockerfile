@@ -13,7 +13,7 @@ RUN processor=$(uname -m | sed s/aarch64/aarch_64/) \
  || { echo "The archive is for another platform: run mvn -q -DskipTests -Ddist.platform=linux-$processor package" >&2; exit 1; }
 RUN mv /opt/balsa-* /opt/balsa \
  && jlink --output /opt/balsa/java --no-header-files --no-man-pages \
-      --add-modules java.logging,java.management,java.naming,java.net.http,java.xml,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported
+      --add-modules java.logging,java.management,java.naming,java.net.http,java.xml,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported
 
 # Class archives for this Java shorten the start of the server and of health checks.
 ENV JAVA_HOME=/opt/balsa/java

@@ -7,7 +7,7 @@
 
   <properties>
     <balsa.version>0.2.0</balsa.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -64,7 +64,7 @@
         <dependency>
           <groupId>org.rocksdb</groupId>
           <artifactId>rocksdbjni</artifactId>
-          <version>11.8.1</version>
+          <version>11.14.0</version>
           <classifier>${platform}</classifier>
         </dependency>
       </dependencies>

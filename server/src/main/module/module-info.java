@@ -9,7 +9,7 @@ open module balsa.server {
   requires jdk.management;
   requires org.jctools.core;
   requires org.slf4j; // for jose4j, an automatic module
-  requires org.snakeyaml.engine.v2;
+  requires org.snakeyaml.engine;
   requires static org.bouncycastle.pkix;
   requires static org.bouncycastle.provider;
   requires static org.jspecify;

@@ -145,6 +145,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   }
 
   /** Unlike the public methods, this does not count as a look at the outcome. */
+  @SuppressWarnings("ReferenceEquality")
   boolean hasFailedWith(Throwable failure) {
     if (!chained) { // getNow would wrap the failure
       return super.isCompletedExceptionally();

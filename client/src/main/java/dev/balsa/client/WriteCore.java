@@ -181,6 +181,7 @@ final class WriteCore<W extends WriteCore.Write, T extends WriteCore.Part<T>> {
   }
 
   /** May be repeated. */
+  @SuppressWarnings("ReferenceEquality")
   void turnEnded(Bytes key, T turn) {
     KeyQueue queue = queues.get(key);
     if (queue != null && queue.turn == turn && !queue.isDue) {

@@ -103,8 +103,7 @@ class ThreadingRulesTest {
     if (inExecutor == 0) {
       violations.add(callback + " outside the executor");
     }
-    @SuppressWarnings("deprecation") // its replacement needs Java 19
-    long[] self = {Thread.currentThread().getId()};
+    long[] self = {Thread.currentThread().threadId()};
     for (MonitorInfo each :
         ManagementFactory.getThreadMXBean()
             .getThreadInfo(self, true, false)[0]

@@ -63,6 +63,7 @@ public final class PinnedRevision implements AutoCloseable {
     return kept == null ? view : kept.view();
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private View sourceAfter(View failed, MvccException failure) {
     View source = source();
     if (source.backend() == failed.backend()) {

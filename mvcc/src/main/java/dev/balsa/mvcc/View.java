@@ -246,6 +246,7 @@ public final class View {
    * The view to retry on if this view's backend was closed because {@link Store#install} replaced
    * it with a later state of the same history.
    */
+  @SuppressWarnings("ReferenceEquality")
   View afterClosing(MvccException failure) {
     View newer = newest.get();
     if (failure.kind() != Kind.CLOSED || newer.backend() == backend()) {

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  * The network between members in one JVM: sending a message is a method call, and connections can
  * be cut. Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality")
 final class LocalNetwork {
 
   private static final Log LOG = Log.of(LocalNetwork.class);

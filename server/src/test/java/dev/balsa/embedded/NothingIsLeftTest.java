@@ -186,7 +186,7 @@ class NothingIsLeftTest {
   private static Set<String> threads() {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> !isOfTheLibraries(thread.getName()))
-        .map(thread -> thread.getName() + " #" + thread.getId())
+        .map(thread -> thread.getName() + " #" + thread.threadId())
         .collect(Collectors.toCollection(TreeSet::new));
   }
 

@@ -263,6 +263,7 @@ class OtherVersionsTest {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static List<String> eventLoopsOf(ClassLoader loader) {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getClass().getClassLoader() == loader)

@@ -86,6 +86,7 @@ final class CatchUp {
     watcher.stream.outbox.sendNow(WatchMessage.compacted(watcher.id, history.compactRevision()));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private Shared next(Watcher watcher, long current, long maxRevisionBytes, WorkBudget budget) {
     long from = watcher.nextRevision;
     if (shared != null

@@ -41,6 +41,7 @@ class IntervalTreeTest {
   }
 
   @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
+  @SuppressWarnings("ReferenceEquality")
   void findsTheIntervalsThatHoldAKeyThroughInsertionsAndRemovals(
       @ForAll @Size(max = 200) List<@From("interval") KeyRange> intervals,
       @ForAll @Size(max = 100) List<@IntRange(max = 199) Integer> removed,

@@ -108,7 +108,7 @@ final class Jackson3Writer extends ValueSerializerModifier {
         return serializer.createContextual(context, place);
       }
 
-      /** For a serializer of the application that has looked this one up without a place. */
+      // For a serializer of the application that has looked this one up without a place.
       @Override
       public void serialize(Object value, JsonGenerator out, SerializationContext context) {
         context.handleSecondaryContextualization(serializer, null).serialize(value, out, context);

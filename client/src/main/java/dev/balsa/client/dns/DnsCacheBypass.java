@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
  * letters or more is cached for half a second, one with four for two seconds, and shorter ones for
  * longer.
  *
- * <p>The resolver interface of Java 18 and newer is no alternative: it replaces name resolution for
- * the whole application, and the cache lies above it.
+ * <p>The JDK's resolver interface is no alternative: it replaces name resolution for the whole
+ * application, and the cache lies above it.
  *
  * <p>If only the original spelling of a name can be resolved, that one is used.
  */

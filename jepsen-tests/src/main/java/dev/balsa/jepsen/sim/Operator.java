@@ -164,10 +164,12 @@ final class Operator {
   }
 
   /** Whether that machine's member may have been removed. */
+  @SuppressWarnings("ReferenceEquality")
   boolean isRetiring(Machine machine) {
     return retiring == machine || removed == machine;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void poll() {
     start();
     Machine target = random.pick(world.members());

@@ -111,6 +111,7 @@ final class Subscriber {
   }
 
   /** Handles the end of a process and its streams. */
+  @SuppressWarnings("ReferenceEquality")
   void connectionLost(Machine machine) {
     Stream broken = stream;
     if (broken != null && broken.machine == machine) {

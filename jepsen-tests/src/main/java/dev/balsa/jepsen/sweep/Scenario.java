@@ -130,7 +130,7 @@ enum Scenario {
           && trial.member.client.saveSnapshot();
     }
 
-    /** The backups that were taken despite the failure must have every write. */
+    // The backups that were taken despite the failure must have every write.
     @Override
     void checkResult(Trial trial) throws IOException {
       trial.expect("a backup", () -> hasBackup(trial.member));
@@ -191,14 +191,14 @@ enum Scenario {
       return trial.start(trial.peer);
     }
 
-    /** The observer stops first, or the voter would take seconds to hand its vote over. */
+    // The observer stops first, or the voter would take seconds to hand its vote over.
     @Override
     void stop(Trial trial) {
       trial.stop(trial.peer);
       super.stop(trial);
     }
 
-    /** A damaged voter may have handed its vote to the receiver. Its files are sound again. */
+    // A damaged voter may have handed its vote to the receiver. Its files are sound again.
     @Override
     void beforeRestart(Trial trial) {
       if (trial.hasFoundDamage()) {

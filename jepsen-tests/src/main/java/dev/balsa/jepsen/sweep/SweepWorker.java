@@ -109,6 +109,7 @@ public final class SweepWorker implements FileHook.Listener {
   }
 
   /** Arguments: {@code LIBRARY DIRECTORY}. */
+  @SuppressWarnings("restricted") // loads the file hook
   public static void main(String[] arguments) throws IOException {
     Logger log = Logger.getLogger("");
     Arrays.stream(log.getHandlers()).forEach(log::removeHandler);

@@ -3,7 +3,6 @@ package dev.balsa.jepsen.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.ServerProcess;
 import java.nio.file.Files;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Needs Java 23 or newer, for the tests themselves or in {@code -Dlive.java=DIRECTORY}. */
 @Tag("extended")
 class DeniedUnsafeTest {
 
@@ -22,9 +20,6 @@ class DeniedUnsafeTest {
 
   @Test
   void theFatalMessageNamesTheOptionWithWhichTheServerStarts(@TempDir Path data) throws Exception {
-    assumeTrue(
-        System.getProperty("live.java") != null || Runtime.version().feature() >= 23,
-        "needs Java 23 or newer");
     try (ServerProcess server = new ServerProcess(SERVER, data, environment("deny"))) {
       server.launch();
       assertTrue(server.awaitSaid("\"fatal\"", 60) && server.awaitExit(60), server::log);
@@ -40,7 +35,7 @@ class DeniedUnsafeTest {
   }
 
   private static Map<String, String> environment(String access) {
-    String java = System.getProperty("live.java", System.getProperty("java.home"));
+    String java = System.getProperty("java.home");
     return Map.of("JAVA_HOME", java, "BALSA_JAVA_OPTS", OPTION + access);
   }
 }

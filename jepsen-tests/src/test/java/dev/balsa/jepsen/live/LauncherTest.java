@@ -101,9 +101,9 @@ class LauncherTest {
   @Test
   void asksAJavaWithoutAReleaseFileAndSkipsItIfItIsTooOld(@TempDir Path directory)
       throws Exception {
-    shim(directory.resolve("old/bin"), "1.8.0_402");
-    List<String> options = launch(directory.resolve("old"), shim(directory.resolve("bin"), "21"));
-    assertEquals("shim 21", options.get(0));
+    shim(directory.resolve("old/bin"), "21.0.5");
+    List<String> options = launch(directory.resolve("old"), shim(directory.resolve("bin"), "25"));
+    assertEquals("shim 25", options.get(0));
   }
 
   private static long collectors(List<String> options) {
@@ -128,48 +128,6 @@ class LauncherTest {
       assertEquals(List.of("-XX:+UseG1GC"), collectorsOf(options), own);
       assertTrue(options.contains(YOUNG_SPACE), options::toString);
     }
-  }
-
-  @Test
-  @Needs({Program.MOUNT, Program.UNSHARE})
-  void aJvmThatMayOverlookTheLimitOfItsContainerIsToldTheLimit() throws Exception {
-    String gibibyte = "1073741824";
-    List<String> told = List.of("-XX:MaxRAM=1048576k");
-    assertEquals(told, maxRamInContainer("17.0.15", gibibyte, ""));
-    assertEquals(told, maxRamInContainer("21", gibibyte, "-XX:+UseZGC -XX:MaxRAMPercentage=70"));
-    assertEquals(List.of(), maxRamInContainer("17", gibibyte, "-XX:MaxRAM=2g"));
-    assertEquals(List.of(), maxRamInContainer("17", gibibyte, "-XX:-UseContainerSupport"));
-    assertEquals(List.of(), maxRamInContainer("17", "max", ""));
-    assertEquals(List.of(), maxRamInContainer("25", gibibyte, ""));
-  }
-
-  /**
-   * Runs the launcher with its own mounts, in which plain files stand in for those of cgroup v2.
-   */
-  private List<String> maxRamInContainer(String java, String limit, String own) throws Exception {
-    Files.writeString(javaHome.resolve("release"), "JAVA_VERSION=\"" + java + "\"\n");
-    String script =
-        """
-        mount -t tmpfs t /sys/fs/cgroup && cd /sys/fs/cgroup && echo "$1" >memory.max &&
-          mkdir -p proc/self && cat /proc/meminfo >proc/meminfo && echo 0::/ >proc/self/cgroup &&
-          mount -n --bind proc /proc && echo mounted && exec "$0"
-        """;
-    ProcessBuilder launcher =
-        new ProcessBuilder(
-            Program.UNSHARE.path().toString(),
-            "-rm",
-            "sh",
-            "-c",
-            script,
-            PROGRAM.toString(),
-            limit);
-    launcher.environment().put("JAVA_HOME", javaHome.toString());
-    launcher.environment().put("JAVA_TOOL_OPTIONS", own);
-    Process process = launcher.redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assumeTrue(output.startsWith("mounted"), "mounting is not permitted: " + output);
-    assertEquals(0, process.waitFor(), output);
-    return output.lines().filter(option -> option.startsWith("-XX:MaxRAM=")).toList();
   }
 
   @Test
@@ -294,24 +252,6 @@ class LauncherTest {
     assertTrue(flags.contains("MaxGCPauseMillis=40"), flags);
   }
 
-  /** A JVM does not start with an option that it does not know. */
-  @Test
-  void onlyReleasesThatCanTrimTheNativeHeapAreAskedTo() throws Exception {
-    for (String build : List.of("17+35", "17.0.8.1+1", "20.0.2+9", "21+35-LTS")) {
-      assertFalse(trimsOn(build), build);
-    }
-    for (String build : List.of("17.0.15+6", "21.0.1+12", "25+36")) {
-      assertTrue(trimsOn(build), build);
-    }
-  }
-
-  private boolean trimsOn(String build) throws Exception {
-    Files.writeString(
-        javaHome.resolve("release"),
-        "JAVA_VERSION=\"" + build + "\"\nJAVA_RUNTIME_VERSION=\"" + build + "\"\n");
-    return optionsWith("").stream().anyMatch(option -> option.contains("TrimNativeHeap"));
-  }
-
   /** Flags in a file have the lowest priority; the JVM itself applies it. */
   @Test
   void defaultJvmFlagsApplyUnlessAnEnvironmentVariableSetsThem() throws Exception {
@@ -319,6 +259,7 @@ class LauncherTest {
     String own = flagsWith("-XX:-ExitOnOutOfMemoryError");
     assertTrue(own.contains("ExitOnOutOfMemoryError=false"), own);
     assertTrue(own.contains("MaxRAMPercentage=50.0"), own);
+    assertTrue(own.contains("TrimNativeHeapInterval=10000"), own);
   }
 
   private static String flagsWith(String options) throws IOException, InterruptedException {
@@ -363,7 +304,7 @@ class LauncherTest {
     }
   }
 
-  /** The server speaks to a person at a terminal, but a JVM older than 22 cannot recognize one. */
+  /** The server speaks to a person at a terminal, but the JVM cannot tell which stream is one. */
   @Test
   @Needs(Program.SCRIPT)
   void passesWhichStreamsAreTerminalsToTheServer() throws Exception {

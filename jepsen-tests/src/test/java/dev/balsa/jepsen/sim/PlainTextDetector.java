@@ -74,7 +74,7 @@ final class PlainTextDetector {
   private Backend below(Backend real) {
     return new ForwardingBackend(real) {
 
-      /** Records of the history up to this one have been searched. */
+      // Records of the history up to this one have been searched.
       private byte[] last = {};
 
       @Override

@@ -54,9 +54,7 @@ public final class ExecutableDirectory {
 
   /** Creates a new, empty directory whose files may be executed. The caller deletes it. */
   static Path in(Path candidate) throws IOException {
-    if (!Files.isDirectory(candidate)) { // early builds of Java 17 refuse a link to a directory
-      Files.createDirectories(candidate);
-    }
+    Files.createDirectories(candidate);
     Path made = Files.createTempDirectory(candidate, PREFIX);
     try {
       if (!runs(made)) {

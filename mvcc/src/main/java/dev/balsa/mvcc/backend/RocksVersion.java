@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class RocksVersion {
 
   /** The version with which Balsa is built. */
-  public static final String TESTED = "11.8.1";
+  public static final String TESTED = "11.14.0";
 
   private RocksVersion() {}
 

@@ -256,6 +256,7 @@ class EncryptedBackendTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality")
   void everyChangedOrMovedRecordIsReportedAsDamage() {
     MemoryBackend raw = new MemoryBackend();
     EncryptedBackend backend = EncryptedBackend.open(() -> raw, TestCipher.settled(1));

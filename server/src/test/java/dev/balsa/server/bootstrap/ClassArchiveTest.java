@@ -12,7 +12,7 @@ class ClassArchiveTest {
 
   private static final String OF_THE_JDK =
       """
-      800000000-800bcd000 rw-p 00001000 fe:00 123 /usr/lib/jvm/java-17/lib/server/classes.jsa
+      800000000-800bcd000 rw-p 00001000 fe:00 123 /usr/lib/jvm/java-25/lib/server/classes.jsa
       7f0000000000-7f0000001000 r--p 00000000 fe:00 124 /opt/balsa/lib/balsa-server.jar
       """;
 
@@ -32,7 +32,7 @@ class ClassArchiveTest {
 
   @Test
   void aStartFromAnArchiveIsNotWorthALine() {
-    for (String archive : List.of("server-17.0.15.jsa", "server-25.0.1-42.aot")) {
+    for (String archive : List.of("own.jsa", "server-25.0.1-42.aot")) {
       String mapped = "801000000-801bcd000 rw-p 00001000 fe:00 125 /opt/balsa/archives/";
       assertEquals(List.of(), saidOf(OF_THE_JDK + mapped + archive + "\n"), archive);
     }

@@ -1,6 +1,5 @@
 package dev.balsa.server.client;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -49,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The client's operations on every kind of thread. Only the test moves the client's clock. */
@@ -63,7 +63,7 @@ class CallerThreadsTest {
 
   private final ManualClocks clocks =
       new ManualClocks() {
-        /** A busy machine must not end the wait of {@code close()}. */
+        // A busy machine must not end the wait of close().
         @Override
         public void await(CompletableFuture<?> future, long nanos) {
           super.await(future, outage ? 0 : TTL.toNanos());
@@ -112,11 +112,6 @@ class CallerThreadsTest {
                               .withLockAsync("lock", TTL, CompletableFuture::completedFuture))))
           .toList();
 
-  static Stream<Caller> callers() {
-    return Stream.of(Caller.values())
-        .filter(each -> each != Caller.VIRTUAL || Runtime.version().feature() >= 21);
-  }
-
   @BeforeAll
   static void start() {
     balsa = EmbeddedBalsa.builder().listen().start();
@@ -135,7 +130,7 @@ class CallerThreadsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("callers")
+  @EnumSource
   void everyOperationSucceeds(Caller caller) {
     for (BalsaClient client : List.of(remote(), embedded())) {
       on(
@@ -164,7 +159,7 @@ class CallerThreadsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("callers")
+  @EnumSource
   void everyOperationSucceedsWhenAFullQueueHasRoomAgain(Caller caller) {
     BalsaClient client = embedded();
     Put filler = filler();
@@ -189,7 +184,7 @@ class CallerThreadsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("callers")
+  @EnumSource
   void duringAnOutageEveryOperationFailsAndItsHandlerMayWait(Caller caller) {
     BalsaClient client = connect(balsa.clientBuilder().requestTimeout(Duration.ofMillis(200)));
     CompletableFuture<?> done =
@@ -226,7 +221,7 @@ class CallerThreadsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("callers")
+  @EnumSource
   void aWriteThatIsNotAwaitedTakesEffectBeforeCloseReturns(Caller caller) {
     for (Operation each : WRITES) {
       BalsaClient client = each.name().equals("put") ? remote() : embedded();
@@ -244,7 +239,7 @@ class CallerThreadsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("callers")
+  @EnumSource
   void anInterruptedThreadReleasesItsLockAndCloses(Caller caller) {
     BalsaClient client = remote();
     HeldLock lock = client.locks().acquire("lock", TTL).await();
@@ -308,7 +303,7 @@ class CallerThreadsTest {
     client.close();
     done.join();
     assertFalse(nested.get());
-    // On two processors, a future of Java 17 runs no other task, so only the stack shows the risk.
+    // On two processors, a future may run no other task, so only the stack shows the risk.
     assertFalse(stack.contains("CompletableFuture$Signaller"), stack);
   }
 
@@ -415,13 +410,7 @@ class CallerThreadsTest {
         switch (caller) {
           case PLATFORM -> task -> new Thread(task).start();
           case COMMON_POOL -> task -> ForkJoinPool.commonPool().execute(new Async(task));
-          case VIRTUAL ->
-              task ->
-                  assertDoesNotThrow(
-                      () ->
-                          Thread.class
-                              .getMethod("startVirtualThread", Runnable.class)
-                              .invoke(null, task));
+          case VIRTUAL -> Thread::startVirtualThread;
           case CALLBACK -> task -> inCallback(client, task);
         };
     return CompletableFuture.runAsync(

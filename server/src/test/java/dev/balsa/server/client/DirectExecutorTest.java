@@ -79,8 +79,7 @@ class DirectExecutorTest {
   }
 
   private void recordMonitors() {
-    @SuppressWarnings("deprecation") // its replacement needs Java 19
-    long[] self = {Thread.currentThread().getId()};
+    long[] self = {Thread.currentThread().threadId()};
     MonitorInfo[] monitors =
         ManagementFactory.getThreadMXBean().getThreadInfo(self, true, false)[0].getLockedMonitors();
     held.add(

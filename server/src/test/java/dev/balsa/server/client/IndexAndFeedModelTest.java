@@ -214,7 +214,7 @@ class IndexAndFeedModelTest {
   @Test
   void indexesAndFeedsAgreeWithTheModelThroughReloadsAndRestores() {
     System.out.println("seed " + seed);
-    Comparator<Row> byRank = Comparator.comparing(Row::rank).thenComparing(Row::id);
+    Comparator<Row> byRank = Comparator.comparingInt(Row::rank).thenComparing(Row::id);
     var plain = cache.index(Row::group);
     var down = cache.index(Row::group, MapIndex.descending(Row::rank));
     List<Reader> readers = List.of(new Reader(true, 0), new Reader(false, 0));

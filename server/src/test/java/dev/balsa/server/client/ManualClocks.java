@@ -77,7 +77,7 @@ class ManualClocks extends SystemEnvironment {
   public Scheduler newScheduler() {
     Scheduler immediate = super.newScheduler();
     return new Scheduler() {
-      /** A scheduler runs one task at a time, although this one uses two threads. */
+      // A scheduler runs one task at a time, although this one uses two threads.
       private Runnable inTurn(Runnable task) {
         return () -> {
           synchronized (this) {

@@ -53,6 +53,7 @@ class MapViewContractTest {
   }
 
   /** The suite is written for JUnit 3, and needs no engine of its own this way. */
+  @SuppressWarnings("JdkObsolete") // Guava generates JUnit 3 tests
   private static Stream<DynamicTest> cases(junit.framework.Test test) {
     return test instanceof TestSuite suite
         ? Collections.list(suite.tests()).stream().flatMap(MapViewContractTest::cases)

@@ -68,12 +68,12 @@ final class BalsaCtl implements AutoCloseable {
   }
 
   /** Runs the command and ends the process with its exit code. */
-  @SuppressWarnings("SystemConsoleNull") // launch.cmd selects the console that can be null
+  @SuppressWarnings("SystemConsoleNull") // the default console is null without a terminal
   public static void main(String[] args) {
     LibraryMessages.configure();
     // Commands that keep running must find a restarted pod at its new address.
     System.getProperties().putIfAbsent("balsa.dns.bypassCache", "true");
-    // The launcher passes this on: before version 22 the JVM cannot tell a terminal from a file.
+    // The launcher passes this on: the JVM cannot tell which stream is a terminal.
     boolean screen = Boolean.getBoolean("balsa.terminal.out");
     // The Windows launcher cannot; there, the JVM has a console if nothing is redirected.
     boolean typed =

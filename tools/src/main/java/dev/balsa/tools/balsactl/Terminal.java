@@ -289,6 +289,7 @@ final class Terminal {
     workIsDone = true;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void write(OutputStream stream, byte[] bytes) {
     synchronized (stream) {
       try {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The example's script follows embedding.md: its options, and from Java 25 on its AOT cache. */
+/** The example's script follows embedding.md: its options and its AOT cache. */
 @Tag("extended")
 @Timeout(900)
 @Needs(Program.MVN)
@@ -72,6 +72,6 @@ class QuickStartRecipeTest {
     assertTrue(command.contains(" " + options.group(1) + " "), command);
     // A JVM that rejects its cache starts all the same.
     boolean mapped = Files.readString(process.resolve("maps")).contains("app.aot");
-    assertEquals(Runtime.version().feature() >= 25, mapped, "whether the JVM uses an AOT cache");
+    assertTrue(mapped, "the JVM uses no AOT cache");
   }
 }

@@ -38,6 +38,7 @@ final class LockedFiles {
   }
 
   /** Closes a channel, or keeps it if closing would release the lock of another one. */
+  @SuppressWarnings("ReferenceEquality")
   void close(Object key, FileChannel channel) throws IOException {
     Locked locked;
     synchronized (this) {

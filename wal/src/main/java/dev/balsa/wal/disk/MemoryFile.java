@@ -49,6 +49,7 @@ final class MemoryFile {
     return true;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   synchronized void unlock(Object owner) {
     if (lockOwner == owner) {
       lockOwner = null;

@@ -69,6 +69,7 @@ final class FileContent {
     return true;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   void unlock(Object owner) {
     if (lockOwner == owner) {
       lockOwner = null;

@@ -246,6 +246,7 @@ public final class TokenCache {
     fetched.complete(valid);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void abort(CompletableFuture<String> fetched, Throwable thrown) {
     synchronized (this) {
       fetching = fetching == fetched ? null : fetching;

@@ -192,6 +192,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     ClientTimer.Alarm ignored = timer.after(STALL_NANOS, () -> checkForStall(first));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void checkForStall(Runnable first) {
     Runnable now = waiting.peek();
     if (now == null) {

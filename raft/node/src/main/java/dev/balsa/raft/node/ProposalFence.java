@@ -45,6 +45,7 @@ final class ProposalFence {
   }
 
   /** Adds the term to forwarded proposals, which Raft sends in the turn in which they are made. */
+  @SuppressWarnings("ReferenceEquality")
   List<Message> apply(List<Message> messages) {
     List<Message> fenced = messages;
     for (int i = 0; i < messages.size(); i++) {

@@ -217,6 +217,7 @@ final class ProposalFlow {
   }
 
   /** Returns forwarded proposals as they go into the log. */
+  @SuppressWarnings("ReferenceEquality")
   private Message stamp(Message proposals) {
     List<Entry> entries = proposals.entries();
     List<Entry> changed = null;

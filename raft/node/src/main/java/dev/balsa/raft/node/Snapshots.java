@@ -159,6 +159,7 @@ final class Snapshots {
   }
 
   /** Starts the transfers for SNAPSHOT messages, and returns the other messages. */
+  @SuppressWarnings("ReferenceEquality")
   List<Message> deliver(List<Message> messages) {
     List<Message> rest = messages;
     for (Message message : messages) {

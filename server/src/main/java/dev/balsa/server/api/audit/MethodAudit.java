@@ -72,6 +72,7 @@ public final class MethodAudit {
   }
 
   /** Writes the fields of a request; false if the request is not logged. */
+  @SuppressWarnings("ReferenceEquality")
   boolean describe(byte[] message, RequestDescriber describer) {
     if (message == UNREAD) {
       return true;

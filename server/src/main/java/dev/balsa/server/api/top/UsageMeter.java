@@ -171,9 +171,8 @@ public final class UsageMeter {
     }
   }
 
-  @SuppressWarnings("deprecation") // Thread.threadId() needs Java 19
   private Stripe stripe() {
-    int index = (int) (Thread.currentThread().getId() % STRIPES);
+    int index = (int) (Thread.currentThread().threadId() % STRIPES);
     if (stripes.get(index) == null) {
       stripes.compareAndSet(index, null, new Stripe(now()));
     }

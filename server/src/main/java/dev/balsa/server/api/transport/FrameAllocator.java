@@ -24,7 +24,7 @@ final class FrameAllocator extends AbstractByteBufAllocator {
   /** The size of Netty's buffer for a header block of unknown length. */
   static final int MAX_HEAP_BYTES = 256;
 
-  /** False from Java 25 on, unless a JVM option enables it. */
+  /** False unless a JVM option enables it. */
   private static final boolean UNSAFE = PlatformDependent.hasUnsafe();
 
   private static final Log LOG = Log.of(FrameAllocator.class);

@@ -36,7 +36,7 @@ final class Founding {
     this.self = self;
     this.all = new ArrayList<>(others);
     all.add(self);
-    all.sort(Comparator.comparing(report -> report.getSelf().getId()));
+    all.sort(Comparator.comparingLong(report -> report.getSelf().getId()));
   }
 
   /**

@@ -25,6 +25,7 @@ import javax.net.ssl.SSLException;
  * without losing a message: once that is ready, it half-closes the call, and starts the next when
  * the other side has confirmed the end.
  */
+@SuppressWarnings("ReferenceEquality")
 final class PeerStream {
 
   /** Callbacks to the owner; called without a lock. */

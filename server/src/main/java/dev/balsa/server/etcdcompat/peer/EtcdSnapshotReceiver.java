@@ -164,6 +164,7 @@ final class EtcdSnapshotReceiver {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void take(byte[] bytes) throws IOException {
     if (receiver == null) {
       receiver = host.receiveSnapshot(message, StoreLocation.Incoming.ETCD_FILE);

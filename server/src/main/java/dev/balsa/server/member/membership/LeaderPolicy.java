@@ -36,7 +36,7 @@ public final class LeaderPolicy {
   private static final Comparator<Observed> BY_RANK =
       Comparator.comparing((Observed voter) -> !voter.isSlow())
           .thenComparing(voter -> !voter.candidacy().resting())
-          .thenComparing(voter -> voter.candidacy().priority());
+          .thenComparingInt(voter -> voter.candidacy().priority());
 
   private LeaderPolicy() {}
 

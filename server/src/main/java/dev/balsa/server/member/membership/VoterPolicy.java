@@ -91,9 +91,9 @@ public enum VoterPolicy implements AutopilotPolicy {
           .filter(this::leavesQuorum)
           .max(
               Comparator.comparing((Observed voter) -> profile(voter).isStopping())
-                  .thenComparing(voter -> voter.isReachable() ? 0 : voter.silentNanos())
+                  .thenComparingLong(voter -> voter.isReachable() ? 0 : voter.silentNanos())
                   .thenComparing(voter -> voter.found().condition())
-                  .thenComparing(voter -> votersInZoneOf(voter, 0))
+                  .thenComparingLong(voter -> votersInZoneOf(voter, 0))
                   .thenComparing(voter -> profile(voter).ephemeral()))
           .map(voter -> new Step.Demote(voter.id(), count()));
     }
@@ -218,7 +218,7 @@ public enum VoterPolicy implements AutopilotPolicy {
           .filter(voter -> hasZone(voter) && profile(voter).managed())
           .filter(voter -> profile(voter).ephemeral() || !profile(next).ephemeral())
           .filter(voter -> votersInZoneOf(voter, voter.id()) > votersInZoneOf(next, 0))
-          .max(Comparator.comparing(voter -> votersInZoneOf(voter, 0)))
+          .max(Comparator.comparingLong(voter -> votersInZoneOf(voter, 0)))
           .map(
               voter ->
                   new Step.Swap(
@@ -273,7 +273,7 @@ public enum VoterPolicy implements AutopilotPolicy {
           .filter(learner -> !learner.isLost() || isCatchingUp(learner, atLeast))
           .min(
               Comparator.comparing(Observed::isSlow)
-                  .thenComparing(learner -> votersInZoneOf(learner, outgoingId))
+                  .thenComparingLong(learner -> votersInZoneOf(learner, outgoingId))
                   .thenComparing(learner -> profile(learner).ephemeral())
                   .thenComparing(Observed::health, Comparator.reverseOrder()));
     }

@@ -101,6 +101,7 @@ public final class HandshakeErrors {
   }
 
   /** The message for the root cause of a failure. */
+  @SuppressWarnings("ReferenceEquality")
   public static String textOf(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() != null && root.getCause() != root) {

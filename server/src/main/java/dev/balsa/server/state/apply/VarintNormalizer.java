@@ -163,6 +163,7 @@ public final class VarintNormalizer {
     target[to - 1] = (byte) rest;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private byte[] changed() {
     if (plain == original) {
       plain = original.clone();

@@ -76,8 +76,8 @@ public final class ArchiveDirectory {
     }
     found.sort(
         Comparator.comparing(LogSegmentName::at)
-            .thenComparing(LogSegmentName::lastIndex)
-            .thenComparing(LogSegmentName::firstIndex));
+            .thenComparingLong(LogSegmentName::lastIndex)
+            .thenComparingLong(LogSegmentName::firstIndex));
     return found;
   }
 
@@ -87,7 +87,7 @@ public final class ArchiveDirectory {
     for (String name : store.list()) {
       BackupName.parse(name).ifPresent(found::add);
     }
-    found.sort(Comparator.comparing(BackupName::at).thenComparing(BackupName::revision));
+    found.sort(Comparator.comparing(BackupName::at).thenComparingLong(BackupName::revision));
     return found;
   }
 

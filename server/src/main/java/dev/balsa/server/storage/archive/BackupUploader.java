@@ -165,7 +165,7 @@ public final class BackupUploader implements Agent {
                     .filter(segment -> segment.line() == first.line() && !uploads.has(segment))
                     .min(
                         Comparator.comparingLong(LogSegmentName::lastIndex)
-                            .thenComparing(LogSegmentName::firstIndex)
+                            .thenComparingLong(LogSegmentName::firstIndex)
                             .thenComparing(LogSegmentName::at)))
         .orElse(null);
   }

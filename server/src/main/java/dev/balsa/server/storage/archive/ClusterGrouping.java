@@ -202,9 +202,9 @@ final class ClusterGrouping {
         .filter(other -> !other.at().isAfter(now) && !backup.at().isAfter(now))
         .allMatch(
             other ->
-                backup.at().compareTo(other.at())
-                        * Long.compare(backup.revision(), other.revision())
-                    >= 0);
+                backup.at().isAfter(other.at())
+                    ? backup.revision() >= other.revision()
+                    : backup.at().equals(other.at()) || backup.revision() <= other.revision());
   }
 
   /**
@@ -232,7 +232,8 @@ final class ClusterGrouping {
       List<Archive.RestorePath> restorePaths, Instant now) {
     List<Archive.RestorePath> ordered = new ArrayList<>(restorePaths);
     ordered.sort(
-        Comparator.comparing((Archive.RestorePath restorePath) -> restorePath.backup().revision())
+        Comparator.comparingLong(
+                (Archive.RestorePath restorePath) -> restorePath.backup().revision())
             .thenComparing(restorePath -> restorePath.backup().at()));
     long next = now.toEpochMilli();
     for (int i = ordered.size() - 1; i >= 0; i--) {

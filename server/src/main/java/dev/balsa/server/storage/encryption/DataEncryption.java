@@ -253,6 +253,7 @@ public final class DataEncryption implements FileKeys {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private DataKeys next() throws IOException {
     if (wrapper == null) {
       if (keys.current() != NONE) {

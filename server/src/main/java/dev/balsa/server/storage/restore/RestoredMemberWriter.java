@@ -84,6 +84,7 @@ public record RestoredMemberWriter(
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private Result makeStore(
       NewMemberDirectory member, BackupFile backup, RevisionPolicy revisions, Finish finish)
       throws IOException {

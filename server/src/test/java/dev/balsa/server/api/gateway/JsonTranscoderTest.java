@@ -68,7 +68,8 @@ class JsonTranscoderTest {
             .setHeader(HEADER)
             .setCancelReason("<b>")
             .addEvents(Event.newBuilder().setKv(kv(1)))
-            .addEvents(Event.newBuilder().setTypeValue(1).setKv(kv(0)).setPrevKv(kv(5)))
+            .addEvents(
+                Event.newBuilder().setType(Event.EventType.DELETE).setKv(kv(0)).setPrevKv(kv(5)))
             .build();
     assertEquals(JsonMessages.printLine(watch.toByteArray(), watch), converted(watch, true));
   }

@@ -60,7 +60,7 @@ class GrpcFastPathTest {
     server.close();
   }
 
-  private record Question<Q extends MessageLite>(MethodDescriptor<Q, ?> method, Q request) {
+  record Question<Q extends MessageLite>(MethodDescriptor<Q, ?> method, Q request) {
     /** The result of a call; grpc-java handles compressed requests. */
     String request(ServerFixture server, boolean compressed) {
       CallOptions options =

@@ -388,6 +388,7 @@ class EtcdTakeoverTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality")
   void refusesUnappliedEntriesThatDependOnThePatchRelease() throws IOException {
     byte[] enable = command(CommandKind.AUTH_ENABLE, AuthEnableRequest.getDefaultInstance());
     RequestOp put =

@@ -107,7 +107,7 @@ class SnapshotIndexTest {
       follower.open(0);
       Path table =
           files("leader", ".sst").stream()
-              .max(Comparator.comparing(file -> file.toFile().length()))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
               .orElseThrow();
       byte[] bytes = Files.readAllBytes(table);
       bytes[bytes.length / 2] ^= 1;

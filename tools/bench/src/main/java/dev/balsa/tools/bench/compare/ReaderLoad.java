@@ -81,6 +81,7 @@ record ReaderLoad(double puts, long watchers, double seconds, double warmup) {
    * Measures one phase. The servers get the same puts in all phases; if the readers are in another
    * cluster, their watchers get puts of their own there.
    */
+  @SuppressWarnings("ReferenceEquality")
   Figures measure(ServerGroup servers, Readers readers) throws IOException, InterruptedException {
     String leader = servers.endpoints().get(0);
     List<Long> observerPids =
