@@ -15,7 +15,7 @@
         <dependency>
           <groupId>org.apache.zookeeper</groupId>
           <artifactId>zookeeper</artifactId>
-          <version>3.9.4</version>
+          <version>3.10.0</version>
           <exclusions>
             <exclusion>
               <groupId>ch.qos.logback</groupId>
@@ -32,18 +32,18 @@
         <dependency>
           <groupId>io.dropwizard.metrics</groupId>
           <artifactId>metrics-core</artifactId>
-          <version>4.1.12.1</version>
+          <version>4.2.40</version>
         </dependency>
         <dependency>
           <groupId>org.xerial.snappy</groupId>
           <artifactId>snappy-java</artifactId>
-          <version>1.1.10.5</version>
+          <version>1.1.10.13</version>
         </dependency>
         <!-- Writes ZooKeeper's log to standard error. -->
         <dependency>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-simple</artifactId>
-          <version>2.0.13</version>
+          <version>2.0.20</version>
         </dependency>
         <!-- The last release whose free edition has the CP subsystem. -->
         <dependency>
@@ -59,7 +59,7 @@
         <dependency>
           <groupId>com.alipay.sofa</groupId>
           <artifactId>jraft-rheakv-core</artifactId>
-          <version>1.3.14</version>
+          <version>1.3.15.bugfix</version>
         </dependency>
       </dependencies>
     </profile>

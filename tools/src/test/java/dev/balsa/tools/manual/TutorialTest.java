@@ -63,7 +63,7 @@ class TutorialTest {
             .findFirst()
             .orElseThrow()
             .text();
-    String boot = build.replaceFirst("(?s).*?<spring-boot.version>([^<]*).*", "$1");
+    String boot = build.replaceFirst("(?s).*?<spring-boot-4.version>([^<]*).*", "$1");
     String balsa = build.replaceFirst("(?s).*?<version>([^<]*).*", "$1");
     assertTrue(application.contains("starter-parent</artifactId><version>" + boot + "<"), boot);
     assertTrue(application.contains("balsa-server</artifactId><version>" + balsa + "<"), balsa);
