@@ -38,7 +38,7 @@ final class Browser implements AutoCloseable {
 
   private static final Pattern STARTED = Pattern.compile("successfully on port (\\d+)");
 
-  private static final Pattern MOVED = Pattern.compile("stale|intercepted|not interactable");
+  private static final Pattern MOVED = Pattern.compile("stale|intercepted|not interactable|missed");
 
   /** Finds the smallest visible and usable element that contains a text. */
   private static final String FIND =
@@ -197,7 +197,7 @@ final class Browser implements AutoCloseable {
   void click(String what, String text) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        send("POST", session + "/element/" + id(find(what, text)) + "/click", Map.of());
+        clickOnce(find(what, text));
         return;
       } catch (IOException e) {
         // The page has been redrawn between finding the element and the click.
@@ -205,6 +205,18 @@ final class Browser implements AutoCloseable {
           throw e;
         }
       }
+    }
+  }
+
+  /** WebDriver clicks on a position, and does not notice if the element has just left it. */
+  private void clickOnce(JsonElement element) throws IOException {
+    run(
+        "window.missed = true; arguments[0].addEventListener('click', () => window.missed = false,"
+            + " {capture: true, once: true})",
+        element);
+    send("POST", session + "/element/" + id(element) + "/click", Map.of());
+    if (run("return window.missed === true").getAsBoolean()) {
+      throw new IOException("the click has missed its element");
     }
   }
 
