@@ -63,7 +63,7 @@ final class S3Server implements AutoCloseable {
             .forcePathStyle(true)
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .build();
-    boolean started = output.await("Started Server", 1, 120);
+    boolean started = output.await(".ServerConnector@", 1, 120);
     if (!started) {
       close();
     }

@@ -51,7 +51,7 @@ final class BucketServer implements AutoCloseable {
     OutputLines output = new OutputLines(100);
     Thread unused = output.follow(process, line -> {}, () -> {});
     assertTrue(
-        output.await("Started Server", 1, Machine.TIMEOUT_SECONDS),
+        output.await(".ServerConnector@", 1, Machine.TIMEOUT_SECONDS),
         () -> String.join("\n", output.all()));
   }
 
