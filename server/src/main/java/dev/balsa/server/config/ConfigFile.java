@@ -156,12 +156,12 @@ final class ConfigFile {
 
   private static Map<String, Node> root(Path file) {
     String text = ConfigText.read(file);
+    // A template's {{ placeholder }} has a map as its key. The parser would not say where it is.
+    LoadSettings settings =
+        LoadSettings.builder().setLabel(file.toString()).setAllowNonScalarKeys(true).build();
     Node root;
     try {
-      root =
-          new Compose(LoadSettings.builder().setLabel(file.toString()).build())
-              .composeString(text)
-              .orElse(null);
+      root = new Compose(settings).composeString(text).orElse(null);
     } catch (MarkedYamlEngineException e) { // its message quotes the line, which may have a secret
       throw new ConfigException(
           "error parsing --config-file: "

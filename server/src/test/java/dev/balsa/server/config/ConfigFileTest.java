@@ -129,6 +129,7 @@ class ConfigFileTest {
         "error parsing --config-file: mapping values are not allowed here (line 2)");
     assertWrong("- a\n- b\n", "error parsing --config-file: ");
     assertWrong("name: {a: b}", "error parsing --config-file: name must not be a map");
+    assertWrong("name: {{ host }}", "error parsing --config-file: name must not be a map");
     assertWrong("snapshot-count: many", "invalid value \"many\" for snapshot-count: ");
     assertWrong("election-timeout: 400", "--election-timeout[400ms] should be at least as 5 times");
     ConfigException e =
