@@ -18,7 +18,7 @@ set "VERSION=0"
 for %%j in ("%JAVA%") do set "RELEASE=%%~dpj..\release"
 if exist "%RELEASE%" for /f "usebackq tokens=1,2 delims==." %%a in ("%RELEASE%") do if %%a==JAVA_VERSION set VERSION=%%b
 set VERSION=%VERSION:"=%
-if %VERSION% GTR 0 if %VERSION% LSS 25 echo Java %VERSION% is too old: set JAVA_HOME to Java 25 or newer.>&2& exit /b 2
+if %VERSION% GTR 0 if %VERSION% LSS 25 echo This Java is too old: set JAVA_HOME to Java 25 or newer.>&2& exit /b 2
 if %VERSION% LEQ 25 if defined BALSA_COLLECTOR set "BALSA_COLLECTOR=%BALSA_COLLECTOR% -XX:GCTimeRatio=1 -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0"
 
 rem java.exe replaces characters outside the system's code page in its arguments, and expands wildcards. Variables arrive unchanged.

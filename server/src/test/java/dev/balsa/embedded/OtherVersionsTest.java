@@ -151,7 +151,7 @@ class OtherVersionsTest {
         .getMessage();
   }
 
-  /** From Java 25 on, Netty does not use {@code Unsafe} unless a JVM option enables it. */
+  /** Netty does not use {@code Unsafe} unless a JVM option enables it. */
   @Test
   @Tag("extended")
   void clientAndServerRunWithoutUnsafe() throws Exception {

@@ -67,7 +67,7 @@ class NativeLibraryDirectoryTest {
   }
 
   private static String openWith(String mounts, String home, Path store) throws Exception {
-    // Without native access, Java 24 and newer add a warning to the output.
+    // Without native access, the JVM adds a warning to the output.
     List<String> command =
         ChildJvm.quick("--enable-native-access=ALL-UNNAMED", "-Duser.home=" + home)
             .command(Opener.class, store);

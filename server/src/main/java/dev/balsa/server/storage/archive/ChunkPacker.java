@@ -9,8 +9,8 @@ import java.util.zip.Deflater;
 /**
  * Encodes and compresses the entries of a {@link Chunk}. Not thread-safe.
  *
- * <p>zlib gets direct buffers only. While it works on an array, no collection can start before Java
- * 22, and other threads get an {@link OutOfMemoryError} from a heap that is full of garbage.
+ * <p>zlib gets direct buffers only. While it works on an array, the serial and the parallel
+ * collector have to wait, and with them every thread that allocates.
  */
 final class ChunkPacker {
   private static final int BUFFER_BYTES = 16 << 10;
