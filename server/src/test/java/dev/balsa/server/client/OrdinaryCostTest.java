@@ -202,11 +202,13 @@ class OrdinaryCostTest {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(
         MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-      int unary = method.getType() == MethodDescriptor.MethodType.UNARY ? 1 : 0;
+      // A closed watch's stream ends on another thread. Until then, its silence would cause a ping.
+      boolean isWatch = "Watch".equals(method.getBareMethodName());
+      int brief = isWatch || method.getType() == MethodDescriptor.MethodType.UNARY ? 1 : 0;
       return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
         @Override
         public void start(Listener<A> listener, Metadata headers) {
-          unfinished.addAndGet(unary);
+          unfinished.addAndGet(brief);
           super.start(
               new SimpleForwardingClientCallListener<>(listener) {
                 @Override
@@ -219,7 +221,7 @@ class OrdinaryCostTest {
                 @Override
                 public void onClose(Status status, Metadata trailers) {
                   super.onClose(status, trailers);
-                  unfinished.addAndGet(-unary);
+                  unfinished.addAndGet(-brief);
                 }
               },
               headers);
