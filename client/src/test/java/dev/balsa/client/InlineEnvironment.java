@@ -41,7 +41,7 @@ final class InlineEnvironment extends SystemEnvironment {
     environment.applyTo(builder);
     BalsaClient client = builder.build();
     // The first write needs the timer to learn that the server has no write IDs.
-    var unused = client.leases().revoke(-1);
+    client.leases().revoke(-1).seen();
     while (!environment.setup.isEmpty()) {
       environment.setup.remove().run();
     }
