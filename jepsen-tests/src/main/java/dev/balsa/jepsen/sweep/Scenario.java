@@ -304,6 +304,7 @@ enum Scenario {
     Path backups = Files.createDirectories(member.directory.resolve("backups"));
     member.flags.put("balsa-backup-dir", backups.toString());
     member.flags.put("balsa-backup-lag", "1s");
+    member.flags.put("balsa-backup-unencrypted", "true");
     member.flags.put("max-wals", "0"); // or the tiny log is released before it is archived
   }
 

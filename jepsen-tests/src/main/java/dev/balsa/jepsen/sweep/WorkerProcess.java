@@ -86,6 +86,8 @@ final class WorkerProcess implements AutoCloseable {
                 "-XX:-UsePerfData",
                 "-XX:ErrorFile=/dev/stdout",
                 "-XX:-CreateCoredumpOnCrash",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
                 "-Djava.io.tmpdir=" + library.getParent(),
                 "-Dsweep.hang.seconds=" + Waiting.HANG.toSeconds(),
                 "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled",
