@@ -13,7 +13,7 @@ final class FakeServer {
   private static final String SCRIPT =
       """
       #!/bin/sh
-      trap 'yes "ended gently" | head -n %d; exit 0' TERM INT
+      trap 'n=%d; while [ $((n -= 1)) -ge 0 ]; do echo ended gently; done; exit 0' TERM INT
       for flag in "$@"; do
         case $flag in
           --name=*) name=${flag#--name=} ;;
