@@ -73,9 +73,6 @@ final class FollowerCore<V> {
   /** Null while the range is watched. */
   private Pager pager;
 
-  /** The last key that the load has read; null before its first page. */
-  private Bytes compared;
-
   private List<Change<V>> staged = new ArrayList<>();
   private long stagedBytes;
 
@@ -86,7 +83,6 @@ final class FollowerCore<V> {
 
   Step<V> began(long restores) {
     epoch = restores;
-    compared = null;
     pager = start;
     return new Step<>(null, new Read(pager.request()));
   }
@@ -101,16 +97,15 @@ final class FollowerCore<V> {
       return retry(0, null);
     }
     long revision = pager.revisionOf(page);
+    NavigableMap<Bytes, V> rest = content.tailMap(pager.position(), true);
     pager = pager.after(page);
-    NavigableMap<Bytes, V> rest = compared == null ? content : content.tailMap(compared, false);
     if (pager == null) {
       stage(page, rest);
       loadedOnce = true;
       overtaken = 0;
       return new Step<>(commit(revision, true), new Follow(revision));
     }
-    compared = page.kvs().get(page.kvs().size() - 1).key();
-    stage(page, rest.headMap(compared, true));
+    stage(page, rest.headMap(pager.position(), false));
     boolean early = stagedBytes > Pager.PAGE_BYTES && !(staysWhole && form.readable());
     return new Step<>(early ? commit(revision, false) : null, new Read(pager.request()));
   }

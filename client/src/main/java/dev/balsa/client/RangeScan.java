@@ -85,7 +85,7 @@ public final class RangeScan implements Iterable<KeyValue> {
 
     @Override
     public boolean hasNext() {
-      if (!page.hasNext() && rest != null) {
+      while (!page.hasNext() && rest != null) {
         GetResult read = kv.readPage(rest.request(), result -> result).await();
         rest = rest.after(read);
         page = read.kvs().iterator();

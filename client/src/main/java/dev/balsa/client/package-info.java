@@ -89,7 +89,7 @@
  * <pre>
  *   caches    MapCache, KeyRangeCache and a map's listener each have a RangeFollower: its FollowerCore decides,
  *             and its RangeContent answers, with IndexRows for each MapIndex. A MapFeed has a watch of its own.
- *             A Pager sizes the pages of every read of a whole range
+ *             A Pager sizes and bounds the pages of every read of a whole range
  *   writes    maps and counters queue theirs in KeyWrites: its WriteCore gives each key one Turn at a time
  *   locks     QueueTicket, QueueWatch and SessionPool
  *   streams   WatchStreamPool for watches, LeaseRenewer for leases

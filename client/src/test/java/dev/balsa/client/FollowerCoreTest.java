@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.RangeRequest;
-import dev.balsa.api.ResponseHeader;
 import dev.balsa.client.FollowerCore.Commit;
 import dev.balsa.client.FollowerCore.End;
 import dev.balsa.client.FollowerCore.Follow;
@@ -53,10 +52,7 @@ class FollowerCoreTest {
   private GetResult page(Step<KeyValue> step) {
     RangeRequest request = ((Read) step.effect()).request();
     limits.add(request.getLimit());
-    var rest = store.tailMap(Bytes.from(request.getKey())).values();
-    List<KeyValue> kvs = rest.stream().limit(request.getLimit()).toList();
-    Header header = Header.of(ResponseHeader.newBuilder().setRevision(revision).build());
-    return new GetResult(header, kvs, kvs.size() < rest.size(), rest.size());
+    return PagerTest.read(store, request, revision);
   }
 
   private void load(boolean hasListeners) {
@@ -93,6 +89,15 @@ class FollowerCoreTest {
       assertEquals(1, commits.size());
       commits.get(0).changes().forEach(each -> assertNotEquals(each.before(), each.after()));
     }
+  }
+
+  @Test
+  void aReloadRemovesTheKeysThatAnEmptyPageCovers() {
+    fill(3_000, Bytes.wrap(new byte[100_000]));
+    load(true);
+    store.subMap(Bytes.of("k15"), Bytes.of("k7")).clear();
+    load(true);
+    assertEquals(2_110, commits.get(0).changes().size());
   }
 
   @Test
