@@ -7,7 +7,10 @@ import java.time.Duration;
 /**
  * Applies the request timeout to the writes of maps and counters, which wait for each other before
  * they are sent. As in the engine's queue, waiting uses up no time while servers answer.
- * Thread-safe.
+ *
+ * <p>Only answers that needed a quorum count here. The engine's queue also counts local reads,
+ * which wait in it, too. They do not wait for a key's writes, so during an outage they would give
+ * each of those a timeout of its own, one after another. Thread-safe.
  */
 final class WriteTimeouts {
 

@@ -102,7 +102,7 @@ class PagerTest {
             "UUIDs", _ -> new UUID(random.nextLong(), random.nextLong()).toString(),
             "tenants", it -> "tenant-" + it % 7 + "/orders/" + random.nextLong());
     for (var each : new TreeMap<>(ids).entrySet()) {
-      fill(100_000, 10_000, it -> Bytes.of("r/" + each.getValue().apply(it)));
+      fill(20_000, 52_000, it -> Bytes.of("r/" + each.getValue().apply(it)));
       int keys = scan(Get.prefix("r/"), Integer.MAX_VALUE).size();
       assertEquals(store.size(), keys);
       // There are 250 pages, so reading each to the end of the range counts a key 125 times.
@@ -116,9 +116,9 @@ class PagerTest {
     fill(100_000, 100, it -> Bytes.of("r/" + it));
     scan(Get.prefix("r/"), Integer.MAX_VALUE);
     assertTrue(requests.stream().allMatch(it -> it.getRangeEnd().toStringUtf8().equals("r0")));
-    fill(10_000, 100, it -> Bytes.of("r/" + it));
+    fill(2_000, 100, it -> Bytes.of("r/" + it));
     scan(Get.prefix("r/"), 10);
-    assertEquals(1_000, requests.size());
+    assertEquals(200, requests.size());
   }
 
   @Test

@@ -125,6 +125,21 @@ class LargeMapsTest extends OnEachServer {
   }
 
   @Test
+  void aReadOfManyLargePagesCrossesTheGapsBetweenIds() {
+    String value = "x".repeat(250_000);
+    try (BalsaClient reader = clientAt(server.endpoints()).namespace("tenant/").build()) {
+      mapOf(reader).putAll(records("a/far/from/the/next/", 100, value)).await();
+      mapOf(reader).putAll(records("z", 40, value)).await();
+      reader.kv().put("m0", "outside").await();
+      assertEquals(140, mapOf(reader).asMap().values().stream().filter(value::equals).count());
+      assertEquals(141, reader.kv().scan(Get.prefix("")).await().stream().count());
+      try (MapCache<String> cache = mapOf(reader).cache().await()) {
+        assertEquals(140, cache.snapshot().size());
+      }
+    }
+  }
+
+  @Test
   void aMapThatIsTooLargeForOneDeleteIsClearedInParts() {
     map.putAll(records("", 1_000, "")).await();
     client.kv().put("m0", "outside").await();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.Auth;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
+import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.MapCache;
@@ -104,6 +105,26 @@ class MapFaultsTest {
         replies.add(stock.put("id" + i, i));
       }
       replies.forEach(each -> assertThrows(UnavailableException.class, each::await));
+    }
+  }
+
+  @Test
+  void withoutAQuorumTheWaitingWritesOfARecordEndTogetherWhileLocalReadsSucceed() {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).listen().breakable().start();
+        BalsaClient client =
+            clientOf(balsa.member(0)).requestTimeout(Duration.ofSeconds(2)).build()) {
+      Eventually.succeeds(BalsaException.class, () -> Stock.of(client).put("bolt", 0).await());
+      balsa.faults().isolate(balsa.member(0));
+      // With a timeout each, these would outlast the test's.
+      List<Reply<Long>> puts =
+          IntStream.range(0, 1_000).mapToObj(i -> Stock.of(client).put("bolt", i)).toList();
+      Eventually.until(
+          "the end of the last write",
+          () -> {
+            assertEquals(1, client.kv().get(Get.prefix("").serializable()).await().count());
+            return puts.getLast().isDone();
+          });
+      puts.forEach(each -> assertThrows(BalsaException.class, each::await));
     }
   }
 

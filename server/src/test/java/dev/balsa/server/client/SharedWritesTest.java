@@ -273,6 +273,23 @@ class SharedWritesTest extends OnEachServer {
     }
   }
 
+  @Test
+  void theWritesBehindAFunctionThatBlocksHoldUpNoOtherRequest() {
+    CompletableFuture<String> result = new CompletableFuture<>();
+    hold("k", "");
+    var unused = map.compute("k", (id, old) -> result.join());
+    List<Reply<String>> behind = IntStream.range(0, 5_000).mapToObj(i -> append("")).toList();
+    gate.open();
+    try {
+      gated.kv().put("other", "plain").await(TIMEOUT);
+      map.put("other", "record").await(TIMEOUT);
+      assertFalse(behind.getFirst().isDone());
+    } finally {
+      result.complete("computed");
+    }
+    assertEquals("computed", behind.getLast().await());
+  }
+
   /** Replaces the gated client by one whose clock is ahead by the result. */
   private AtomicLong reconnectWithClock() {
     BalsaClient.Builder builder = builder();
