@@ -13,6 +13,7 @@ import dev.balsa.tools.bench.compare.ReconnectCommand;
 import dev.balsa.tools.bench.compare.RecordsCommand;
 import dev.balsa.tools.bench.compare.ReplicaCommand;
 import dev.balsa.tools.bench.compare.RestartCommand;
+import dev.balsa.tools.bench.compare.SecretCommand;
 import dev.balsa.tools.bench.compare.UpkeepCommand;
 import dev.balsa.tools.bench.series.LargeCommand;
 import dev.balsa.tools.bench.series.OverloadCommand;
@@ -55,6 +56,7 @@ import picocli.CommandLine.Command;
       RecordsCommand.class,
       ReplicaCommand.class,
       RestartCommand.class,
+      SecretCommand.class,
       BackupRestoreCommand.class,
       UpkeepCommand.class,
       CeilingCommand.class,

@@ -55,6 +55,8 @@ public final class ServerGroup implements AutoCloseable {
   /** Null unless {@link #secure} was called. */
   private ClusterSecurity security;
 
+  private boolean selfManaging;
+
   /**
    * Describes a cluster without starting it.
    *
@@ -103,6 +105,16 @@ public final class ServerGroup implements AutoCloseable {
     security = ClusterSecurity.createIn(directory);
     program.addAll(security.flags(jwt));
     return security;
+  }
+
+  /** Lets the voters find each other with {@code --balsa-join}, once they start. */
+  ServerGroup selfManaging() {
+    selfManaging = true;
+    program.add(
+        Arrays.stream(peerPorts, 0, voters)
+            .mapToObj(port -> "127.0.0.1:" + port)
+            .collect(Collectors.joining(",", "--balsa-join=", "")));
+    return this;
   }
 
   /** Starts all members and waits until they are ready; returns the seconds that took. */
@@ -198,9 +210,10 @@ public final class ServerGroup implements AutoCloseable {
             "--listen-client-urls=" + clientUrl(member),
             "--advertise-client-urls=" + clientUrl(member),
             "--listen-peer-urls=" + peerUrl(member),
-            "--initial-advertise-peer-urls=" + peerUrl(member),
-            "--initial-cluster-state=" + state,
-            "--initial-cluster=" + cluster));
+            "--initial-advertise-peer-urls=" + peerUrl(member)));
+    if (!selfManaging) {
+      command.addAll(List.of("--initial-cluster-state=" + state, "--initial-cluster=" + cluster));
+    }
     return UserEnvironment.restore(new ProcessBuilder(command))
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member).toFile()))
