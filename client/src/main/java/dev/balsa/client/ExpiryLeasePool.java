@@ -102,7 +102,7 @@ final class ExpiryLeasePool {
   }
 
   /** Returns the longest lease that a key with this time to live may get. */
-  static long longestLease(long ttlSeconds) {
+  private static long longestLease(long ttlSeconds) {
     long slack = Math.max(1, Math.min(MAX_SLACK_SECONDS, ttlSeconds / 100));
     return ttlSeconds + Math.max(0, Math.min(slack, MAX_TTL_SECONDS - ttlSeconds));
   }

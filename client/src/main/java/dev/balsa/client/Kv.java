@@ -205,7 +205,7 @@ public final class Kv {
 
   /**
    * Creates a key unless it exists, and returns whether this call created it. That takes one
-   * commit. A call that repeats a recent one reads first, so polling for a key costs none.
+   * commit. A call that repeats a recent one reads first, so polling usually costs none.
    *
    * <p>The client retries if a response is lost, and the result is right even then. Where writes do
    * not take effect exactly once, as with etcd, the call fails with {@link OutcomeUnknownException}
@@ -222,16 +222,14 @@ public final class Kv {
 
   /**
    * Like {@link #putIfAbsent(Bytes, Bytes)}, for a key that expires. An existing key keeps its
-   * value and its deadline. Polling for it costs up to two commits a second.
+   * value and its deadline. Polling for it costs up to two commits in each time to live.
    *
    * @param ttl as in {@link Put#withTtl}
    * @throws IllegalArgumentException if the time is not positive
    */
   public Reply<Boolean> putIfAbsent(Bytes key, Bytes value, Duration ttl) {
-    long seconds = ExpiryLeasePool.seconds(ttl);
-    // Much later the key may have expired, and a read would only add a round trip.
-    return create(
-        key, Put.of(key, value).withTtl(ttl), ExpiryLeasePool.longestLease(seconds) - seconds);
+    // Later the key has probably expired, and a read would only add a round trip.
+    return create(key, Put.of(key, value).withTtl(ttl), ExpiryLeasePool.seconds(ttl));
   }
 
   /**

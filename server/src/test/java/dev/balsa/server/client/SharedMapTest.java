@@ -19,6 +19,7 @@ import dev.balsa.client.SharedMap;
 import dev.balsa.client.Txn;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.client.Watcher;
+import dev.balsa.client.env.SystemEnvironment;
 import dev.balsa.client.recipes.Stm;
 import dev.balsa.programs.Eventually;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -194,6 +196,29 @@ class SharedMapTest extends OnEachServer {
     assertTrue(lastIndex() - before < 25); // the leases of other tests cause a few entries
     client.kv().delete("owner").await();
     assertTrue(client.kv().putIfAbsent("owner", "again").await());
+  }
+
+  @Test
+  void pollingForAKeyThatExpiresDoesNotWriteToTheLogDuringItsTimeToLive() {
+    AtomicLong aheadNanos = new AtomicLong();
+    BalsaClient.Builder builder =
+        BalsaClient.builder().endpoints(server.endpoints()).requestTimeout(MAX_REQUEST);
+    new SystemEnvironment() {
+      @Override
+      public long nanoTime() {
+        return super.nanoTime() + aheadNanos.get();
+      }
+    }.applyTo(builder);
+    try (BalsaClient polling = builder.build()) {
+      Duration ttl = Duration.ofSeconds(190);
+      assertTrue(polling.kv().putIfAbsent("owner", "first", ttl).await());
+      long before = lastIndex();
+      for (int i = 0; i < 50; i++) {
+        aheadNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        assertFalse(polling.kv().putIfAbsent("owner", "again", ttl).await());
+      }
+      assertTrue(lastIndex() - before < 25);
+    }
   }
 
   private long lastIndex() {
