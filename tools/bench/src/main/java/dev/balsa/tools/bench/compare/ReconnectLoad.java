@@ -81,7 +81,7 @@ final class ReconnectLoad implements AutoCloseable {
   /** Puts may fail in an outage; the key's version counts those that took effect. */
   private void write() {
     if (lastPut.isDone()) {
-      lastPut = root.kv().put(ReconnectingClient.KEY, "");
+      lastPut = root.kv().put(ReconnectingClient.KEY, "").exceptionally(inAnOutage -> null);
     }
   }
 
