@@ -12,7 +12,7 @@ import java.util.Arrays;
  */
 record KeySpan(BigInteger distance, int length, int growthBits) {
 
-  /** Two very long keys might not fit into one request. */
+  /** Bounds the end of a range, so that a request holds at most one very long key. */
   private static final int MAX_LENGTH = 1_024;
 
   /** Returns a span for four pages like the one with these first and last keys. */
@@ -30,7 +30,7 @@ record KeySpan(BigInteger distance, int length, int growthBits) {
   Bytes endFrom(Bytes key) {
     BigInteger end = number(key, length).add(distance);
     int bits = length * Byte.SIZE;
-    // The extra bit keeps leading zeros, and takes the first byte.
+    // A leading 1 bit preserves leading zero bytes; its own byte is dropped.
     return end.bitLength() > bits ? null : Bytes.wrap(end.setBit(bits).toByteArray()).from(1);
   }
 

@@ -16,6 +16,8 @@ import dev.balsa.api.RangeRequest;
  * @param rest reads all keys that remain
  * @param oneRevision whether all pages have the revision of the first; otherwise each is current
  * @param left how many keys the caller still wants
+ * @param maxKeys the caller's limit for each page
+ * @param keys how many keys probably fill the next page
  * @param span how far the next request reaches; null for the end of the range
  */
 record Pager(
@@ -87,12 +89,12 @@ record Pager(
     long bytes = page.kvs().stream().mapToLong(Pager::bytesOf).sum();
     long next = Math.clamp((long) PAGE_BYTES * read / bytes, 1, (long) MAX_GROWTH * read);
     // A wrong estimate costs a round trip, which only a large page makes negligible.
-    boolean estimates =
+    boolean endsEarly =
         bytes >= PAGE_BYTES / 4
             && read > 1
             && (end != null || page.count() > MAX_COUNTED_PAGES * next);
     Bytes last = page.kvs().getLast().key();
-    KeySpan ahead = estimates ? KeySpan.ofPage(page.kvs().getFirst().key(), last) : null;
+    KeySpan ahead = endsEarly ? KeySpan.ofPage(page.kvs().getFirst().key(), last) : null;
     return from(last.plus("\0"), page, next, ahead);
   }
 

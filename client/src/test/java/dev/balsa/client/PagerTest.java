@@ -36,9 +36,11 @@ class PagerTest {
         store.tailMap(range.key()).values().stream()
             .takeWhile(it -> range.contains(it.key()))
             .toList();
-    List<KeyValue> kvs = all.stream().limit(request.getLimit()).toList();
+    List<KeyValue> wanted =
+        all.stream().filter(it -> it.modRevision() >= request.getMinModRevision()).toList();
+    List<KeyValue> kvs = wanted.stream().limit(request.getLimit()).toList();
     Header header = Header.of(ResponseHeader.newBuilder().setRevision(revision).build());
-    return new GetResult(header, kvs, kvs.size() < all.size(), all.size());
+    return new GetResult(header, kvs, kvs.size() < wanted.size(), all.size());
   }
 
   private void fill(int count, int valueBytes, IntFunction<Bytes> keys) {
@@ -46,7 +48,7 @@ class PagerTest {
     store.clear();
     for (int i = 0; i < count; i++) {
       Bytes key = keys.apply(i);
-      store.put(key, new KeyValue(key, value, 1, 1, 1, 0));
+      store.put(key, new KeyValue(key, value, 1, 1 + random.nextInt(4), 1, 0));
     }
   }
 
@@ -54,7 +56,7 @@ class PagerTest {
     requests.clear();
     counted = 0;
     List<Bytes> keys = new ArrayList<>();
-    for (Pager rest = Pager.of(get.request(), true, pageSize); rest != null; ) {
+    for (Pager rest = Pager.of(get.request(), random.nextBoolean(), pageSize); rest != null; ) {
       requests.add(rest.request());
       GetResult page = read(store, rest.request(), 1);
       counted += page.count();
@@ -86,9 +88,14 @@ class PagerTest {
             default -> KeyRange.between(awkwardKey(), awkwardKey());
           };
       int limit = 1 + random.nextInt(2_000);
+      long since = random.nextInt(5);
       assertEquals(
-          store.keySet().stream().filter(range::contains).limit(limit).toList(),
-          scan(Get.range(range).limit(limit), 1 + random.nextInt(50)),
+          store.values().stream()
+              .filter(it -> range.contains(it.key()) && it.modRevision() >= since)
+              .map(KeyValue::key)
+              .limit(limit)
+              .toList(),
+          scan(Get.range(range).limit(limit).modifiedWithin(since, 0), 1 + random.nextInt(50)),
           "round " + round);
     }
   }

@@ -127,11 +127,13 @@ class LargeMapsTest extends OnEachServer {
   @Test
   void aReadOfManyLargePagesCrossesTheGapsBetweenIds() {
     String value = "x".repeat(250_000);
-    try (BalsaClient reader = clientAt(server.endpoints()).namespace("tenant/").build()) {
+    try (BalsaClient reader =
+        clientAt(server.endpoints()).namespace("tenant/").interceptors(new SmallMember()).build()) {
       mapOf(reader).putAll(records("a/far/from/the/next/", 100, value)).await();
       mapOf(reader).putAll(records("z", 40, value)).await();
       reader.kv().put("m0", "outside").await();
       assertEquals(140, mapOf(reader).asMap().values().stream().filter(value::equals).count());
+      assertTrue(Collections.min(pageBytes) < value.length(), "a page was empty: " + pageBytes);
       assertEquals(141, reader.kv().scan(Get.prefix("")).await().stream().count());
       try (MapCache<String> cache = mapOf(reader).cache().await()) {
         assertEquals(140, cache.snapshot().size());
