@@ -3,6 +3,7 @@ package dev.balsa.tools.bench.compare;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.MapCache;
 import dev.balsa.client.MapIndex;
+import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.tools.bench.load.ProcessUsage;
@@ -160,7 +161,12 @@ public final class RecordsCommand implements Callable<Integer> {
         measure(
             "clear",
             () -> {
-              map.asMap().clear();
+              try {
+                map.asMap().clear();
+              } catch (OutcomeUnknownException slow) { // etcd answers within 7 s, and works on
+                print("clear: %s; repeating it%n", slow.getMessage());
+                map.asMap().clear();
+              }
               return null;
             });
     require(map.asMap().isEmpty());
