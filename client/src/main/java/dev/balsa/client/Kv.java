@@ -222,7 +222,7 @@ public final class Kv {
 
   /**
    * Like {@link #putIfAbsent(Bytes, Bytes)}, for a key that expires. An existing key keeps its
-   * value and its deadline. Polling for it costs up to two commits in each time to live.
+   * value and its deadline. Polling for it usually costs two commits in each time to live.
    *
    * @param ttl as in {@link Put#withTtl}
    * @throws IllegalArgumentException if the time is not positive
