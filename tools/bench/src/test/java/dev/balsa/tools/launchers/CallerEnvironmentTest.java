@@ -181,6 +181,7 @@ class CallerEnvironmentTest {
             "--listen-peer-urls=" + Ports.url(Ports.free()),
             "--balsa-encryption-command=" + recorder("key"),
             "--balsa-backup-dir=" + directory.resolve("backups"),
+            "--balsa-backup-unencrypted",
             "--balsa-backup-command=" + recorder("backup"));
     assertUntouched("key", "ETCD_");
     assertUntouched("backup", "ETCD_");
