@@ -68,11 +68,11 @@ final class KeyWrites {
 
   private Turn<?> newTurn(QueuedWrite<?> first, Turn<?> last) {
     Turn.Succession succession = last == null ? new Turn.Succession() : last.succession;
-    return first instanceof Plain<?> plain
-        ? new PlainTurn<>(this, plain, succession)
-        : first instanceof Update<?> update
-            ? new UpdateRound(this, update, succession)
-            : new CounterRound(this, (Addition) first, succession);
+    return switch (first) {
+      case Plain<?> plain -> new PlainTurn<>(this, plain, succession);
+      case Update<?> update -> new UpdateRound(this, update, succession);
+      case Addition addition -> new CounterRound(this, addition, succession);
+    };
   }
 
   <T extends @Nullable Object> Reply<T> submit(QueuedWrite<T> write) {

@@ -23,16 +23,12 @@ record ProtoConverter(KeyPrefix keys) {
 
   private RequestOp step(Op op) {
     RequestOp.Builder step = RequestOp.newBuilder();
-    if (op instanceof Get get) {
-      step.setRequestRange(keys.stored(get.request()));
-    } else if (op instanceof Put put) {
-      step.setRequestPut(keys.stored(put.request()));
-    } else if (op instanceof Delete delete) {
-      step.setRequestDeleteRange(keys.stored(delete.request()));
-    } else if (op instanceof Txn txn) {
-      step.setRequestTxn(request(txn));
-    }
-    return step.build();
+    return switch (op) {
+      case Get get -> step.setRequestRange(keys.stored(get.request())).build();
+      case Put put -> step.setRequestPut(keys.stored(put.request())).build();
+      case Delete delete -> step.setRequestDeleteRange(keys.stored(delete.request())).build();
+      case Txn txn -> step.setRequestTxn(request(txn)).build();
+    };
   }
 
   GetResult result(RangeResponse response) {

@@ -287,14 +287,13 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
     }
 
     private void perform(FollowerCore.Effect effect) {
-      if (effect instanceof FollowerCore.Read read) {
-        Recovery.whenDone(kv.readPage(read.request(), page -> page), this::pageRead, this);
-      } else if (effect instanceof FollowerCore.Follow follow) {
-        watchAfter(follow.revision());
-      } else if (effect instanceof FollowerCore.Retry retry) {
-        retry(retry.delayNanos(), retry.failure());
-      } else if (effect instanceof FollowerCore.End end) {
-        end(end.reason(), false);
+      switch (effect) {
+        case null -> {}
+        case FollowerCore.Read(var request) ->
+            Recovery.whenDone(kv.readPage(request, page -> page), this::pageRead, this);
+        case FollowerCore.Follow(long revision) -> watchAfter(revision);
+        case FollowerCore.Retry(long delayNanos, var failure) -> retry(delayNanos, failure);
+        case FollowerCore.End(var reason) -> end(reason, false);
       }
     }
 

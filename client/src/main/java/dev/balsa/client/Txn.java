@@ -83,10 +83,10 @@ public final class Txn implements Op {
     List<Put> puts = new ArrayList<>();
     for (List<Op> branch : List.of(success, failure)) {
       for (Op step : branch) {
-        if (step instanceof Put put && put.ttlSeconds() > 0) {
-          puts.add(put);
-        } else if (step instanceof Txn inner) {
-          puts.addAll(inner.expiringPuts());
+        switch (step) {
+          case Put put when put.ttlSeconds() > 0 -> puts.add(put);
+          case Txn inner -> puts.addAll(inner.expiringPuts());
+          case Put _, Get _, Delete _ -> {}
         }
       }
     }
@@ -102,11 +102,12 @@ public final class Txn implements Op {
   private static List<Op> expiringWith(List<Op> branch, Iterator<Long> leases) {
     List<Op> steps = new ArrayList<>(branch.size());
     for (Op step : branch) {
-      if (step instanceof Put put && put.ttlSeconds() > 0) {
-        steps.add(put.expiringWith(leases.next()));
-      } else {
-        steps.add(step instanceof Txn inner ? inner.expiringWith(leases) : step);
-      }
+      steps.add(
+          switch (step) {
+            case Put put -> put.ttlSeconds() > 0 ? put.expiringWith(leases.next()) : put;
+            case Txn inner -> inner.expiringWith(leases);
+            case Get _, Delete _ -> step;
+          });
     }
     return steps;
   }
@@ -139,6 +140,12 @@ public final class Txn implements Op {
 
   private static boolean readsOnly(List<Op> steps) {
     return steps.stream()
-        .allMatch(step -> step instanceof Get || (step instanceof Txn inner && inner.readsOnly()));
+        .allMatch(
+            step ->
+                switch (step) {
+                  case Get _ -> true;
+                  case Txn inner -> inner.readsOnly();
+                  case Put _, Delete _ -> false;
+                });
   }
 }

@@ -431,11 +431,12 @@ final class JobRunner {
       write(keys.resign(snapshot.queue.get(0)), () -> {});
       throw e;
     }
-    if (action instanceof JobTurn.Write write) {
-      carryOut(write);
-    } else if (action instanceof JobTurn.Wait wait) {
-      wakeAt = wait.until();
-      wait.warning().ifPresent(text -> reporter.log(Level.WARNING, text, null));
+    switch (action) {
+      case JobTurn.Write write -> carryOut(write);
+      case JobTurn.Wait(var until, var warning) -> {
+        wakeAt = until;
+        warning.ifPresent(text -> reporter.log(Level.WARNING, text, null));
+      }
     }
     if (snapshot.has(keys.paused())) {
       freeSince = null;

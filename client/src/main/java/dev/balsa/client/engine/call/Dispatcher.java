@@ -83,6 +83,8 @@ public final class Dispatcher implements WaitingWork {
     tickets = new WriteTickets(environment.nanoTime());
     core = new DispatchCore(endpoints, tokens, restores, tickets, environment);
     condition = core.condition();
+    // Links both switches over effects. The JDK never tries that again if it fails on a full heap.
+    effectThrown(new Effect.Unblock(new CompletableFuture<>()), null);
     endpoints.supervise(this);
     endpoints.afterEachTick(() -> handle((it, none, step) -> it.tick(step), null));
   }
@@ -283,48 +285,43 @@ public final class Dispatcher implements WaitingWork {
   }
 
   private void perform(Effect effect) {
-    if (effect instanceof Effect.Send send) {
-      start(send.attempt());
-    } else if (effect instanceof Effect.Succeed end) {
-      deliver(end.attempt(), false);
-    } else if (effect instanceof Effect.Fail end) {
-      end.call().listener.failed(CallFailures.of(end, endpoints), end.mayHaveHadEffect());
-    } else if (effect instanceof Effect.Cancel cancel) {
-      cancel.attempt().cancel(cancel.reason());
-    } else if (effect instanceof Effect.Abandon abandon) {
-      abandon.attempt().abandon();
-    } else if (effect instanceof Effect.Admit admit) {
-      admit.reservation().holder.admitted(admit.sinceNanos());
-    } else if (effect instanceof Effect.LogIn) {
-      tokens.logIn((token, refused) -> loginEnded(refused), onLoginThrown);
-    } else if (effect instanceof Effect.FetchTicket fetch) {
-      fetchTicket(fetch.timeout());
-    } else if (effect instanceof Effect.SetAlarm set) {
-      ClientTimer.Alarm ignored =
-          timer.after(set.delayNanos(), () -> handle(DispatchCore::alarmRang, set.atNanos()));
-    } else if (effect instanceof Effect.RecheckLater) {
-      timer.execute(this::recheck);
-    } else {
-      ((Effect.Unblock) effect).space().complete(null);
+    switch (effect) {
+      case Effect.Send(var attempt) -> start(attempt);
+      case Effect.Succeed(var attempt) -> deliver(attempt, false);
+      case Effect.Fail end ->
+          end.call().listener.failed(CallFailures.of(end, endpoints), end.mayHaveHadEffect());
+      case Effect.Cancel(var attempt, String reason) -> attempt.cancel(reason);
+      case Effect.Abandon(var attempt) -> attempt.abandon();
+      case Effect.Admit(var reservation, long sinceNanos) ->
+          reservation.holder.admitted(sinceNanos);
+      case Effect.LogIn _ -> tokens.logIn((token, refused) -> loginEnded(refused), onLoginThrown);
+      case Effect.FetchTicket(var timeout) -> fetchTicket(timeout);
+      case Effect.SetAlarm(long atNanos, long delayNanos) -> {
+        ClientTimer.Alarm ignored =
+            timer.after(delayNanos, () -> handle(DispatchCore::alarmRang, atNanos));
+      }
+      case Effect.RecheckLater _ -> timer.execute(this::recheck);
+      case Effect.Unblock(var space) -> space.complete(null);
     }
   }
 
   /** Ends what has waited for an effect that has thrown, or repeats the effect. */
   private void effectThrown(Effect effect, Throwable thrown) {
-    if (effect instanceof Effect.Send send) {
-      abort(send.attempt().call, thrown);
-    } else if (effect instanceof Effect.Succeed end) {
-      end.call().listener.failed(Failure.of(thrown), !end.call().request.isRead());
-    } else if (effect instanceof Effect.Fail end) {
-      end.call().listener.failed(Failure.of(thrown), end.mayHaveHadEffect());
-    } else if (effect instanceof Effect.Admit admit) {
-      abort(admit.reservation(), thrown);
-    } else if (effect instanceof Effect.LogIn) {
-      loginThrown(thrown);
-    } else if (effect instanceof Effect.FetchTicket) {
-      ticketListener.failed(Failure.of(thrown), false);
-    } else {
-      perform(effect);
+    switch (effect) {
+      case Effect.Send send -> abort(send.attempt().call, thrown);
+      case Effect.Succeed end ->
+          end.call().listener.failed(Failure.of(thrown), !end.call().request.isRead());
+      case Effect.Fail end ->
+          end.call().listener.failed(Failure.of(thrown), end.mayHaveHadEffect());
+      case Effect.Admit admit -> abort(admit.reservation(), thrown);
+      case Effect.LogIn _ -> loginThrown(thrown);
+      case Effect.FetchTicket _ -> ticketListener.failed(Failure.of(thrown), false);
+      case Effect.Cancel _,
+          Effect.Abandon _,
+          Effect.SetAlarm _,
+          Effect.RecheckLater _,
+          Effect.Unblock _ ->
+          perform(effect);
     }
   }
 

@@ -1,6 +1,11 @@
 package dev.balsa.client.engine.call;
 
-/** Something that waits in the {@link RequestQueue}. Only the {@link DispatchCore} changes it. */
+/**
+ * Something that waits in the {@link RequestQueue}. Only the {@link DispatchCore} changes it.
+ *
+ * <p>Code tells the two kinds apart without a switch. It may first run on a full heap, and a switch
+ * that the JDK fails to link stays broken.
+ */
 abstract sealed class Entry permits Call, Reservation {
 
   /** Whether it counts towards the limits of the queue. */
