@@ -138,47 +138,53 @@ public final class Autopilot implements PeriodicTask {
     }
 
     private void execute(Step step, ClusterSnapshot now) {
-      if (step instanceof Step.Wait) {
-        waitFor(step.reason());
-        return;
+      if (!(step instanceof Step.Wait)) {
+        waitingFor = "";
       }
-      waitingFor = "";
-      if (step instanceof Step.Promote promote) {
-        log("promoting an observer", label(now, promote.memberId()), step);
-        propose(change(Change.Kind.PROMOTE, promote.memberId(), now));
-      } else if (step instanceof Step.Demote demote) {
-        log("demoting a voter", label(now, demote.memberId()), step);
-        propose(change(Change.Kind.DEMOTE, demote.memberId(), now));
-      } else if (step instanceof Step.Swap swap) {
-        log("giving a voter's vote to an observer", label(now, swap.promoted()), step);
-        propose(change(Change.Kind.SWAP, swap.promoted(), now).setOther(swap.demoted()));
-      } else if (step instanceof Step.Remove remove) {
-        log("removing an observer", label(now, remove.memberId()), step);
-        propose(change(Change.Kind.REMOVE, remove.memberId(), now));
-      } else if (step instanceof Step.TransferLeadership transfer) {
-        log("transferring leadership", label(now, transfer.memberId()), step);
-        cluster
-            .node()
-            .transferLeadership(
-                transfer.memberId(),
-                run.awaiting(why -> ended(why == null ? null : NodeFailures.toError(why))));
-      } else {
-        writes.proposeUpdate(update(step, now), term, CommandReply.during(run, this::applied));
+      switch (step) {
+        case Step.Wait(String reason) -> waitFor(reason);
+        case Step.Promote(long member, _) -> {
+          log("promoting an observer", label(now, member), step);
+          propose(change(Change.Kind.PROMOTE, member, now));
+        }
+        case Step.Demote(long member, _) -> {
+          log("demoting a voter", label(now, member), step);
+          propose(change(Change.Kind.DEMOTE, member, now));
+        }
+        case Step.Swap(long promoted, long demoted, _) -> {
+          log("giving a voter's vote to an observer", label(now, promoted), step);
+          propose(change(Change.Kind.SWAP, promoted, now).setOther(demoted));
+        }
+        case Step.Remove(long member, _) -> {
+          log("removing an observer", label(now, member), step);
+          propose(change(Change.Kind.REMOVE, member, now));
+        }
+        case Step.TransferLeadership(long member, _) -> {
+          log("transferring leadership", label(now, member), step);
+          cluster
+              .node()
+              .transferLeadership(
+                  member,
+                  run.awaiting(why -> ended(why == null ? null : NodeFailures.toError(why))));
+        }
+        case Step.Release(var members, _) -> {
+          var labels = members.stream().map(id -> label(now, id));
+          log("letting a member stop", labels.collect(Collectors.joining(", ")), step);
+          propose(Update.newBuilder().setRelease(Update.Ids.newBuilder().addAllMembers(members)));
+        }
+        case Step.Enable(int voters, String reason) -> {
+          LOG.info("autopilot: switching on", "voters", voters, "reason", reason);
+          propose(Update.newBuilder().setEnable(voters));
+        }
+        case Step.Disable(String reason) -> {
+          LOG.info("autopilot: switching off", "reason", reason);
+          propose(Update.newBuilder().setDisable(true));
+        }
       }
     }
 
-    private Update.Builder update(Step step, ClusterSnapshot now) {
-      if (step instanceof Step.Release release) {
-        var labels = release.memberIds().stream().map(id -> label(now, id));
-        log("letting a member stop", labels.collect(Collectors.joining(", ")), step);
-        return Update.newBuilder()
-            .setRelease(Update.Ids.newBuilder().addAllMembers(release.memberIds()));
-      } else if (step instanceof Step.Enable enable) {
-        LOG.info("autopilot: switching on", "voters", enable.voters(), "reason", step.reason());
-        return Update.newBuilder().setEnable(enable.voters());
-      }
-      LOG.info("autopilot: switching off", "reason", step.reason());
-      return Update.newBuilder().setDisable(true);
+    private void propose(Update.Builder update) {
+      writes.proposeUpdate(update, term, CommandReply.during(run, this::applied));
     }
 
     private void propose(Change.Builder change) {

@@ -157,15 +157,16 @@ final class LocalMembership implements MembershipApi {
       return;
     }
     EtcdError fault = policy.checkQuorum(change);
-    if (fault == null
-        && (change instanceof MemberChange.Add || change instanceof MemberChange.Admit)) {
-      addWhenReachable(change, reply);
-    } else if (fault == null && change instanceof MemberChange.Remove remove) {
-      remove(remove, policy.isSelf(remove) ? confirmedByStop(reply) : reply);
-    } else if (fault == null) {
-      propose(change, reply);
-    } else {
+    if (fault != null) {
       refuse(change, fault, reply);
+      return;
+    }
+    switch (change) {
+      case MemberChange.Add _, MemberChange.Admit _ -> addWhenReachable(change, reply);
+      case MemberChange.Remove remove ->
+          remove(remove, policy.isSelf(remove) ? confirmedByStop(reply) : reply);
+      case MemberChange.Update _, MemberChange.Relocate _ -> propose(change, reply);
+      case MemberChange.Promote _ -> throw new AssertionError("the leader decides a promotion");
     }
   }
 

@@ -99,14 +99,18 @@ public final class AuditLog implements AutoCloseable {
 
   /** The revision of an outcome; 0 for a failed command. */
   private static long revisionOf(CommandOutcome outcome) {
-    if (outcome instanceof CommandOutcome.Done done) {
-      return done.revision();
-    } else if (outcome instanceof CommandOutcome.Compacted compacted) {
-      return compacted.revision();
-    } else if (outcome instanceof CommandOutcome.Executed executed) {
-      return executed.result().revision();
-    }
-    return outcome instanceof CommandOutcome.Alarms alarms ? alarms.revision() : 0;
+    return switch (outcome) {
+      case null -> 0;
+      case CommandOutcome.Done done -> done.revision();
+      case CommandOutcome.Compacted compacted -> compacted.revision();
+      case CommandOutcome.Executed executed -> executed.result().revision();
+      case CommandOutcome.Alarms alarms -> alarms.revision();
+      case CommandOutcome.LeaseGranted _,
+          CommandOutcome.LoggedIn _,
+          CommandOutcome.MembersChanged _,
+          CommandOutcome.Failed _ ->
+          0;
+    };
   }
 
   AuditFilter filter() {

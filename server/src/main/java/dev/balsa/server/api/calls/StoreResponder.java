@@ -93,11 +93,14 @@ final class StoreResponder {
       }
       limitWait();
       call.await(bytes, () -> inBackground(bytes));
-    } else if (response instanceof PiecewiseMessage message) {
-      PieceSink sink = call.transport() instanceof PieceSink pieces ? pieces : null;
-      new PiecewiseSender(shared, call.transport(), sink, message, new Pieces(message)).start();
-    } else {
-      call.deliver((WireMessage) response);
+      return;
+    }
+    switch (response) {
+      case PiecewiseMessage message -> {
+        PieceSink sink = call.transport() instanceof PieceSink pieces ? pieces : null;
+        new PiecewiseSender(shared, call.transport(), sink, message, new Pieces(message)).start();
+      }
+      case WireMessage message -> call.deliver(message);
     }
   }
 

@@ -264,13 +264,15 @@ final class ConsoleApi {
   }
 
   private static JsonObject entry(KeyTree.Entry entry) {
-    JsonObject json = new JsonObject();
-    if (entry instanceof KeyTree.Branch branch) {
-      json.addProperty("prefix", text(branch.prefix()));
-      json.addProperty("keys", Long.toString(branch.keys()));
-      return json;
-    }
-    return key(((KeyTree.Leaf) entry).key());
+    return switch (entry) {
+      case KeyTree.Branch branch -> {
+        JsonObject json = new JsonObject();
+        json.addProperty("prefix", text(branch.prefix()));
+        json.addProperty("keys", Long.toString(branch.keys()));
+        yield json;
+      }
+      case KeyTree.Leaf leaf -> key(leaf.key());
+    };
   }
 
   private static JsonObject key(KeyValue kv) {
@@ -349,12 +351,16 @@ final class ConsoleApi {
           View view = memberApi.reads().view();
           long found = view.revision();
           String name = "now";
-          if (requestedMoment instanceof Moment.Revision revision) {
-            found = revision.number();
-            name = Long.toString(found);
-          } else if (requestedMoment instanceof Moment.Time time) {
-            found = new RevisionByTime(times).revisionAt(time.instant(), view);
-            name = time.instant().truncatedTo(ChronoUnit.SECONDS).toString();
+          switch (requestedMoment) {
+            case Moment.Now _ -> {}
+            case Moment.Revision(long number) -> {
+              found = number;
+              name = Long.toString(found);
+            }
+            case Moment.Time(var instant) -> {
+              found = new RevisionByTime(times).revisionAt(instant, view);
+              name = instant.truncatedTo(ChronoUnit.SECONDS).toString();
+            }
           }
           JsonObject json = revisions();
           json.addProperty("at_revision", Long.toString(found));

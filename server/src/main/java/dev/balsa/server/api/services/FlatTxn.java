@@ -54,11 +54,17 @@ final class FlatTxn {
   private static long cost(List<Op> branch) {
     long sum = 0;
     for (Op op : branch) {
-      if (op instanceof Op.Put put && RequestChecks.put(put) == null) {
-        sum += TxnCost.of(put);
-      } else if (!(op instanceof Op.Range read && hasKey(read.range()))
-          && !(op instanceof Op.Delete delete && hasKey(delete.range()))) {
+      boolean plain =
+          switch (op) {
+            case Op.Put put -> RequestChecks.put(put) == null;
+            case Op.Range read -> hasKey(read.range());
+            case Op.Delete delete -> hasKey(delete.range());
+            case Op.Txn _ -> false;
+          };
+      if (!plain) {
         return OTHER;
+      } else if (op instanceof Op.Put put) {
+        sum += TxnCost.of(put);
       }
     }
     return branch.size() > 1 && mayChangeAKeyTwice(branch) ? OTHER : sum;

@@ -130,15 +130,17 @@ final class KvPieces implements PiecewiseMessage {
   private long sizeOf(ResponseHeaderBytes own, OpResult part) {
     Measured read = measured.getOrDefault(part, NOTHING);
     long size = own.fieldSize() + read.bytes;
-    if (part instanceof OpResult.TxnResult txn) {
-      size += WireOutput.numberSize(txn.succeeded() ? 1 : 0);
-      for (OpResult inner : txn.results()) {
-        size += WireOutput.bytesSize(WireOutput.bytesSize(sizeOf(headerOf(inner), inner)));
+    switch (part) {
+      case OpResult.TxnResult txn -> {
+        size += WireOutput.numberSize(txn.succeeded() ? 1 : 0);
+        for (OpResult inner : txn.results()) {
+          size += WireOutput.bytesSize(WireOutput.bytesSize(sizeOf(headerOf(inner), inner)));
+        }
       }
-    } else if (part instanceof OpResult.DeleteResult delete) {
-      size += WireOutput.numberSize(delete.deleted());
-    } else if (part instanceof OpResult.RangeResult) {
-      size += WireOutput.numberSize(read.more ? 1 : 0) + WireOutput.numberSize(read.count);
+      case OpResult.DeleteResult delete -> size += WireOutput.numberSize(delete.deleted());
+      case OpResult.RangeResult _ ->
+          size += WireOutput.numberSize(read.more ? 1 : 0) + WireOutput.numberSize(read.count);
+      case OpResult.PutResult _ -> {}
     }
     return size;
   }
@@ -151,24 +153,27 @@ final class KvPieces implements PiecewiseMessage {
   private void lay(ResponseHeaderBytes own, OpResult part, WireOutput out) {
     out.reserve((int) own.fieldSize() + FIELDS_BYTES);
     own.writeField(out);
-    if (part instanceof OpResult.TxnResult txn) {
-      out.flag(KvResponses.SUCCEEDED, txn.succeeded());
-      for (OpResult inner : txn.results()) {
-        long size = sizeOf(headerOf(inner), inner);
-        out.reserve(FIELDS_BYTES);
-        out.head(KvResponses.RESPONSES, WireOutput.bytesSize(size));
-        out.head(KvResponses.fieldOf(inner), size);
-        lay(headerOf(inner), inner, out);
+    switch (part) {
+      case OpResult.TxnResult txn -> {
+        out.flag(KvResponses.SUCCEEDED, txn.succeeded());
+        for (OpResult inner : txn.results()) {
+          long size = sizeOf(headerOf(inner), inner);
+          out.reserve(FIELDS_BYTES);
+          out.head(KvResponses.RESPONSES, WireOutput.bytesSize(size));
+          out.head(KvResponses.fieldOf(inner), size);
+          lay(headerOf(inner), inner, out);
+        }
       }
-    } else if (part instanceof OpResult.DeleteResult delete) {
-      out.number(KvResponses.DELETED, delete.deleted());
-      versions(part, KvResponses.PREV_KVS, out);
-    } else if (part instanceof OpResult.PutResult) {
-      versions(part, KvResponses.PREV_KV, out);
-    } else {
-      versions(part, KvResponses.KVS, out);
-      out.flag(KvResponses.MORE, measured.get(part).more);
-      out.number(KvResponses.COUNT, measured.get(part).count);
+      case OpResult.DeleteResult delete -> {
+        out.number(KvResponses.DELETED, delete.deleted());
+        versions(part, KvResponses.PREV_KVS, out);
+      }
+      case OpResult.PutResult _ -> versions(part, KvResponses.PREV_KV, out);
+      case OpResult.RangeResult _ -> {
+        versions(part, KvResponses.KVS, out);
+        out.flag(KvResponses.MORE, measured.get(part).more);
+        out.number(KvResponses.COUNT, measured.get(part).count);
+      }
     }
   }
 

@@ -58,14 +58,12 @@ public final class KvResponses {
 
   /** The response to an operation that the store executed. */
   public static WireMessage of(ResponseHeaderBytes header, OpResult result) {
-    if (result instanceof OpResult.RangeResult range) {
-      return new Range(header, range);
-    } else if (result instanceof OpResult.PutResult put) {
-      return new Put(header, put.prev());
-    } else if (result instanceof OpResult.DeleteResult delete) {
-      return new Delete(header, delete);
-    }
-    return new Txn(header, (OpResult.TxnResult) result);
+    return switch (result) {
+      case OpResult.RangeResult range -> new Range(header, range);
+      case OpResult.PutResult put -> new Put(header, put.prev());
+      case OpResult.DeleteResult delete -> new Delete(header, delete);
+      case OpResult.TxnResult txn -> new Txn(header, txn);
+    };
   }
 
   private static long size(List<KeyValue> kvs) {
@@ -233,10 +231,12 @@ public final class KvResponses {
   }
 
   private static boolean isChange(OpResult result) {
-    return result instanceof OpResult.PutResult
-        || (result instanceof OpResult.DeleteResult delete && delete.deleted() > 0)
-        || (result instanceof OpResult.TxnResult txn
-            && txn.results().stream().anyMatch(KvResponses::isChange));
+    return switch (result) {
+      case OpResult.RangeResult _ -> false;
+      case OpResult.PutResult _ -> true;
+      case OpResult.DeleteResult delete -> delete.deleted() > 0;
+      case OpResult.TxnResult txn -> txn.results().stream().anyMatch(KvResponses::isChange);
+    };
   }
 
   private static final class Txn implements WireMessage {
@@ -283,11 +283,12 @@ public final class KvResponses {
 
   /** The field of an operation's response in {@code ResponseOp}. */
   static int fieldOf(OpResult result) {
-    return result instanceof OpResult.RangeResult
-        ? 1
-        : result instanceof OpResult.PutResult
-            ? 2
-            : result instanceof OpResult.DeleteResult ? 3 : 4;
+    return switch (result) {
+      case OpResult.RangeResult _ -> 1;
+      case OpResult.PutResult _ -> 2;
+      case OpResult.DeleteResult _ -> 3;
+      case OpResult.TxnResult _ -> 4;
+    };
   }
 
   /** The response to one operation of a transaction. */

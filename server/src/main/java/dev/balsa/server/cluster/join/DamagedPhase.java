@@ -74,23 +74,24 @@ final class DamagedPhase implements Phase {
         reply ->
             reply.getFrom().getMembersList().forEach(each -> known.addAll(each.getUrlsList())));
     rebuilds = history.recent();
-    RebuildSurvey.Step step = RebuildSurvey.next(report(), replies, rebuilds);
-    if (step instanceof RebuildSurvey.Wait wait) {
-      waitFor(wait.reason());
-    } else if (step instanceof RebuildSurvey.StayOut) {
-      context.driver().fail(new MemberRemovedException());
-    } else {
-      LOG.warn(
-          "this member will set its damaged data aside and join anew: the cluster has a leader and"
-              + " a majority of undamaged voters without it",
-          "member-id",
-          Long.toHexString(context.file().content().getMemberId()),
-          "damage",
-          damage);
-      history.add();
-      context.moves().orderSetAsideDamaged();
-      context.driver().fail(new RestartRequiredException("this member is rebuilt"));
+    switch (RebuildSurvey.next(report(), replies, rebuilds)) {
+      case RebuildSurvey.Wait(String reason) -> waitFor(reason);
+      case RebuildSurvey.StayOut _ -> context.driver().fail(new MemberRemovedException());
+      case RebuildSurvey.SetAside _ -> setAside();
     }
+  }
+
+  private void setAside() throws IOException {
+    LOG.warn(
+        "this member will set its damaged data aside and join anew: the cluster has a leader and"
+            + " a majority of undamaged voters without it",
+        "member-id",
+        Long.toHexString(context.file().content().getMemberId()),
+        "damage",
+        damage);
+    history.add();
+    context.moves().orderSetAsideDamaged();
+    context.driver().fail(new RestartRequiredException("this member is rebuilt"));
   }
 
   /** The voters need not be in the join list. */

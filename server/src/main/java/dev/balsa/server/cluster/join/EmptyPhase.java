@@ -189,27 +189,27 @@ final class EmptyPhase implements Phase {
   private void take(Founding.Step step, Survey.Result result) throws IOException {
     Stored stored = context.file().content();
     Proposal accepted = stored.getAccepted();
-    if (step instanceof Founding.Wait wait) {
-      waitFor(
-          result.foreign() == 0
-              ? wait.reason()
-              : "%s (ignoring %d with another --initial-cluster-token)"
-                  .formatted(wait.reason(), result.foreign()));
-    } else if (step instanceof Founding.Accept accept) {
-      context
-          .file()
-          .write(stored.toBuilder().setFounderId(founderId).setAccepted(accept.proposal()));
-      waitFor("agreeing on the founders " + founders(accept.proposal()));
-      if (!accept.proposal().getParticipantsList().equals(accepted.getParticipantsList())) {
-        context.driver().surveySoon();
+    switch (step) {
+      case Founding.Wait(String reason) ->
+          waitFor(
+              result.foreign() == 0
+                  ? reason
+                  : "%s (ignoring %d with another --initial-cluster-token)"
+                      .formatted(reason, result.foreign()));
+      case Founding.Accept(Proposal proposal) -> {
+        context.file().write(stored.toBuilder().setFounderId(founderId).setAccepted(proposal));
+        waitFor("agreeing on the founders " + founders(proposal));
+        if (!proposal.getParticipantsList().equals(accepted.getParticipantsList())) {
+          context.driver().surveySoon();
+        }
       }
-    } else if (!Reports.isFounder(founderId, accepted)) {
-      waitFor("it is being founded by " + founders(accepted));
-    } else if (accepted.getRestore()) {
-      context.driver().waitFor("restoring a backup to found the cluster");
-      backups.restore(Reports.member(accepted.getFounders(0)));
-    } else {
-      found(accepted);
+      case Founding.Agreed _ when !Reports.isFounder(founderId, accepted) ->
+          waitFor("it is being founded by " + founders(accepted));
+      case Founding.Agreed _ when accepted.getRestore() -> {
+        context.driver().waitFor("restoring a backup to found the cluster");
+        backups.restore(Reports.member(accepted.getFounders(0)));
+      }
+      case Founding.Agreed _ -> found(accepted);
     }
   }
 

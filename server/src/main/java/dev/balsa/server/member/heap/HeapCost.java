@@ -121,14 +121,13 @@ record HeapCost(
 
   /** What the deletions of ranges in an operation need, not counted beyond a limit. */
   static long deletionBytes(Op op, View view, long maxBytes) {
-    if (op instanceof Op.Delete delete && !delete.range().isSingle()) {
-      return view.deletionHeapBytes(delete.range(), maxBytes);
-    } else if (op instanceof Op.Txn txn) {
-      return Math.max(
-          deletionBytes(txn.success(), view, maxBytes),
-          deletionBytes(txn.failure(), view, maxBytes));
-    }
-    return 0;
+    return switch (op) {
+      case Op.Delete(var range, _) ->
+          range.isSingle() ? 0 : view.deletionHeapBytes(range, maxBytes);
+      case Op.Txn(_, var success, var failure) ->
+          Math.max(deletionBytes(success, view, maxBytes), deletionBytes(failure, view, maxBytes));
+      case Op.Range _, Op.Put _ -> 0;
+    };
   }
 
   private static long deletionBytes(List<Op> branch, View view, long maxBytes) {
@@ -149,18 +148,20 @@ record HeapCost(
   }
 
   private static HeapCost ofPuts(Op op, View view) {
-    if (op instanceof Op.Put put) {
-      return new HeapCost(
-          PUT_BYTES + 2L * put.key().length,
-          priorityOf(put, view),
-          0,
-          put.lease() == 0 ? 0 : view.revocationHeapBytes(put.lease()));
-    } else if (op instanceof Op.Txn txn) {
-      HeapCost success = ofPuts(txn.success(), view);
-      HeapCost failure = ofPuts(txn.failure(), view);
-      return success.with(failure, Math.max(success.addedBytes, failure.addedBytes));
-    }
-    return NONE;
+    return switch (op) {
+      case Op.Put put ->
+          new HeapCost(
+              PUT_BYTES + 2L * put.key().length,
+              priorityOf(put, view),
+              0,
+              put.lease() == 0 ? 0 : view.revocationHeapBytes(put.lease()));
+      case Op.Txn txn -> {
+        HeapCost success = ofPuts(txn.success(), view);
+        HeapCost failure = ofPuts(txn.failure(), view);
+        yield success.with(failure, Math.max(success.addedBytes, failure.addedBytes));
+      }
+      case Op.Range _, Op.Delete _ -> NONE;
+    };
   }
 
   private static HeapCost ofPuts(List<Op> branch, View view) {

@@ -42,46 +42,52 @@ public final class MembershipEntries {
 
   /** The autopilot's entry for a change; null if it is an operator's change. */
   public static Change.Builder automatic(MemberChange change) {
-    if (change instanceof MemberChange.Admit admit) {
-      MemberProfile profile = MemberProfile.running(admit.zone(), true, admit.ephemeral());
-      return Change.newBuilder()
-          .setKind(Change.Kind.ADMIT)
-          .setMember(admit.memberId())
-          .setName(admit.name())
-          .addAllPeerUrls(admit.peerUrls())
-          .setProfile(AutopilotCodec.toWire(admit.memberId(), profile));
-    } else if (change instanceof MemberChange.Relocate relocate) {
-      return Change.newBuilder()
-          .setKind(Change.Kind.RELOCATE)
-          .setMember(relocate.memberId())
-          .addAllPeerUrls(relocate.peerUrls());
-    }
-    return null;
+    return switch (change) {
+      case MemberChange.Admit(long id, String name, var peerUrls, String zone, boolean ephemeral) ->
+          Change.newBuilder()
+              .setKind(Change.Kind.ADMIT)
+              .setMember(id)
+              .setName(name)
+              .addAllPeerUrls(peerUrls)
+              .setProfile(AutopilotCodec.toWire(id, MemberProfile.running(zone, true, ephemeral)));
+      case MemberChange.Relocate(long id, var peerUrls) ->
+          Change.newBuilder().setKind(Change.Kind.RELOCATE).setMember(id).addAllPeerUrls(peerUrls);
+      case MemberChange.Add _,
+          MemberChange.Update _,
+          MemberChange.Promote _,
+          MemberChange.Remove _ ->
+          null;
+    };
   }
 
   /** The entry for an operator's change, with a new request ID. */
   public ConfChangeCodec.Decoded entryFor(MemberChange change) {
-    if (change instanceof MemberChange.Add add) {
-      // A removed member's id cannot be used again, and the same URLs may come back within a
-      // second.
-      long now = clock.wallMillis();
-      long any = MemberIds.memberId(add.peerUrls(), "", now);
-      long id = add.observer() ? MemberIds.ofObserver(any) : MemberIds.ofOther(any);
-      MemberInfo member = new MemberInfo(id, "", add.peerUrls(), List.of(), add.learner());
-      return add.learner()
-          ? entry(ConfChangeType.ADD_LEARNER_NODE, member, false, learnerLimit(add))
-          : entry(ConfChangeType.ADD_NODE, member, false, NO_LIMIT);
-    } else if (change instanceof MemberChange.Update update) {
-      List<String> urls = update.peerUrls();
-      MemberInfo member = new MemberInfo(update.memberId(), "", urls, List.of(), false);
-      return entry(ConfChangeType.UPDATE_NODE, member, false, NO_LIMIT);
-    } else if (change instanceof MemberChange.Promote promote) {
-      MemberInfo member = new MemberInfo(promote.memberId(), "", List.of(), List.of(), false);
-      return entry(ConfChangeType.ADD_NODE, member, true, NO_LIMIT);
-    }
-    long id = ((MemberChange.Remove) change).memberId();
-    return new ConfChangeCodec.Decoded(
-        requestIds.getAsLong(), ConfChangeType.REMOVE_NODE, id, new byte[0]);
+    return switch (change) {
+      case MemberChange.Add add -> {
+        // A removed member's id cannot be used again, and the same URLs may come back within a
+        // second.
+        long now = clock.wallMillis();
+        long any = MemberIds.memberId(add.peerUrls(), "", now);
+        long id = add.observer() ? MemberIds.ofObserver(any) : MemberIds.ofOther(any);
+        MemberInfo member = new MemberInfo(id, "", add.peerUrls(), List.of(), add.learner());
+        yield add.learner()
+            ? entry(ConfChangeType.ADD_LEARNER_NODE, member, false, learnerLimit(add))
+            : entry(ConfChangeType.ADD_NODE, member, false, NO_LIMIT);
+      }
+      case MemberChange.Update(long id, List<String> urls) -> {
+        MemberInfo member = new MemberInfo(id, "", urls, List.of(), false);
+        yield entry(ConfChangeType.UPDATE_NODE, member, false, NO_LIMIT);
+      }
+      case MemberChange.Promote(long id, _) -> {
+        MemberInfo member = new MemberInfo(id, "", List.of(), List.of(), false);
+        yield entry(ConfChangeType.ADD_NODE, member, true, NO_LIMIT);
+      }
+      case MemberChange.Remove(long id) ->
+          new ConfChangeCodec.Decoded(
+              requestIds.getAsLong(), ConfChangeType.REMOVE_NODE, id, new byte[0]);
+      case MemberChange.Admit _, MemberChange.Relocate _ ->
+          throw new IllegalArgumentException("an automatic change: " + change);
+    };
   }
 
   /**

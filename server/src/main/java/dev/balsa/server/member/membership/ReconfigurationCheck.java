@@ -28,14 +28,12 @@ record ReconfigurationCheck(
 
   /** The reason to refuse a change; null for none. */
   EtcdError fault(MemberChange change) {
-    if (change instanceof MemberChange.Add add) {
-      return faultOfAdd(add.learner());
-    } else if (change instanceof MemberChange.Remove remove) {
-      return faultOfRemove(remove.memberId());
-    } else if (change instanceof MemberChange.Promote) {
-      return enoughStarted(voters() + 1, startedWithout(0) + 1);
-    }
-    return null;
+    return switch (change) {
+      case MemberChange.Add add -> faultOfAdd(add.learner());
+      case MemberChange.Remove remove -> faultOfRemove(remove.memberId());
+      case MemberChange.Promote _ -> enoughStarted(voters() + 1, startedWithout(0) + 1);
+      case MemberChange.Admit _, MemberChange.Relocate _, MemberChange.Update _ -> null;
+    };
   }
 
   private EtcdError faultOfAdd(boolean learner) {

@@ -15,9 +15,11 @@ interface CompactionRule {
    *     possibly before this start; 0 if unknown
    */
   static CompactionRule of(AutoCompaction setting, long nowNanos, LongUnaryOperator revisionAgo) {
-    return setting instanceof AutoCompaction.Periodic byAge
-        ? new ByAge(byAge.retention().toNanos(), nowNanos, revisionAgo)
-        : new ByCount(((AutoCompaction.Revisions) setting).retention(), nowNanos);
+    return switch (setting) {
+      case AutoCompaction.Periodic(var age) -> new ByAge(age.toNanos(), nowNanos, revisionAgo);
+      case AutoCompaction.Revisions(long count) -> new ByCount(count, nowNanos);
+      case AutoCompaction.Off _ -> throw new IllegalArgumentException("compaction is off");
+    };
   }
 
   /**

@@ -66,11 +66,11 @@ public final class CompactionTask implements PeriodicTask {
     if (failedNanos != null && run.nowNanos() - failedNanos < RETRY_NANOS) {
       return;
     }
-    if (verdict instanceof Scheduled due) {
-      long revision = due.revision();
-      compact(run, revision, () -> LOG.info("completed auto compaction", "revision", revision));
-    } else if (verdict instanceof Early early) {
-      compact(run, early.revision(), () -> log(early));
+    switch (verdict) {
+      case Scheduled(long revision) ->
+          compact(run, revision, () -> LOG.info("completed auto compaction", "revision", revision));
+      case Early early -> compact(run, early.revision(), () -> log(early));
+      case CompactionPolicy.Keep _, Stuck _ -> {}
     }
   }
 

@@ -128,10 +128,10 @@ public final class Retentions implements PeriodicTask {
             .setStrict(
                 mode == SpaceCompaction.NEVER
                     || (mode == SpaceCompaction.LAST_RESORT && cluster.etcdMode().isOn()));
-    if (config.autoCompaction() instanceof AutoCompaction.Periodic byAge) {
-      own.setNanos(byAge.retention().toNanos());
-    } else if (config.autoCompaction() instanceof AutoCompaction.Revisions byCount) {
-      own.setRevisions(byCount.retention());
+    switch (config.autoCompaction()) {
+      case AutoCompaction.Periodic(var age) -> own.setNanos(age.toNanos());
+      case AutoCompaction.Revisions(long count) -> own.setRevisions(count);
+      case AutoCompaction.Off _ -> {}
     }
     return own.build();
   }

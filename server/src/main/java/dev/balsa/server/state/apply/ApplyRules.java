@@ -119,8 +119,11 @@ public record ApplyRules(List<EtcdRelease> releases, int maxLearners, long minLe
     return Stream.concat(txn.success().stream(), txn.failure().stream())
         .anyMatch(
             op ->
-                op instanceof Op.Put
-                    || (nested && op instanceof Op.Txn inner && hasPut(inner, true)));
+                switch (op) {
+                  case Op.Put _ -> true;
+                  case Op.Txn inner -> nested && hasPut(inner, true);
+                  case Op.Range _, Op.Delete _ -> false;
+                });
   }
 
   private EtcdError agreed(Function<EtcdRelease, EtcdError> verdict) {

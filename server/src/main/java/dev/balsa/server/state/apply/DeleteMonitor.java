@@ -65,13 +65,15 @@ public final class DeleteMonitor {
   }
 
   void applied(Caller caller, Op op, OpResult result) {
-    if (op instanceof Op.Delete delete) {
-      deleted(caller, delete.range(), ((OpResult.DeleteResult) result).revision());
-    } else if (op instanceof Op.Txn txn && result instanceof OpResult.TxnResult parts) {
-      List<Op> branch = parts.succeeded() ? txn.success() : txn.failure();
-      for (int i = 0; i < branch.size(); i++) {
-        applied(caller, branch.get(i), parts.results().get(i));
+    switch (op) {
+      case Op.Delete delete -> deleted(caller, delete.range(), result.revision());
+      case Op.Txn txn when result instanceof OpResult.TxnResult parts -> {
+        List<Op> branch = parts.succeeded() ? txn.success() : txn.failure();
+        for (int i = 0; i < branch.size(); i++) {
+          applied(caller, branch.get(i), parts.results().get(i));
+        }
       }
+      case Op.Txn _, Op.Range _, Op.Put _ -> {}
     }
   }
 

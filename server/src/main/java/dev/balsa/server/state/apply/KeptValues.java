@@ -28,10 +28,11 @@ public final class KeptValues {
   }
 
   private static int count(Op op) {
-    if (op instanceof Op.Txn txn) {
-      return Math.max(count(txn.success()), count(txn.failure()));
-    }
-    return op instanceof Op.Put put && put.ignoreValue() ? 1 : 0;
+    return switch (op) {
+      case Op.Txn txn -> Math.max(count(txn.success()), count(txn.failure()));
+      case Op.Put put -> put.ignoreValue() ? 1 : 0;
+      case Op.Range _, Op.Delete _ -> 0;
+    };
   }
 
   private static int count(List<Op> branch) {
@@ -67,16 +68,19 @@ public final class KeptValues {
 
   /** The heap that they need while the operation is applied, not counted beyond a limit. */
   public static long bytes(Op op, Function<Op.Range, OpResult> read, long maxBytes) {
-    long sum = 0;
-    if (op instanceof Op.Txn txn) {
-      sum = Math.max(bytes(txn.success(), read, maxBytes), bytes(txn.failure(), read, maxBytes));
-    } else if (op instanceof Op.Put put && put.ignoreValue()) {
-      OpResult current = read.apply(Op.Range.of(KeyRange.single(put.key()), 0));
-      for (KeyValue kv : ((OpResult.RangeResult) current).kvs()) {
-        sum += (long) COPIES * kv.valueLength();
+    return switch (op) {
+      case Op.Txn txn ->
+          Math.max(bytes(txn.success(), read, maxBytes), bytes(txn.failure(), read, maxBytes));
+      case Op.Put put when put.ignoreValue() -> {
+        OpResult current = read.apply(Op.Range.of(KeyRange.single(put.key()), 0));
+        long sum = 0;
+        for (KeyValue kv : ((OpResult.RangeResult) current).kvs()) {
+          sum += (long) COPIES * kv.valueLength();
+        }
+        yield sum;
       }
-    }
-    return sum;
+      case Op.Put _, Op.Range _, Op.Delete _ -> 0;
+    };
   }
 
   private static long bytes(List<Op> branch, Function<Op.Range, OpResult> read, long maxBytes) {

@@ -28,11 +28,14 @@ public final class LeaseReferences {
   }
 
   private static void find(Op op, LongConsumer leases) {
-    if (op instanceof Op.Put put && put.lease() != 0) {
-      leases.accept(put.lease());
-    } else if (op instanceof Op.Txn txn) {
-      txn.success().forEach(each -> find(each, leases));
-      txn.failure().forEach(each -> find(each, leases));
+    switch (op) {
+      case null -> {} // not a command of the key space
+      case Op.Put put when put.lease() != 0 -> leases.accept(put.lease());
+      case Op.Txn txn -> {
+        txn.success().forEach(each -> find(each, leases));
+        txn.failure().forEach(each -> find(each, leases));
+      }
+      case Op.Put _, Op.Range _, Op.Delete _ -> {}
     }
   }
 }

@@ -7,18 +7,18 @@ public record OpCount(int ranges, int puts, int deletes) {
 
   /** Counts the operations in a result. */
   public static OpCount of(OpResult result) {
-    if (result instanceof OpResult.RangeResult) {
-      return new OpCount(1, 0, 0);
-    } else if (result instanceof OpResult.PutResult) {
-      return new OpCount(0, 1, 0);
-    } else if (result instanceof OpResult.DeleteResult) {
-      return new OpCount(0, 0, 1);
-    }
-    OpCount sum = new OpCount(0, 0, 0);
-    for (OpResult each : ((OpResult.TxnResult) result).results()) {
-      sum = sum.plus(of(each));
-    }
-    return sum;
+    return switch (result) {
+      case OpResult.RangeResult _ -> new OpCount(1, 0, 0);
+      case OpResult.PutResult _ -> new OpCount(0, 1, 0);
+      case OpResult.DeleteResult _ -> new OpCount(0, 0, 1);
+      case OpResult.TxnResult txn -> {
+        OpCount sum = new OpCount(0, 0, 0);
+        for (OpResult each : txn.results()) {
+          sum = sum.plus(of(each));
+        }
+        yield sum;
+      }
+    };
   }
 
   private OpCount plus(OpCount other) {

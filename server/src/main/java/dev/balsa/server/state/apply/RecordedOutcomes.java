@@ -41,18 +41,23 @@ final class RecordedOutcomes {
   static void record(RetryCache cache, Command write, CommandOutcome outcome) {
     int kind = write.kind().fieldNumber();
     long[] numbers;
-    if (outcome instanceof CommandOutcome.Executed executed) {
-      numbers = ResultSummary.of(executed.result());
-    } else if (outcome instanceof CommandOutcome.LeaseGranted lease) {
-      numbers = new long[] {lease.id(), lease.ttlSeconds(), lease.revision()};
-    } else if (outcome instanceof CommandOutcome.Failed failed) {
-      if (!FINAL_ERRORS.contains(failed.error())) {
-        return;
+    switch (outcome) {
+      case CommandOutcome.Executed executed -> numbers = ResultSummary.of(executed.result());
+      case CommandOutcome.LeaseGranted(long id, long ttlSeconds, long revision) ->
+          numbers = new long[] {id, ttlSeconds, revision};
+      case CommandOutcome.Failed(var error) -> {
+        if (!FINAL_ERRORS.contains(error)) {
+          return;
+        }
+        kind = ERROR;
+        numbers = new long[] {FINAL_ERRORS.indexOf(error)};
       }
-      kind = ERROR;
-      numbers = new long[] {FINAL_ERRORS.indexOf(failed.error())};
-    } else {
-      numbers = new long[] {((CommandOutcome.Done) outcome).revision()};
+      case CommandOutcome.Done(long revision) -> numbers = new long[] {revision};
+      case CommandOutcome.Compacted _,
+          CommandOutcome.LoggedIn _,
+          CommandOutcome.Alarms _,
+          CommandOutcome.MembersChanged _ ->
+          throw new IllegalArgumentException("not the outcome of a write with an ID: " + outcome);
     }
     cache.record(write.writeId(), write.caller().user(), kind, numbers);
   }

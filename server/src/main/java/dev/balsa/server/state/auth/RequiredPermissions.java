@@ -40,15 +40,16 @@ public record RequiredPermissions(
   }
 
   private EtcdError check(Op op, boolean nested, boolean wholePuts) {
-    if (op instanceof Op.Put put) {
-      return wholePuts ? put(put) : now.mayWrite(caller, wrap(put.key()), ByteString.EMPTY);
-    } else if (op instanceof Op.Range range) {
-      return read(range.range());
-    } else if (op instanceof Op.Delete delete) {
-      EtcdError error = write(delete.range());
-      return error == null && delete.prevKv() ? read(delete.range()) : error;
-    }
-    return nested ? txn((Op.Txn) op, true, wholePuts) : null;
+    return switch (op) {
+      case Op.Put put ->
+          wholePuts ? put(put) : now.mayWrite(caller, wrap(put.key()), ByteString.EMPTY);
+      case Op.Range range -> read(range.range());
+      case Op.Delete(var range, boolean prevKv) -> {
+        EtcdError error = write(range);
+        yield error == null && prevKv ? read(range) : error;
+      }
+      case Op.Txn txn -> nested ? txn(txn, true, wholePuts) : null;
+    };
   }
 
   /** Checks whether the caller may read a range. */

@@ -130,14 +130,13 @@ public final class ArchiveHousekeeper implements Agent {
 
   /** Returns whether the task has more steps. They are short, because a stop waits for one. */
   private boolean step(Task task) throws IOException {
-    if (task instanceof Merge next) {
-      return merge(next.group());
-    } else if (task instanceof Delete delete) {
-      directory.delete(delete.segment());
-    } else if (task instanceof Check check) {
-      directory.read(check.segment());
-    } else {
-      plan();
+    switch (task) {
+      case Merge(var group) -> {
+        return merge(group);
+      }
+      case Delete(var segment) -> directory.delete(segment);
+      case Check(var segment) -> directory.read(segment);
+      case Plan _ -> plan();
     }
     return false;
   }
