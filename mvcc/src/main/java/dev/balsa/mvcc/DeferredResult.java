@@ -109,11 +109,11 @@ public final class DeferredResult {
     for (KeyValue kv : found.kvs()) {
       room[0] -= RangeCursor.VERSION_BYTES + kv.wire().length;
     }
-    if (part instanceof PutResult) {
-      return new PutResult(found.kvs().isEmpty() ? null : found.kvs().get(0), part.revision());
-    }
-    return part instanceof DeleteResult delete
-        ? new DeleteResult(delete.deleted(), found.kvs(), part.revision())
-        : found;
+    return switch (part) {
+      case PutResult _ ->
+          new PutResult(found.kvs().isEmpty() ? null : found.kvs().get(0), part.revision());
+      case DeleteResult delete -> new DeleteResult(delete.deleted(), found.kvs(), part.revision());
+      case RangeResult _, TxnResult _ -> found;
+    };
   }
 }

@@ -178,20 +178,22 @@ final class IndexSnapshot {
     if (!relevant.test(node)) {
       return true;
     }
-    if (!(node instanceof IndexBranch branch)) {
-      return visitor.visit((IndexLeaf) node, from, to);
-    }
-    int first = from == null ? 0 : branch.childFor(from);
-    int last = to == null ? branch.size() - 1 : branch.childFor(to);
-    for (int step = 0; step <= last - first; step++) {
-      int i = descending ? last - step : first + step;
-      byte[] lower = i == first ? from : null;
-      byte[] upper = i == last ? to : null;
-      if (!walk(branch.child(i), lower, upper, descending, relevant, visitor)) {
-        return false;
+    return switch (node) {
+      case IndexLeaf leaf -> visitor.visit(leaf, from, to);
+      case IndexBranch branch -> {
+        int first = from == null ? 0 : branch.childFor(from);
+        int last = to == null ? branch.size() - 1 : branch.childFor(to);
+        for (int step = 0; step <= last - first; step++) {
+          int i = descending ? last - step : first + step;
+          byte[] lower = i == first ? from : null;
+          byte[] upper = i == last ? to : null;
+          if (!walk(branch.child(i), lower, upper, descending, relevant, visitor)) {
+            yield false;
+          }
+        }
+        yield true;
       }
-    }
-    return true;
+    };
   }
 
   /**
@@ -211,18 +213,20 @@ final class IndexSnapshot {
     if (known >= 0) {
       return known;
     }
-    if (!(node instanceof IndexBranch branch)) {
-      int sum = 0;
-      for (IndexEntry entry : ((IndexLeaf) node).entries(from, to)) {
-        sum += entry.history().visible(revision) >= 0 ? 1 : 0;
-      }
-      return sum;
-    }
-    int first = from == null ? 0 : branch.childFor(from);
-    int last = to == null ? branch.size() - 1 : branch.childFor(to);
     long sum = 0;
-    for (int i = first; i <= last; i++) {
-      sum += count(branch.child(i), i == first ? from : null, i == last ? to : null, revision);
+    switch (node) {
+      case IndexLeaf leaf -> {
+        for (IndexEntry entry : leaf.entries(from, to)) {
+          sum += entry.history().visible(revision) >= 0 ? 1 : 0;
+        }
+      }
+      case IndexBranch branch -> {
+        int first = from == null ? 0 : branch.childFor(from);
+        int last = to == null ? branch.size() - 1 : branch.childFor(to);
+        for (int i = first; i <= last; i++) {
+          sum += count(branch.child(i), i == first ? from : null, i == last ? to : null, revision);
+        }
+      }
     }
     return sum;
   }

@@ -130,12 +130,13 @@ final class KeyIndex {
   }
 
   private static void markLeased(IndexNode node) {
-    if (node instanceof IndexBranch branch) {
-      for (int i = 0; i < branch.size(); i++) {
-        markLeased(branch.child(i));
+    switch (node) {
+      case IndexLeaf leaf -> leaf.markLeased();
+      case IndexBranch branch -> {
+        for (int i = 0; i < branch.size(); i++) {
+          markLeased(branch.child(i));
+        }
       }
-    } else {
-      ((IndexLeaf) node).markLeased();
     }
   }
 

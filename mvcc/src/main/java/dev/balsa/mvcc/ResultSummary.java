@@ -63,15 +63,16 @@ public final class ResultSummary {
 
   private static int add(OpResult part, long[] numbers, int at) {
     int end = at + 1;
-    if (part instanceof TxnResult txn) {
-      numbers[at] = (txn.succeeded() ? KINDS : 0) + TXN;
-      for (OpResult inner : txn.results()) {
-        end = add(inner, numbers, end);
+    switch (part) {
+      case TxnResult txn -> {
+        numbers[at] = (txn.succeeded() ? KINDS : 0) + TXN;
+        for (OpResult inner : txn.results()) {
+          end = add(inner, numbers, end);
+        }
       }
-    } else if (part instanceof DeleteResult delete) {
-      numbers[at] = KINDS * delete.deleted() + DELETE;
-    } else {
-      numbers[at] = part instanceof PutResult ? KINDS + PUT : RANGE;
+      case DeleteResult delete -> numbers[at] = KINDS * delete.deleted() + DELETE;
+      case PutResult _ -> numbers[at] = KINDS + PUT;
+      case RangeResult _ -> numbers[at] = RANGE;
     }
     return end;
   }
@@ -95,34 +96,37 @@ public final class ResultSummary {
     }
     long kind = numbers[next] % KINDS;
     long value = numbers[next++] / KINDS;
-    if (op instanceof Op.Txn txn && kind == TXN) {
-      List<OpResult> results = new ArrayList<>();
-      for (Op inner : value == 1 ? txn.success() : txn.failure()) {
-        results.add(part(inner, true));
+    return switch (op) {
+      case Op.Txn txn when kind == TXN -> {
+        List<OpResult> results = new ArrayList<>();
+        for (Op inner : value == 1 ? txn.success() : txn.failure()) {
+          results.add(part(inner, true));
+        }
+        yield results.contains(null)
+            ? null
+            : new TxnResult(value == 1, results, nested ? 0 : revision());
       }
-      return results.contains(null)
-          ? null
-          : new TxnResult(value == 1, results, nested ? 0 : revision());
-    } else if (op instanceof Op.Put put && kind == PUT) {
-      RangeRead previous =
-          put.prevKv() ? readNow(Op.Range.of(KeyRange.single(put.key()), 0)) : null;
-      changes++;
-      return deferred(new PutResult(null, revision()), previous);
-    } else if (op instanceof Op.Delete delete && kind == DELETE) {
-      RangeRead previous =
-          delete.prevKv() && value > 0 ? readNow(Op.Range.of(delete.range(), 0)) : null;
-      changes += (int) value;
-      return deferred(new DeleteResult(value, List.of(), revision()), previous);
-    } else if (op instanceof Op.Range range
-        && kind == RANGE
-        && range.revision() <= revisionBefore) {
-      RangeRead read =
-          range.revision() > 0
-              ? new RangeRead(range, range.revision(), RangeRead.ALL)
-              : readNow(range);
-      return deferred(new RangeResult(List.of(), false, 0, revision()), read);
-    }
-    return null;
+      case Op.Put put when kind == PUT -> {
+        RangeRead previous =
+            put.prevKv() ? readNow(Op.Range.of(KeyRange.single(put.key()), 0)) : null;
+        changes++;
+        yield deferred(new PutResult(null, revision()), previous);
+      }
+      case Op.Delete delete when kind == DELETE -> {
+        RangeRead previous =
+            delete.prevKv() && value > 0 ? readNow(Op.Range.of(delete.range(), 0)) : null;
+        changes += (int) value;
+        yield deferred(new DeleteResult(value, List.of(), revision()), previous);
+      }
+      case Op.Range range when kind == RANGE && range.revision() <= revisionBefore -> {
+        RangeRead read =
+            range.revision() > 0
+                ? new RangeRead(range, range.revision(), RangeRead.ALL)
+                : readNow(range);
+        yield deferred(new RangeResult(List.of(), false, 0, revision()), read);
+      }
+      case Op.Txn _, Op.Put _, Op.Delete _, Op.Range _ -> null;
+    };
   }
 
   private long revision() {

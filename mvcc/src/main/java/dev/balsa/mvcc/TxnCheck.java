@@ -35,23 +35,24 @@ final class TxnCheck {
 
   private void checkPuts(Op.Txn txn, Iterator<Boolean> path) {
     for (Op op : path.next() ? txn.success() : txn.failure()) {
-      if (op instanceof Op.Put put) {
-        checkKept(put);
-        checkLease(put, leases);
-      } else if (op instanceof Op.Delete delete) {
-        deleted.add(delete.range());
-      } else if (op instanceof Op.Txn nested) {
-        checkPuts(nested, path);
+      switch (op) {
+        case Op.Put put -> {
+          checkKept(put);
+          checkLease(put, leases);
+        }
+        case Op.Delete delete -> deleted.add(delete.range());
+        case Op.Txn nested -> checkPuts(nested, path);
+        case Op.Range _ -> {}
       }
     }
   }
 
   private void checkRanges(Op.Txn txn, Iterator<Boolean> path) {
     for (Op op : path.next() ? txn.success() : txn.failure()) {
-      if (op instanceof Op.Range range) {
-        check(range);
-      } else if (op instanceof Op.Txn nested) {
-        checkRanges(nested, path);
+      switch (op) {
+        case Op.Range range -> check(range);
+        case Op.Txn nested -> checkRanges(nested, path);
+        case Op.Put _, Op.Delete _ -> {}
       }
     }
   }

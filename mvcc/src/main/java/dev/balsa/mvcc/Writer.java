@@ -145,28 +145,25 @@ final class Writer implements ValueSource {
   }
 
   private OpResult run(Op op) {
-    if (op instanceof Op.Put put) {
-      TxnCheck.checkLease(put, leases);
-      return put(put);
-    }
-    if (op instanceof Op.Txn txn) {
-      RangeReader before = now();
-      List<Boolean> path = new CompareEvaluator(before).pathOf(txn);
-      new TxnCheck(before, leases).check(txn, path);
-      return txn(txn, path.iterator(), false);
-    }
-    return runSimple(op);
+    return switch (op) {
+      case Op.Put put -> {
+        TxnCheck.checkLease(put, leases);
+        yield put(put);
+      }
+      case Op.Txn txn -> {
+        RangeReader before = now();
+        List<Boolean> path = new CompareEvaluator(before).pathOf(txn);
+        new TxnCheck(before, leases).check(txn, path);
+        yield txn(txn, path.iterator(), false);
+      }
+      case Op.Range range -> range(range);
+      case Op.Delete delete -> delete(delete);
+    };
   }
 
-  private OpResult runSimple(Op op) {
-    if (op instanceof Op.Range range) {
-      RangeRead read = range.revision() > 0 ? now().plan(range) : readNow(range);
-      return deferred(new RangeResult(List.of(), false, 0, visibleRevision()), read);
-    }
-    if (op instanceof Op.Put put) {
-      return put(put);
-    }
-    return delete((Op.Delete) op);
+  private OpResult range(Op.Range range) {
+    RangeRead read = range.revision() > 0 ? now().plan(range) : readNow(range);
+    return deferred(new RangeResult(List.of(), false, 0, visibleRevision()), read);
   }
 
   /** A read of the state after the changes so far. */
@@ -199,7 +196,13 @@ final class Writer implements ValueSource {
     List<Op> branch = succeeded ? txn.success() : txn.failure();
     List<OpResult> results = new ArrayList<>(branch.size());
     for (Op op : branch) {
-      results.add(op instanceof Op.Txn inner ? txn(inner, path, true) : runSimple(op));
+      results.add(
+          switch (op) {
+            case Op.Range range -> range(range);
+            case Op.Put put -> put(put);
+            case Op.Delete delete -> delete(delete);
+            case Op.Txn inner -> txn(inner, path, true);
+          });
     }
     return new TxnResult(succeeded, results, nested ? 0 : visibleRevision());
   }

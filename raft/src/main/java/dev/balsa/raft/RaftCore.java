@@ -138,12 +138,11 @@ public final class RaftCore {
     if (!member.log.appliedTo(index)) {
       return;
     }
-    if (role instanceof Leader leader) {
-      leader.applied();
-    } else if (role instanceof Follower follower
-        && follower.hasPendingTransfer()
-        && mayCampaign()) {
-      campaign(false, true);
+    switch (role) {
+      case Leader leader -> leader.applied();
+      case Follower follower when follower.hasPendingTransfer() && mayCampaign() ->
+          campaign(false, true);
+      case Follower _, Candidate _ -> {}
     }
   }
 

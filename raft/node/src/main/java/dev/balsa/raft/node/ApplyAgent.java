@@ -225,16 +225,15 @@ final class ApplyAgent<R, V> implements Agent {
 
   private void takeCommitted() {
     while (installation == null && queue.size() < MAX_ENTRIES_PER_BATCH) {
-      Work next = NodeInbox.nextOf(committed);
-      if (next == null) {
-        return;
-      }
-      if (next instanceof Work.Entries some) {
-        queue.addAll(some.entries());
-        results.committed(
-            some.entries().get(some.entries().size() - 1).index(), some.committedNanos());
-      } else {
-        installation = (Work.Installation) next;
+      switch (NodeInbox.nextOf(committed)) {
+        case null -> {
+          return;
+        }
+        case Work.Entries(var entries, long committedNanos) -> {
+          queue.addAll(entries);
+          results.committed(entries.getLast().index(), committedNanos);
+        }
+        case Work.Installation next -> installation = next;
       }
     }
   }

@@ -35,27 +35,27 @@ public final class Inbound {
   public boolean receive(Message message) {
     return message.to() == memberId
         && message.type() != MessageType.SNAPSHOT
-        && offer(new NodeInbox.Event.FromPeer(message));
+        && offer(new NodeInbox.PeerEvent.FromPeer(message));
   }
 
   /** Notes that a message to that member was probably lost. */
   public void unreachable(long id) {
-    offer(new NodeInbox.Event.PeerUnreachable(id));
+    offer(new NodeInbox.PeerEvent.PeerUnreachable(id));
   }
 
   /** Notes that the process of that member has most likely ended; this shortens an election. */
   public void gone(long id) {
-    offer(new NodeInbox.Event.PeerGone(id));
+    offer(new NodeInbox.PeerEvent.PeerGone(id));
   }
 
   /**
    * Returns a message with proposals that was not sent and never will be, so that they are retried.
    */
   public void undelivered(Message message) {
-    offer(new NodeInbox.Event.Undelivered(message));
+    offer(new NodeInbox.PeerEvent.Undelivered(message));
   }
 
-  private boolean offer(NodeInbox.Event event) {
+  private boolean offer(NodeInbox.PeerEvent event) {
     boolean taken = inbox.offer(event);
     waker.wake();
     return taken;

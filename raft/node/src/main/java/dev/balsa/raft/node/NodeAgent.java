@@ -248,19 +248,16 @@ final class NodeAgent<V> implements Agent {
   }
 
   private void handleNotice(NodeInbox.Event notice) {
-    if (notice instanceof NodeInbox.Event.ConfApplied conf) {
-      confApplied(conf);
-    } else if (notice instanceof NodeInbox.Event.StatusRequest asked) {
-      statusRequests.add(asked);
-    } else if (notice instanceof NodeInbox.Event.TransferRequest request) {
-      transfers.start(request);
-    } else if (notice instanceof NodeInbox.Event.SnapshotArriving) {
-      lost.snapshotBegins();
-    } else if (notice instanceof NodeInbox.Event.SnapshotInstalled) {
-      updatePeers(core.members());
-      publishStatus();
-    } else {
-      snapshots.handle(notice);
+    switch (notice) {
+      case NodeInbox.Event.ConfApplied conf -> confApplied(conf);
+      case NodeInbox.Event.StatusRequest asked -> statusRequests.add(asked);
+      case NodeInbox.Event.TransferRequest request -> transfers.start(request);
+      case NodeInbox.Event.SnapshotArriving _ -> lost.snapshotBegins();
+      case NodeInbox.Event.SnapshotInstalled _ -> {
+        updatePeers(core.members());
+        publishStatus();
+      }
+      case NodeInbox.Event.ForSnapshots other -> snapshots.handle(other);
     }
   }
 
@@ -294,30 +291,29 @@ final class NodeAgent<V> implements Agent {
     updatePeers(members);
   }
 
-  private void handleEvent(NodeInbox.Event event) {
-    if (event instanceof NodeInbox.Event.FromPeer fromPeer) {
-      if (!guard.admits(fromPeer.message())) {
-        return;
+  private void handleEvent(NodeInbox.PeerEvent event) {
+    switch (event) {
+      case NodeInbox.PeerEvent.FromPeer(var message) -> {
+        if (!guard.admits(message)) {
+          return;
+        }
+        if (message.type() == MessageType.PROPOSE_REFUSED) {
+          proposals.refused(message);
+        } else if (message.type() == MessageType.PROPOSE) {
+          proposals.onForwarded(message);
+        } else if (snapshots.hasRoomFor(message)) {
+          fence.received(message);
+          core.step(message);
+        }
       }
-      if (fromPeer.message().type() == MessageType.PROPOSE_REFUSED) {
-        proposals.refused(fromPeer.message());
-      } else if (fromPeer.message().type() == MessageType.PROPOSE) {
-        proposals.onForwarded(fromPeer.message());
-      } else if (snapshots.hasRoomFor(fromPeer.message())) {
-        fence.received(fromPeer.message());
-        core.step(fromPeer.message());
+      case NodeInbox.PeerEvent.Undelivered(var message) -> proposals.undelivered(message);
+      case NodeInbox.PeerEvent.PeerUnreachable(long memberId) -> {
+        core.reportUnreachable(memberId);
+        if (!core.isLeader() && memberId == core.leaderId()) {
+          lost.connectionBroke();
+        }
       }
-    } else if (event instanceof NodeInbox.Event.Undelivered undelivered) {
-      proposals.undelivered(undelivered.message());
-    } else if (event instanceof NodeInbox.Event.PeerUnreachable peer) {
-      core.reportUnreachable(peer.memberId());
-      if (!core.isLeader() && peer.memberId() == core.leaderId()) {
-        lost.connectionBroke();
-      }
-    } else if (event instanceof NodeInbox.Event.PeerGone peer) {
-      core.reportGone(peer.memberId());
-    } else {
-      throw new IllegalStateException("not an event of the network: " + event);
+      case NodeInbox.PeerEvent.PeerGone(long memberId) -> core.reportGone(memberId);
     }
   }
 
@@ -464,10 +460,13 @@ final class NodeAgent<V> implements Agent {
   }
 
   private void refuse(NodeInbox.Event notice) {
-    if (notice instanceof NodeInbox.Event.StatusRequest asked) {
-      asked.reply().accept(core.status());
-    } else if (notice instanceof NodeInbox.Event.TransferRequest request) {
-      request.whenDone().accept(Failure.STOPPED);
+    switch (notice) {
+      case NodeInbox.Event.StatusRequest asked -> asked.reply().accept(core.status());
+      case NodeInbox.Event.TransferRequest request -> request.whenDone().accept(Failure.STOPPED);
+      case NodeInbox.Event.ConfApplied _,
+          NodeInbox.Event.SnapshotArriving _,
+          NodeInbox.Event.SnapshotInstalled _,
+          NodeInbox.Event.ForSnapshots _ -> {}
     }
   }
 }

@@ -42,7 +42,7 @@ final class NodeInbox<V> {
    */
   private final ConcurrentLinkedQueue<Event> notices = new ConcurrentLinkedQueue<>();
 
-  private final MpscAtomicArrayQueue<Event> events = new MpscAtomicArrayQueue<>(MAX_EVENTS);
+  private final MpscAtomicArrayQueue<PeerEvent> events = new MpscAtomicArrayQueue<>(MAX_EVENTS);
 
   private final Runnable wakeNode;
   private final Runnable wakeForReads = this::wakeForReads;
@@ -114,7 +114,7 @@ final class NodeInbox<V> {
   }
 
   /** Queues an event from the network; false if it had to be dropped. */
-  boolean offer(Event event) {
+  boolean offer(PeerEvent event) {
     return events.offer(event);
   }
 
@@ -154,7 +154,7 @@ final class NodeInbox<V> {
     return check != null ? check : nextOf(reads);
   }
 
-  int drainEvents(Consumer<Event> handler, int limit) {
+  int drainEvents(Consumer<PeerEvent> handler, int limit) {
     return events.isEmpty() ? 0 : events.drain(handler::accept, limit);
   }
 
@@ -166,26 +166,33 @@ final class NodeInbox<V> {
     return queue.isEmpty() ? null : queue.poll();
   }
 
-  /** Events and notices for the node agent. */
+  /** An event of the network for the node agent. May be dropped. */
+  sealed interface PeerEvent {
+
+    /** A message from another member. */
+    record FromPeer(Message message) implements PeerEvent {}
+
+    /** A message to another member was probably lost. */
+    record PeerUnreachable(long memberId) implements PeerEvent {}
+
+    /** The process of another member has probably ended. */
+    record PeerGone(long memberId) implements PeerEvent {}
+
+    /** A message with proposals was not sent. */
+    record Undelivered(Message message) implements PeerEvent {}
+  }
+
+  /** A notice for the node agent from this member's own agents. Never dropped. */
   sealed interface Event {
 
-    /** A message from another member. May be dropped. */
-    record FromPeer(Message message) implements Event {}
-
-    /** A message to another member was probably lost. May be dropped. */
-    record PeerUnreachable(long memberId) implements Event {}
-
-    /** The process of another member has probably ended. May be dropped. */
-    record PeerGone(long memberId) implements Event {}
-
-    /** A message with proposals was not sent. May be dropped. */
-    record Undelivered(Message message) implements Event {}
+    /** A notice that {@link Snapshots} handles. */
+    sealed interface ForSnapshots extends Event {}
 
     /** The store snapshot for another member was made at this index. */
-    record SnapshotMade(long memberId, long index) implements Event {}
+    record SnapshotMade(long memberId, long index) implements ForSnapshots {}
 
     /** A snapshot transfer to another member has succeeded or failed. */
-    record SnapshotEnded(long memberId, boolean ok) implements Event {}
+    record SnapshotEnded(long memberId, boolean ok) implements ForSnapshots {}
 
     /** A snapshot of another member's store has begun to arrive. */
     record SnapshotArriving() implements Event {}
@@ -194,7 +201,7 @@ final class NodeInbox<V> {
      * A snapshot of another member's store is durable on this member, with the message that came
      * with it.
      */
-    record SnapshotArrived(Message message, Snapshot snapshot) implements Event {}
+    record SnapshotArrived(Message message, Snapshot snapshot) implements ForSnapshots {}
 
     /** The apply agent has installed the snapshot: the member list is now the snapshot's. */
     record SnapshotInstalled() implements Event {}
@@ -229,12 +236,12 @@ final class NodeInbox<V> {
         implements Event {}
 
     /** Enough entries were applied that the log may be cut, once the store is flushed. */
-    record CheckpointDue(long index, long term) implements Event {}
+    record CheckpointDue(long index, long term) implements ForSnapshots {}
 
     /** Entries were read from the log on disk for a member that lags. */
-    record EntriesRead(long memberId, List<Entry> entries) implements Event {}
+    record EntriesRead(long memberId, List<Entry> entries) implements ForSnapshots {}
 
     /** The store has everything up to the mark on disk. */
-    record StoreFlushed(SnapshotMetadata mark) implements Event {}
+    record StoreFlushed(SnapshotMetadata mark) implements ForSnapshots {}
   }
 }

@@ -134,27 +134,21 @@ final class Snapshots {
   }
 
   /** Handles a notice about a checkpoint or a snapshot. */
-  void handle(NodeInbox.Event notice) {
-    if (notice instanceof NodeInbox.Event.CheckpointDue due) {
-      if (covers(due.index())) {
-        checkpoints.finished(due.index());
-      } else {
-        checkpoints.start(due, core.members());
+  void handle(NodeInbox.Event.ForSnapshots notice) {
+    switch (notice) {
+      case NodeInbox.Event.CheckpointDue due when covers(due.index()) ->
+          checkpoints.finished(due.index());
+      case NodeInbox.Event.CheckpointDue due -> checkpoints.start(due, core.members());
+      case NodeInbox.Event.StoreFlushed(var mark) -> {
+        if (!log.save(mark)) {
+          checkpoints.finished(mark.index());
+        }
       }
-    } else if (notice instanceof NodeInbox.Event.StoreFlushed flushed) {
-      if (!log.save(flushed.mark())) {
-        checkpoints.finished(flushed.mark().index());
-      }
-    } else if (notice instanceof NodeInbox.Event.SnapshotMade made) {
-      sender.made(made.memberId(), made.index());
-    } else if (notice instanceof NodeInbox.Event.SnapshotEnded ended) {
-      sender.ended(ended.memberId(), ended.ok());
-    } else if (notice instanceof NodeInbox.Event.EntriesRead read) {
-      catchUp.onRead(read.memberId(), read.entries());
-    } else if (notice instanceof NodeInbox.Event.SnapshotArrived arrived) {
-      take(arrived);
-    } else {
-      throw new IllegalStateException("not a notice: " + notice);
+      case NodeInbox.Event.SnapshotMade(long memberId, long index) -> sender.made(memberId, index);
+      case NodeInbox.Event.SnapshotEnded(long memberId, boolean ok) -> sender.ended(memberId, ok);
+      case NodeInbox.Event.EntriesRead(long memberId, var entries) ->
+          catchUp.onRead(memberId, entries);
+      case NodeInbox.Event.SnapshotArrived arrived -> take(arrived);
     }
   }
 
