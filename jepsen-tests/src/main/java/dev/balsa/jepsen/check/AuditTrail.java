@@ -80,14 +80,25 @@ public final class AuditTrail {
   private static Stream<String> changedKeys(Request request, RecordedReply reply) {
     if (!reply.madeRevision()) {
       return Stream.empty();
-    } else if (request instanceof Request.Txn txn && reply instanceof RecordedReply.Txn result) {
-      List<Request> branch = result.succeeded() ? txn.success() : txn.failure();
-      return IntStream.range(0, branch.size())
-          .boxed()
-          .flatMap(i -> changedKeys(branch.get(i), result.replies().get(i)));
     }
-    return Stream.of(
-        request instanceof Request.Put put ? put.key() : ((Request.Delete) request).key());
+    return switch (request) {
+      case Request.Put put -> Stream.of(put.key());
+      case Request.Delete delete -> Stream.of(delete.key());
+      case Request.Txn txn -> {
+        var result = (RecordedReply.Txn) reply;
+        List<Request> branch = result.succeeded() ? txn.success() : txn.failure();
+        yield IntStream.range(0, branch.size())
+            .boxed()
+            .flatMap(i -> changedKeys(branch.get(i), result.replies().get(i)));
+      }
+      case Request.Range _,
+          Request.Compact _,
+          Request.Grant _,
+          Request.Revoke _,
+          Request.KeepAlive _,
+          Request.TimeToLive _ ->
+          throw new IllegalArgumentException("changes no key that it names: " + request);
+    };
   }
 
   private static Map<List<String>, Long> revisionsByKeyAndValue(RunHistory history) {

@@ -51,22 +51,31 @@ final class Evidence {
    */
   private void observe(Request request, RecordedReply reply, RecordedReply whole) {
     long revision = whole.revision();
-    if (request instanceof Request.Range range && reply instanceof RecordedReply.Range response) {
-      if (!range.keysOnly()) {
+    switch (reply) {
+      case RecordedReply.Range response
+          when request instanceof Request.Range range && !range.keysOnly() -> {
         // A transaction may change a key after it has read it.
         long current = whole.madeRevision() ? revision - 1 : revision;
         long at = range.revision() > 0 ? range.revision() : current;
         response.kvs().forEach(kv -> observe(kv, at));
       }
-    } else if (reply instanceof RecordedReply.Put response && response.prev() != null) {
-      observe(response.prev(), revision - 1);
-    } else if (reply instanceof RecordedReply.Delete response) {
-      response.prevs().forEach(kv -> observe(kv, revision - 1));
-    } else if (request instanceof Request.Txn txn && reply instanceof RecordedReply.Txn response) {
-      List<Request> branch = response.succeeded() ? txn.success() : txn.failure();
-      for (int i = 0; i < Math.min(branch.size(), response.replies().size()); i++) {
-        observe(branch.get(i), response.replies().get(i), whole);
+      case RecordedReply.Put(_, var prev) when prev != null -> observe(prev, revision - 1);
+      case RecordedReply.Delete(_, _, var prevs) -> prevs.forEach(kv -> observe(kv, revision - 1));
+      case RecordedReply.Txn(_, boolean succeeded, var replies)
+          when request instanceof Request.Txn txn -> {
+        List<Request> branch = succeeded ? txn.success() : txn.failure();
+        for (int i = 0; i < Math.min(branch.size(), replies.size()); i++) {
+          observe(branch.get(i), replies.get(i), whole);
+        }
       }
+      case RecordedReply.Range _,
+          RecordedReply.Put _,
+          RecordedReply.Txn _,
+          RecordedReply.Compact _,
+          RecordedReply.Grant _,
+          RecordedReply.Revoke _,
+          RecordedReply.KeepAlive _,
+          RecordedReply.TimeToLive _ -> {}
     }
   }
 

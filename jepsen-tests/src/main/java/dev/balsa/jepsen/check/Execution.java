@@ -61,26 +61,22 @@ final class Execution {
   }
 
   private String refusal(Request request) {
-    if (request instanceof Request.Range range && range.revision() > 0) {
-      return pastOrFuture(range.revision() < model.compactRevision(), range.revision());
-    }
-    if (request instanceof Request.Put put) {
-      return put.lease() != 0 && !model.hasLease(put.lease()) ? Refusals.LEASE_NOT_FOUND : null;
-    }
-    if (request instanceof Request.Compact compact) {
-      return pastOrFuture(compact.revision() <= model.compactRevision(), compact.revision());
-    }
-    if (request instanceof Request.Grant grant) {
-      return grant.id() != 0 && model.hasLease(grant.id()) ? Refusals.LEASE_EXISTS : null;
-    }
-    if (request instanceof Request.Revoke revoke) {
-      return model.hasLease(revoke.id()) ? null : Refusals.LEASE_NOT_FOUND;
-    }
-    if (request instanceof Request.Txn txn) {
-      String refusal = refusal(txn, true);
-      return refusal == null ? refusal(txn, false) : refusal;
-    }
-    return null;
+    return switch (request) {
+      case Request.Range range when range.revision() > 0 ->
+          pastOrFuture(range.revision() < model.compactRevision(), range.revision());
+      case Request.Put put ->
+          put.lease() != 0 && !model.hasLease(put.lease()) ? Refusals.LEASE_NOT_FOUND : null;
+      case Request.Compact(long revision) ->
+          pastOrFuture(revision <= model.compactRevision(), revision);
+      case Request.Grant(long id, _) ->
+          id != 0 && model.hasLease(id) ? Refusals.LEASE_EXISTS : null;
+      case Request.Revoke(long id) -> model.hasLease(id) ? null : Refusals.LEASE_NOT_FOUND;
+      case Request.Txn txn -> {
+        String refusal = refusal(txn, true);
+        yield refusal == null ? refusal(txn, false) : refusal;
+      }
+      case Request.Range _, Request.Delete _, Request.KeepAlive _, Request.TimeToLive _ -> null;
+    };
   }
 
   /** Like etcd, validates all puts of a transaction before its first read. */
@@ -107,45 +103,41 @@ final class Execution {
   }
 
   private RecordedReply run(Request request, RecordedReply hint) {
-    if (request instanceof Request.Range range) {
-      return range(range);
-    }
-    if (request instanceof Request.Put put) {
-      return put(put);
-    }
-    if (request instanceof Request.Delete delete) {
-      return delete(delete);
-    }
-    if (request instanceof Request.Txn txn) {
-      boolean succeeded = holds(txn);
-      List<RecordedReply> replies = new ArrayList<>();
-      for (Request inner : succeeded ? txn.success() : txn.failure()) {
-        replies.add(run(inner, null));
+    return switch (request) {
+      case Request.Range range -> range(range);
+      case Request.Put put -> put(put);
+      case Request.Delete delete -> delete(delete);
+      case Request.Txn txn -> {
+        boolean succeeded = holds(txn);
+        List<RecordedReply> replies = new ArrayList<>();
+        for (Request inner : succeeded ? txn.success() : txn.failure()) {
+          replies.add(run(inner, null));
+        }
+        yield new RecordedReply.Txn(visibleRevision(), succeeded, replies);
       }
-      return new RecordedReply.Txn(visibleRevision(), succeeded, replies);
-    }
-    if (request instanceof Request.Compact compact) {
-      model.compact(compact.revision());
-      return new RecordedReply.Compact(before);
-    }
-    return lease(request, hint);
+      case Request.Compact(long revision) -> {
+        model.compact(revision);
+        yield new RecordedReply.Compact(before);
+      }
+      case Request.Grant grant -> grant(grant, hint);
+      case Request.Revoke(long id) -> {
+        revoke(id);
+        yield new RecordedReply.Revoke(visibleRevision());
+      }
+      case Request.KeepAlive _, Request.TimeToLive _ ->
+          throw new IllegalArgumentException(
+              "not part of the sequential specification: " + request);
+    };
   }
 
-  private RecordedReply lease(Request request, RecordedReply hint) {
-    if (request instanceof Request.Grant grant) {
-      RecordedReply.Grant decided = hint instanceof RecordedReply.Grant recorded ? recorded : null;
-      long id = grant.id() != 0 || decided == null ? grant.id() : decided.id();
-      long ttl = decided == null ? grant.ttlSeconds() : decided.ttlSeconds();
-      if (id != 0 && !model.hasLease(id)) {
-        model.grant(id);
-      }
-      return new RecordedReply.Grant(before, id, Math.max(ttl, grant.ttlSeconds()));
+  private RecordedReply grant(Request.Grant grant, RecordedReply hint) {
+    RecordedReply.Grant decided = hint instanceof RecordedReply.Grant recorded ? recorded : null;
+    long id = grant.id() != 0 || decided == null ? grant.id() : decided.id();
+    long ttl = decided == null ? grant.ttlSeconds() : decided.ttlSeconds();
+    if (id != 0 && !model.hasLease(id)) {
+      model.grant(id);
     }
-    if (request instanceof Request.Revoke revoke) {
-      revoke(revoke.id());
-      return new RecordedReply.Revoke(visibleRevision());
-    }
-    throw new IllegalArgumentException("not part of the sequential specification: " + request);
+    return new RecordedReply.Grant(before, id, Math.max(ttl, grant.ttlSeconds()));
   }
 
   private void revoke(long lease) {

@@ -94,25 +94,39 @@ final class LeaseJudge {
   /** Checks answers that report a lease as gone or about to expire. */
   private void checkReplies() {
     for (Operation op : history.operations()) {
-      if (op.request() instanceof Request.KeepAlive keepAlive
-          && op.reply() instanceof RecordedReply.KeepAlive reply
-          && reply.ttlSeconds() <= 0) {
-        gone(keepAlive.id(), op);
-      } else if (op.request() instanceof Request.TimeToLive requested
-          && op.reply() instanceof RecordedReply.TimeToLive reply) {
-        if (reply.ttlSeconds() < 0) {
-          gone(requested.id(), op);
-        } else {
-          String what = "that it has " + reply.ttlSeconds() + " s to live";
-          early(requested.id(), op, reply.ttlSeconds() + 1, what);
+      switch (op.request()) {
+        case Request.KeepAlive(long id) -> {
+          if (op.reply() instanceof RecordedReply.KeepAlive(_, long ttl) && ttl <= 0) {
+            gone(id, op);
+          }
         }
-      } else if (op.request() instanceof Request.Put put
-          && Refusals.LEASE_NOT_FOUND.equals(op.refusal())) {
-        gone(put.lease(), op);
-      } else if (op.request() instanceof Request.Grant requested
-          && op.reply() instanceof RecordedReply.Grant reply
-          && reply.ttlSeconds() < requested.ttlSeconds()) {
-        add("a lease is granted for at least the time asked for", "a shorter TTL was granted", op);
+        case Request.TimeToLive(long id, _) -> {
+          if (op.reply() instanceof RecordedReply.TimeToLive(_, long ttl, _, _)) {
+            if (ttl < 0) {
+              gone(id, op);
+            } else {
+              early(id, op, ttl + 1, "that it has " + ttl + " s to live");
+            }
+          }
+        }
+        case Request.Put put -> {
+          if (Refusals.LEASE_NOT_FOUND.equals(op.refusal())) {
+            gone(put.lease(), op);
+          }
+        }
+        case Request.Grant(_, long wanted) -> {
+          if (op.reply() instanceof RecordedReply.Grant(_, _, long ttl) && ttl < wanted) {
+            add(
+                "a lease is granted for at least the time asked for",
+                "a shorter TTL was granted",
+                op);
+          }
+        }
+        case Request.Range _,
+            Request.Delete _,
+            Request.Txn _,
+            Request.Compact _,
+            Request.Revoke _ -> {}
       }
     }
   }

@@ -38,16 +38,26 @@ final class LeaseLives {
   LeaseLives(RunHistory history, CheckOptions options) {
     drift = options.maxClockDrift();
     for (Operation op : history.operations()) {
-      if (op.request() instanceof Request.Revoke revoke && op.refusal() == null) {
-        revokedFrom.merge(revoke.id(), op.invoked(), Math::min);
-      } else if (op.reply() instanceof RecordedReply.Grant grant) {
-        renew(grant.id(), op, grant.ttlSeconds());
-      } else if (op.request() instanceof Request.KeepAlive keepAlive) {
-        if (op.reply() instanceof RecordedReply.KeepAlive reply && reply.ttlSeconds() > 0) {
-          renew(keepAlive.id(), op, reply.ttlSeconds());
-        } else if (op.unknown()) {
-          perhapsRenewed.add(keepAlive.id());
+      switch (op.request()) {
+        case Request.Revoke(long id) when op.refusal() == null ->
+            revokedFrom.merge(id, op.invoked(), Math::min);
+        case Request.Grant _ when op.reply() instanceof RecordedReply.Grant grant ->
+            renew(grant.id(), op, grant.ttlSeconds());
+        case Request.KeepAlive(long id) -> {
+          if (op.reply() instanceof RecordedReply.KeepAlive reply && reply.ttlSeconds() > 0) {
+            renew(id, op, reply.ttlSeconds());
+          } else if (op.unknown()) {
+            perhapsRenewed.add(id);
+          }
         }
+        case Request.Revoke _,
+            Request.Grant _,
+            Request.Range _,
+            Request.Put _,
+            Request.Delete _,
+            Request.Txn _,
+            Request.Compact _,
+            Request.TimeToLive _ -> {}
       }
     }
   }

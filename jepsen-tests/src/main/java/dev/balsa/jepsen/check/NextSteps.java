@@ -105,15 +105,20 @@ final class NextSteps {
   }
 
   static void leasesOf(Request request, Set<Long> leases) {
-    if (request instanceof Request.Put put && put.lease() != 0) {
-      leases.add(put.lease());
-    } else if (request instanceof Request.Grant grant) {
-      leases.add(grant.id());
-    } else if (request instanceof Request.Revoke revoke) {
-      leases.add(revoke.id());
-    } else if (request instanceof Request.Txn txn) {
-      txn.success().forEach(inner -> leasesOf(inner, leases));
-      txn.failure().forEach(inner -> leasesOf(inner, leases));
+    switch (request) {
+      case Request.Put put when put.lease() != 0 -> leases.add(put.lease());
+      case Request.Grant grant -> leases.add(grant.id());
+      case Request.Revoke revoke -> leases.add(revoke.id());
+      case Request.Txn txn -> {
+        txn.success().forEach(inner -> leasesOf(inner, leases));
+        txn.failure().forEach(inner -> leasesOf(inner, leases));
+      }
+      case Request.Put _,
+          Request.Range _,
+          Request.Delete _,
+          Request.Compact _,
+          Request.KeepAlive _,
+          Request.TimeToLive _ -> {}
     }
   }
 
@@ -182,18 +187,28 @@ final class NextSteps {
       if (entry == null || entry.invoked() > limit) {
         continue;
       }
-      Request request = entry.request();
-      if ((request instanceof Request.Compact && demand.compaction)
-          || (request instanceof Request.Revoke revoke && endsSilently(revoke.id(), demand))) {
-        steps.add(SearchStep.open(entry, i));
-      } else if (request instanceof Request.Grant grant && grant.id() == 0) {
-        if (!nameless) {
-          addGrants(steps, entry, i, demand);
-        }
-        nameless = true;
-      } else if (request instanceof Request.Grant grant
-          && demand.leasesPresent.contains(grant.id())
-          && !model.hasLease(grant.id())) {
+      boolean wanted =
+          switch (entry.request()) {
+            case Request.Compact _ -> demand.compaction;
+            case Request.Revoke(long id) -> endsSilently(id, demand);
+            case Request.Grant(long id, _) when id == 0 -> {
+              if (!nameless) {
+                addGrants(steps, entry, i, demand);
+              }
+              nameless = true;
+              yield false;
+            }
+            case Request.Grant(long id, _) ->
+                demand.leasesPresent.contains(id) && !model.hasLease(id);
+            case Request.Range _,
+                Request.Put _,
+                Request.Delete _,
+                Request.Txn _,
+                Request.KeepAlive _,
+                Request.TimeToLive _ ->
+                false;
+          };
+      if (wanted) {
         steps.add(SearchStep.open(entry, i));
       }
     }

@@ -84,8 +84,12 @@ record Problem(StateReading initial, List<Operation> settled, List<Operation> op
 
   /** Whether the request must be linearizable. */
   static boolean sequential(Request request) {
-    return !request.isSerializable()
-        && !(request instanceof Request.KeepAlive || request instanceof Request.TimeToLive);
+    return switch (request) {
+      case Request.KeepAlive _, Request.TimeToLive _ -> false;
+      case Request.Range _, Request.Txn _ -> !request.isSerializable();
+      case Request.Put _, Request.Delete _, Request.Compact _, Request.Grant _, Request.Revoke _ ->
+          true;
+    };
   }
 
   private static boolean changesSomething(Request request) {

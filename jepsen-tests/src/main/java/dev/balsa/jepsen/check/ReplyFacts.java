@@ -80,12 +80,17 @@ final class ReplyFacts {
   }
 
   static boolean mayWrite(Request request) {
-    if (request instanceof Request.Txn txn) {
-      return txn.success().stream().anyMatch(ReplyFacts::mayWrite)
-          || txn.failure().stream().anyMatch(ReplyFacts::mayWrite);
-    }
-    return request instanceof Request.Put
-        || request instanceof Request.Delete
-        || request instanceof Request.Revoke;
+    return switch (request) {
+      case Request.Txn txn ->
+          txn.success().stream().anyMatch(ReplyFacts::mayWrite)
+              || txn.failure().stream().anyMatch(ReplyFacts::mayWrite);
+      case Request.Put _, Request.Delete _, Request.Revoke _ -> true;
+      case Request.Range _,
+          Request.Compact _,
+          Request.Grant _,
+          Request.KeepAlive _,
+          Request.TimeToLive _ ->
+          false;
+    };
   }
 }

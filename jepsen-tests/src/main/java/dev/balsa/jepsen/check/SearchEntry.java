@@ -56,12 +56,16 @@ final class SearchEntry {
     if (reply == null) {
       return Kind.READ;
     }
-    if (request instanceof Request.Compact
-        || request instanceof Request.Grant
-        || request instanceof Request.Revoke) {
-      return Kind.OTHER;
-    }
-    return reply.madeRevision() ? Kind.WRITE : Kind.READ;
+    return switch (request) {
+      case Request.Compact _, Request.Grant _, Request.Revoke _ -> Kind.OTHER;
+      case Request.Range _,
+          Request.Put _,
+          Request.Delete _,
+          Request.Txn _,
+          Request.KeepAlive _,
+          Request.TimeToLive _ ->
+          reply.madeRevision() ? Kind.WRITE : Kind.READ;
+    };
   }
 
   Request request() {

@@ -129,17 +129,20 @@ record Shrinker(Predicate<Problem> fails) {
   }
 
   private static boolean touches(Request request, String key) {
-    if (request instanceof Request.Range range) {
-      return ByteText.covers(range.key(), range.end(), key);
-    }
-    if (request instanceof Request.Delete delete) {
-      return ByteText.covers(delete.key(), delete.end(), key);
-    }
-    if (request instanceof Request.Txn txn) {
-      return txn.compares().stream().anyMatch(c -> ByteText.covers(c.key(), c.end(), key))
-          || txn.success().stream().anyMatch(inner -> touches(inner, key))
-          || txn.failure().stream().anyMatch(inner -> touches(inner, key));
-    }
-    return request instanceof Request.Put put && put.key().equals(key);
+    return switch (request) {
+      case Request.Range range -> ByteText.covers(range.key(), range.end(), key);
+      case Request.Delete delete -> ByteText.covers(delete.key(), delete.end(), key);
+      case Request.Put put -> put.key().equals(key);
+      case Request.Txn txn ->
+          txn.compares().stream().anyMatch(c -> ByteText.covers(c.key(), c.end(), key))
+              || txn.success().stream().anyMatch(inner -> touches(inner, key))
+              || txn.failure().stream().anyMatch(inner -> touches(inner, key));
+      case Request.Compact _,
+          Request.Grant _,
+          Request.Revoke _,
+          Request.KeepAlive _,
+          Request.TimeToLive _ ->
+          false;
+    };
   }
 }

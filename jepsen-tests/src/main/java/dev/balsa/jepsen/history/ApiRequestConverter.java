@@ -39,34 +39,27 @@ public final class ApiRequestConverter {
   }
 
   public static Call call(Request request) {
-    if (request instanceof Request.Range range) {
-      return Call.of(KVGrpc.getRangeMethod(), message(range));
-    } else if (request instanceof Request.Put put) {
-      return Call.of(KVGrpc.getPutMethod(), message(put));
-    } else if (request instanceof Request.Delete delete) {
-      return Call.of(KVGrpc.getDeleteRangeMethod(), message(delete));
-    } else if (request instanceof Request.Txn txn) {
-      return Call.of(KVGrpc.getTxnMethod(), message(txn));
-    } else if (request instanceof Request.Compact compact) {
-      return Call.of(
-          KVGrpc.getCompactMethod(),
-          CompactionRequest.newBuilder().setRevision(compact.revision()));
-    } else if (request instanceof Request.Grant grant) {
-      return Call.of(
-          LeaseGrpc.getLeaseGrantMethod(),
-          LeaseGrantRequest.newBuilder().setID(grant.id()).setTTL(grant.ttlSeconds()));
-    } else if (request instanceof Request.Revoke revoke) {
-      return Call.of(
-          LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(revoke.id()));
-    } else if (request instanceof Request.KeepAlive renewal) {
-      return Call.of(
-          LeaseGrpc.getLeaseKeepAliveMethod(),
-          LeaseKeepAliveRequest.newBuilder().setID(renewal.id()));
-    }
-    Request.TimeToLive requested = (Request.TimeToLive) request;
-    return Call.of(
-        LeaseGrpc.getLeaseTimeToLiveMethod(),
-        LeaseTimeToLiveRequest.newBuilder().setID(requested.id()).setKeys(requested.keys()));
+    return switch (request) {
+      case Request.Range range -> Call.of(KVGrpc.getRangeMethod(), message(range));
+      case Request.Put put -> Call.of(KVGrpc.getPutMethod(), message(put));
+      case Request.Delete delete -> Call.of(KVGrpc.getDeleteRangeMethod(), message(delete));
+      case Request.Txn txn -> Call.of(KVGrpc.getTxnMethod(), message(txn));
+      case Request.Compact(long revision) ->
+          Call.of(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(revision));
+      case Request.Grant(long id, long ttlSeconds) ->
+          Call.of(
+              LeaseGrpc.getLeaseGrantMethod(),
+              LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds));
+      case Request.Revoke(long id) ->
+          Call.of(LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(id));
+      case Request.KeepAlive(long id) ->
+          Call.of(
+              LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAliveRequest.newBuilder().setID(id));
+      case Request.TimeToLive(long id, boolean keys) ->
+          Call.of(
+              LeaseGrpc.getLeaseTimeToLiveMethod(),
+              LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys));
+    };
   }
 
   /**
@@ -118,18 +111,18 @@ public final class ApiRequestConverter {
 
   private static RequestOp.Builder operation(Request request) {
     RequestOp.Builder builder = RequestOp.newBuilder();
-    if (request instanceof Request.Range range) {
-      builder.setRequestRange(message(range));
-    } else if (request instanceof Request.Put put) {
-      builder.setRequestPut(message(put));
-    } else if (request instanceof Request.Delete delete) {
-      builder.setRequestDeleteRange(message(delete));
-    } else if (request instanceof Request.Txn txn) {
-      builder.setRequestTxn(message(txn));
-    } else {
-      throw new IllegalArgumentException("not part of a transaction: " + request);
-    }
-    return builder;
+    return switch (request) {
+      case Request.Range range -> builder.setRequestRange(message(range));
+      case Request.Put put -> builder.setRequestPut(message(put));
+      case Request.Delete delete -> builder.setRequestDeleteRange(message(delete));
+      case Request.Txn txn -> builder.setRequestTxn(message(txn));
+      case Request.Compact _,
+          Request.Grant _,
+          Request.Revoke _,
+          Request.KeepAlive _,
+          Request.TimeToLive _ ->
+          throw new IllegalArgumentException("not part of a transaction: " + request);
+    };
   }
 
   private static dev.balsa.api.Compare.Builder message(TxnCondition compare) {

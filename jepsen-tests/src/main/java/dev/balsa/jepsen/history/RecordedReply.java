@@ -13,9 +13,12 @@ public sealed interface RecordedReply {
    * not show it.
    */
   default boolean madeRevision() {
-    return this instanceof Txn txn
-        ? txn.replies().stream().anyMatch(RecordedReply::madeRevision)
-        : this instanceof Put || (this instanceof Delete delete && delete.deleted() > 0);
+    return switch (this) {
+      case Put _ -> true;
+      case Delete delete -> delete.deleted() > 0;
+      case Txn txn -> txn.replies().stream().anyMatch(RecordedReply::madeRevision);
+      case Range _, Compact _, Grant _, Revoke _, KeepAlive _, TimeToLive _ -> false;
+    };
   }
 
   /**

@@ -21,9 +21,11 @@ public sealed interface Request {
    * serializable ranges.
    */
   default boolean isSerializable() {
-    return this instanceof Txn txn
-        ? txn.readOnly() && txn.parts().allMatch(Request::isSerializable)
-        : this instanceof Range range && range.serializable();
+    return switch (this) {
+      case Range range -> range.serializable();
+      case Txn txn -> txn.readOnly() && txn.parts().allMatch(Request::isSerializable);
+      case Put _, Delete _, Compact _, Grant _, Revoke _, KeepAlive _, TimeToLive _ -> false;
+    };
   }
 
   /** The puts among its parts. */

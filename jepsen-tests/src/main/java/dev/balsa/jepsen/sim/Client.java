@@ -212,15 +212,18 @@ final class Client implements RequestGenerator.Knowledge {
   }
 
   private void learn(Request request, RecordedReply reply) {
-    if (reply instanceof RecordedReply.Grant grant) {
-      leases.add(grant.id());
-    } else if (reply instanceof RecordedReply.Range range) {
-      range.kvs().forEach(kv -> seen.put(kv.key(), kv));
-    } else if (request instanceof Request.KeepAlive renewal
-        && ((RecordedReply.KeepAlive) reply).ttlSeconds() == 0) {
-      leases.remove(renewal.id());
-    } else if (request instanceof Request.Revoke revocation) {
-      leases.remove(revocation.id());
+    switch (reply) {
+      case RecordedReply.Grant grant -> leases.add(grant.id());
+      case RecordedReply.Range range -> range.kvs().forEach(kv -> seen.put(kv.key(), kv));
+      case RecordedReply.KeepAlive(_, long ttlSeconds) when ttlSeconds == 0 ->
+          leases.remove(((Request.KeepAlive) request).id());
+      case RecordedReply.Revoke _ -> leases.remove(((Request.Revoke) request).id());
+      case RecordedReply.KeepAlive _,
+          RecordedReply.Put _,
+          RecordedReply.Delete _,
+          RecordedReply.Txn _,
+          RecordedReply.Compact _,
+          RecordedReply.TimeToLive _ -> {}
     }
   }
 

@@ -58,10 +58,16 @@ final class ReplyChecks {
 
   /** Other requests are answered from local state. */
   private static boolean isLinearizable(Request request) {
-    return !request.isSerializable()
-        && (request instanceof Request.Range
-            || request instanceof Request.Delete
-            || request instanceof Request.Txn);
+    return switch (request) {
+      case Request.Range _, Request.Delete _, Request.Txn _ -> !request.isSerializable();
+      case Request.Put _,
+          Request.Compact _,
+          Request.Grant _,
+          Request.Revoke _,
+          Request.KeepAlive _,
+          Request.TimeToLive _ ->
+          false;
+    };
   }
 
   private void read(Request request, long revision, long knownBefore) {

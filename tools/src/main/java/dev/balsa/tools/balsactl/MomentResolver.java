@@ -64,28 +64,30 @@ final class MomentResolver {
     } catch (IllegalArgumentException e) {
       throw new UserError(UserError.BAD_ARGS, flag + " " + e.getMessage());
     }
-    if (moment instanceof Moment.Time time) {
-      // The server's refusal of this request says itself how far the history goes back.
-      long then = reading(() -> client().history().revisionAt(time.instant()).await(), () -> "");
-      if (then <= FIRST_REVISION) {
-        command
-            .terminal()
-            .printError(
-                "the store was empty at that time: its first change is " + described(then + 1));
+    return switch (moment) {
+      case Moment.Now _ -> newest(range);
+      case Moment.Time(var instant) -> {
+        // The server's refusal of this request says itself how far the history goes back.
+        long then = reading(() -> client().history().revisionAt(instant).await(), () -> "");
+        if (then <= FIRST_REVISION) {
+          command
+              .terminal()
+              .printError(
+                  "the store was empty at that time: its first change is " + described(then + 1));
+        }
+        yield then;
       }
-      return then;
-    }
-    long newest = newest(range);
-    if (moment instanceof Moment.Revision revision) {
-      if (revision.number() > newest) {
-        throw new UserError(
-            UserError.BAD_ARGS,
-            "%s %d: a plain number means a revision, and the current revision is %d"
-                .formatted(flag, revision.number(), newest));
+      case Moment.Revision(long number) -> {
+        long newest = newest(range);
+        if (number > newest) {
+          throw new UserError(
+              UserError.BAD_ARGS,
+              "%s %d: a plain number means a revision, and the current revision is %d"
+                  .formatted(flag, number, newest));
+        }
+        yield number;
       }
-      return revision.number();
-    }
-    return newest;
+    };
   }
 
   long newest(Ranges range) {

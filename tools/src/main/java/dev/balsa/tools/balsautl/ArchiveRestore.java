@@ -171,20 +171,23 @@ final class ArchiveRestore {
   }
 
   private Goal goal(Moment moment, Archive.RestorePath restorePath) throws IOException {
-    if (moment instanceof Moment.Revision revision) {
-      return new Goal(restorePath, restorePath.lastIndex(), revision.number());
-    } else if (moment instanceof Moment.Time time) {
-      if (time.instant().toEpochMilli() > restorePath.lastMillis()) {
-        reportEnd(restorePath);
+    return switch (moment) {
+      case Moment.Revision(long number) -> new Goal(restorePath, restorePath.lastIndex(), number);
+      case Moment.Time(Instant instant) -> {
+        if (instant.toEpochMilli() > restorePath.lastMillis()) {
+          reportEnd(restorePath);
+        }
+        yield new Goal(
+            restorePath,
+            new TimestampSearch(directory, restorePath).lastBefore(instant),
+            Long.MAX_VALUE,
+            true);
       }
-      return new Goal(
-          restorePath,
-          new TimestampSearch(directory, restorePath).lastBefore(time.instant()),
-          Long.MAX_VALUE,
-          true);
-    }
-    reportEnd(restorePath);
-    return new Goal(restorePath, restorePath.lastIndex(), Long.MAX_VALUE);
+      case Moment.Now _ -> {
+        reportEnd(restorePath);
+        yield new Goal(restorePath, restorePath.lastIndex(), Long.MAX_VALUE);
+      }
+    };
   }
 
   /**
