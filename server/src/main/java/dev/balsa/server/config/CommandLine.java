@@ -163,16 +163,17 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
         reader.warn(key + " has no effect in a config file");
         return;
       } else if (!reader.isKnown(key)) {
+        String name = ConfigFile.nameIn(key);
         String problem =
             "unrecognized setting "
-                + key
+                + (name.equals(key) ? key : name + "...")
                 + " in "
                 + path
-                + OwnSettings.meantBy(key, reader)
-                    .or(() -> reader.similar(key))
-                    .map(name -> "; did you mean " + name + "?")
+                + OwnSettings.meantBy(name, reader)
+                    .or(() -> reader.similar(name))
+                    .map(known -> "; did you mean " + known + "?")
                     .orElse("");
-        if (OwnSettings.isMistake(key, reader)) {
+        if (OwnSettings.isMistake(name, reader)) {
           throw new ConfigException(problem + ConfigFile.at(entry.line()));
         }
         reader.warn(problem);
@@ -180,7 +181,13 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
       }
       try {
         String text = entry.text();
-        if (text.isEmpty() && setting != null && EMPTY_IS_DEFAULT.contains(setting)) {
+        if (text == null || (text.isBlank() && OwnSettings.protectsData(setting))) {
+          if (own.containsKey(setting.name())) {
+            return;
+          }
+          throw new ConfigException(
+              "%s in %s has no value: give one, or remove the key".formatted(key, path));
+        } else if (text.isEmpty() && setting != null && EMPTY_IS_DEFAULT.contains(setting)) {
           return;
         }
         String value = setting == null ? text : YamlValueNormalizer.asFlag(setting, text);
@@ -223,7 +230,7 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
 
     /** As in etcd, the last value counts; but many programs add up a repeated flag. */
     private void warnIfListIsReplaced(Setting<?> setting, String value) {
-      if (setting != null && setting.placeholder().endsWith(",...")) {
+      if (setting != null && setting.isList()) {
         String earlier = lists.put(setting.name(), value);
         if (earlier != null && !earlier.isBlank() && !earlier.equals(value)) {
           reader.warn(

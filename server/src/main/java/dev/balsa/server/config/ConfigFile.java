@@ -13,10 +13,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.CollectionNode;
@@ -42,7 +46,8 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  *   reuse-port: true                         # --socket-reuse-port
  * </pre>
  *
- * <p>If a key occurs twice, the last one counts; {@code <<} merges the keys of an anchor.
+ * <p>If one of etcd's keys occurs twice, the last one counts; {@code <<} merges the keys of an
+ * anchor. The keys of {@link OwnSettings} mean what their writer meant, or the file is refused.
  */
 final class ConfigFile {
 
@@ -89,10 +94,21 @@ final class ConfigFile {
           "peertlsinfo.allowedhostname", "peer-transport-security.allowed-hostname",
           "peertlsinfo.ciphersuites", "cipher-suites");
 
+  /** The parser's descriptions of problems that contain nothing from the file. */
+  private static final Pattern QUOTES_NOTHING =
+      Pattern.compile(
+          "[a-z ]+ are not allowed here|could not find expected ':'|found unexpected end of stream"
+              + "|found character '.t.TAB.' .*|but found another document"
+              + "|expected .*, but (found|got) '?<[a-z ]+>'?");
+
+  /** Where a key ends if its writer has left out the space after the colon, or has written =. */
+  private static final Pattern END_OF_NAME = Pattern.compile("[:=\\s].*", Pattern.DOTALL);
+
   /**
    * A value.
    *
-   * @param text as for the flag, except for spellings that only files allow
+   * @param text as for the flag, except for spellings that only files allow; null if the key of one
+   *     of the {@link OwnSettings} has no value
    * @param line counted from 1
    */
   record Entry(String text, int line) {
@@ -109,7 +125,11 @@ final class ConfigFile {
 
   private final SettingsReader settings = new SettingsReader();
 
-  private ConfigFile() {}
+  private final OwnValueCheck ownValues;
+
+  private ConfigFile(OwnValueCheck ownValues) {
+    this.ownValues = ownValues;
+  }
 
   /**
    * Reads a file into values by flag name, in the order of the file.
@@ -117,8 +137,13 @@ final class ConfigFile {
    * @throws ConfigException if it cannot be read, or is not a YAML map
    */
   static Map<String, Entry> read(Path file) {
-    ConfigFile read = new ConfigFile();
-    Map<String, Node> keys = root(file);
+    String text = ConfigText.read(file);
+    // A template's {{ placeholder }} has a map as its key. The parser would not say where it is.
+    LoadSettings yaml =
+        LoadSettings.builder().setLabel(file.toString()).setAllowNonScalarKeys(true).build();
+    Optional<MappingNode> root = root(file, text, yaml);
+    ConfigFile read = new ConfigFile(new OwnValueCheck(text, new Parse(yaml).parseString(text)));
+    Map<String, Node> keys = root.map(read::fields).orElse(Map.of());
     keys.forEach(
         (key, value) -> {
           if (MAPS.containsKey(key)) {
@@ -128,7 +153,7 @@ final class ConfigFile {
           }
         });
     if (keys.get("hostwhitelist") instanceof MappingNode hosts && !read.isOn("host-whitelist")) {
-      String names = String.join(",", fields(hosts).keySet());
+      String names = String.join(",", read.fields(hosts).keySet());
       read.entries.put("host-whitelist", new Entry(names, lineOf(hosts)));
     }
     read.unusable.forEach(read::refuseWithTls);
@@ -150,56 +175,97 @@ final class ConfigFile {
   private boolean isOn(String flag) {
     Entry entry = entries.get(flag);
     return entry != null
+        && entry.text() != null
         && !List.of("", "false")
             .contains(YamlValueNormalizer.asFlag(settings.find(flag), entry.text()));
   }
 
-  private static Map<String, Node> root(Path file) {
-    String text = ConfigText.read(file);
-    // A template's {{ placeholder }} has a map as its key. The parser would not say where it is.
-    LoadSettings settings =
-        LoadSettings.builder().setLabel(file.toString()).setAllowNonScalarKeys(true).build();
+  private static Optional<MappingNode> root(Path file, String text, LoadSettings settings) {
     Node root;
     try {
       root = new Compose(settings).composeString(text).orElse(null);
     } catch (MarkedYamlEngineException e) { // its message quotes the line, which may have a secret
       throw new ConfigException(
           "error parsing --config-file: "
-              + e.getProblem()
+              + problemOf(e)
               + at(e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(0)));
     } catch (YamlEngineException e) {
       String reason = e.getMessage().strip().replaceAll("\\s*\n\\s*", " ");
       throw new ConfigException("error parsing --config-file: " + reason);
     }
     if (root == null || isNull(root)) {
-      return Map.of();
+      return Optional.empty();
     }
     if (root instanceof MappingNode map) {
-      return fields(map);
+      return Optional.of(map);
     }
     throw new ConfigException("error parsing --config-file: " + file + " is not a map of settings");
+  }
+
+  private static String problemOf(MarkedYamlEngineException e) {
+    if (QUOTES_NOTHING.matcher(e.getProblem()).matches()) {
+      return e.getProblem();
+    }
+    return (e.getProblem().startsWith("found undefined alias")
+            ? "YAML reads a leading * as an alias, and no anchor has this name; "
+            : "a character has a special meaning in YAML; ")
+        + OwnValueCheck.QUOTE;
   }
 
   /**
    * Returns the values by lower-case key, because etcd ignores case. Explicit keys override merged
    * ones.
    */
-  private static Map<String, Node> fields(MappingNode map) {
+  private Map<String, Node> fields(MappingNode map) {
     Map<String, Node> own = new LinkedHashMap<>();
     Map<String, Node> takenOver = new LinkedHashMap<>();
+    String previous = "";
     for (NodeTuple each : map.getValue()) {
       String key =
           each.getKeyNode() instanceof ScalarNode name
               ? name.getValue().toLowerCase(Locale.ROOT)
               : "?";
-      if (key.equals("<<")) {
+      if (isOwn(previous) && isBare(each)) {
+        throw refusal(
+            previous,
+            "YAML ends it at a comma or at the end of its line; " + OwnValueCheck.QUOTE,
+            each.getKeyNode());
+      } else if (key.equals("<<")) {
         sources(each.getValueNode()).forEach(from -> fields(from).forEach(takenOver::putIfAbsent));
       } else {
-        own.put(key, each.getValueNode());
+        Node earlier = own.put(key, each.getValueNode());
+        if (earlier != null && isOwn(key)) {
+          throw givenTwice(key, lineOf(earlier), each.getValueNode());
+        }
       }
+      previous = key;
     }
     takenOver.forEach(own::putIfAbsent);
     return own;
+  }
+
+  private boolean isOwn(String flag) {
+    return OwnSettings.has(settings.find(flag));
+  }
+
+  /** Whether a key has no colon after it, like b in <code>{key: a,b}</code>. */
+  private static boolean isBare(NodeTuple entry) {
+    return entry.getValueNode() instanceof ScalarNode value
+        && value.getValue().isEmpty()
+        && value
+            .getEndMark()
+            .map(Mark::getIndex)
+            .equals(entry.getKeyNode().getEndMark().map(Mark::getIndex));
+  }
+
+  private static ConfigException givenTwice(String key, int firstLine, Node second) {
+    return refusal(
+        key, "it is also set in line %d; remove one of them".formatted(firstLine), second);
+  }
+
+  private static ConfigException refusal(String key, String problem, Node node) {
+    return new ConfigException(
+        "error parsing --config-file: " + key + ": " + problem + at(lineOf(node)));
   }
 
   private static List<MappingNode> sources(Node node) {
@@ -251,6 +317,16 @@ final class ConfigFile {
 
   private void add(String flag, String path, Node value) {
     checkSupported(path, value);
+    if (isOwn(flag) && entries.containsKey(flag) && !isNull(value)) {
+      throw givenTwice(path, entries.get(flag).line(), value);
+    } else if (isOwn(flag) && !NAMES.containsKey(path)) { // those are etcd's keys
+      Optional<String> problem = ownValues.problem(settings.find(flag), value);
+      if (problem.isPresent()) {
+        throw refusal(path, problem.get(), value);
+      } else if (isNull(value)) {
+        entries.put(flag, new Entry(null, lineOf(value)));
+      }
+    }
     // Not for peers: running clusters rely on ["a,b"] admitting both a and b.
     if (flag.equals(ClientTlsSettings.CLIENT_CERT_ALLOWED_CN.name())
         && value instanceof SequenceNode list) {
@@ -260,12 +336,17 @@ final class ConfigFile {
               .map(each -> text(path, each).replace(',', COMMA_IN_NAME))
               .toList();
       entries.put(flag, new Entry(String.join(",", names), lineOf(value)));
-    } else if (!isNull(value)) {
+    } else if (!isNull(value) || (!isOwn(flag) && isOwn(nameIn(flag)))) {
       // An unknown key may hold anything: files keep their anchors there.
       String text = settings.isKnown(flag) ? text(path, value) : "";
       entries.put(flag, new Entry(text, lineOf(value)));
       addMisplacedKeys(path, value);
     }
+  }
+
+  /** Returns an unknown key without the value that may be attached to it. */
+  static String nameIn(String key) {
+    return END_OF_NAME.matcher(key).replaceFirst("");
   }
 
   /** One of Balsa's own keys in an unknown section counts as an unknown key, which is refused. */
@@ -304,7 +385,7 @@ final class ConfigFile {
         "error parsing --config-file: " + path + " must not be a map" + at(lineOf(value)));
   }
 
-  private static boolean isNull(Node value) {
+  static boolean isNull(Node value) {
     return value instanceof ScalarNode scalar
         && scalar.getScalarStyle() == ScalarStyle.PLAIN
         && List.of("", "~", "null", "Null", "NULL").contains(scalar.getValue());

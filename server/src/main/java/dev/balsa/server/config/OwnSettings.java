@@ -24,6 +24,23 @@ final class OwnSettings {
   private static final Pattern PROTECTIVE =
       Pattern.compile("encryption-.*|join-secret(-file)?|backup-recipient");
 
+  /** Settings whose empty value would leave data open, as when a template's variable is unset. */
+  private static final Set<Setting<?>> PROTECTING =
+      Set.of(
+          AuthSettings.ROOT_PASSWORD,
+          AuthSettings.ROOT_PASSWORD_FILE,
+          JoinSettings.SECRET,
+          JoinSettings.SECRET_FILE,
+          EncryptionSettings.KEY_FILE,
+          EncryptionSettings.COMMAND,
+          BackupSettings.RECIPIENT);
+
+  /** What a shell would have expanded. */
+  private static final Pattern UNEXPANDED = Pattern.compile("^[~$]|^%\\w+%|\\$[{(]|\\{\\{");
+
+  /** The beginning of a URL, perhaps a mistyped one. A single letter is a drive of Windows. */
+  private static final Pattern SCHEME = Pattern.compile("(?i)[a-z][a-z0-9+]+:|s3;?//");
+
   /** The variables that Kubernetes sets for a Service such as etcd-balsa. */
   private static final Pattern SERVICE_LINK =
       Pattern.compile(".*_(SERVICE_(HOST|PORT.*)|PORT|PORT_\\d+_(TCP|UDP|SCTP).*)");
@@ -68,6 +85,11 @@ final class OwnSettings {
         && (setting.name().startsWith("balsa-") || WITHOUT_PREFIX.contains(setting));
   }
 
+  /** Whether a config file must not leave this setting empty; false for null. */
+  static boolean protectsData(Setting<?> setting) {
+    return setting != null && PROTECTING.contains(setting);
+  }
+
   /** Returns the flag that an unknown key or variable was probably meant to be, if it is one. */
   static Optional<String> meantBy(String unknown, SettingsReader settings) {
     String flag = dashed(unknown);
@@ -107,8 +129,13 @@ final class OwnSettings {
     }
   }
 
-  /** Refuses a setting that would have no effect with the others. */
+  /** Refuses a setting that would have no effect with the others, or name an unintended file. */
   static void check(BalsaConfig config) {
+    for (Setting<?> setting : Settings.all()) {
+      if (has(setting) && setting.placeholder().matches("FILE|DIR\\|URL")) {
+        checkPath(setting, (String) config.get(setting));
+      }
+    }
     for (Dependency each : DEPENDENCIES) {
       if (config.get(each.required()).isBlank()) {
         each.dependents().forEach(dependent -> refuse(config, dependent, each.required()));
@@ -125,6 +152,20 @@ final class OwnSettings {
     } else if (config.get(ClientTlsSettings.TRUSTED_CA_FILE).isEmpty()
         && !config.get(ClientTlsSettings.CLIENT_CERT_AUTH)) {
       refuse(config, ClientTlsSettings.CLIENT_CERT_ALLOWED_CN, ClientTlsSettings.TRUSTED_CA_FILE);
+    }
+  }
+
+  private static void checkPath(Setting<?> setting, String path) {
+    boolean takesUrl = setting == BackupSettings.DIRECTORY;
+    if (UNEXPANDED.matcher(path).find()) {
+      throw new ConfigException(setting + " expands neither ~ nor variables: give the full path");
+    } else if (SCHEME.matcher(path).lookingAt() && !(takesUrl && BackupSettings.isUrl(path))) {
+      throw new ConfigException(
+          setting
+              + (takesUrl
+                  ? " is neither s3://BUCKET/PREFIX nor a path"
+                  : " takes a path, not a URL")
+              + "; if you mean a local name, put ./ before it");
     }
   }
 

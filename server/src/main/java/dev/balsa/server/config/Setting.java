@@ -90,6 +90,11 @@ public final class Setting<T> {
     return type.placeholder().equals("DURATION");
   }
 
+  /** Whether the value has elements, separated by commas. */
+  boolean isList() {
+    return type.placeholder().endsWith(",...");
+  }
+
   boolean isSwitch() {
     return type.isSwitch();
   }
