@@ -116,6 +116,111 @@
  * {@code x509} serve the client and the server; applications do not need them. {@code
  * dev.balsa.api} contains the protobuf messages, generated from the {@code .proto} files of this
  * module; {@code ContractTest} compares every definition with a table of the contract.
+ *
+ * <h2>The order of writes</h2>
+ *
+ * <p>If you await each write before the next, they take effect in that order. A write that ends in
+ * {@code OutcomeUnknownException} is the exception: it can still take effect later. If one thread
+ * sends writes without awaiting them:
+ *
+ * <table>
+ *   <caption>The order of writes that are not awaited</caption>
+ *   <tr><th>the client has <th>the writes take effect
+ *   <tr><td>an embedded member <td>in the order of the calls
+ *   <tr><td>one endpoint that is a Balsa member or balances connections to them <td>in the order of
+ *       the calls, if each request is at most 1 KB and all unanswered ones together at most 16 KB
+ *   <tr><td>several endpoints, a proxy that balances or translates requests, or etcd <td>in any
+ *       order
+ * </table>
+ *
+ * <p>That order lasts through pauses, and through a new log-in after a token has expired. While an
+ * embedded member is down, its client uses the other members as endpoints, so the last row applies
+ * if there are several. Even in the first two rows, later writes can overtake:
+ *
+ * <ul>
+ *   <li><b>A write that is repeated,</b> because a connection broke, a member refused it
+ *       temporarily, a follower lost it on the way to its leader, or users or roles changed
+ *       meanwhile. Every change of the leader can cause that, also a planned one. For a write
+ *       without an ID, so can a silent connection.
+ *   <li><b>A write that takes several requests:</b> one with a time to live, which may need a lease
+ *       first, a repeated {@code putIfAbsent}, or an addition to a counter.
+ * </ul>
+ *
+ * <p>A map keeps the order of one client's writes of each record, with any endpoints and through
+ * repetitions. It keeps no order between records, for {@code asMap().clear()}, or after an {@code
+ * OutcomeUnknownException}.
+ *
+ * <h2>Waits beyond the usual limits</h2>
+ *
+ * <p>The manual states how long a call waits when a member fails. The client waits longer in these
+ * cases:
+ *
+ * <ul>
+ *   <li>Behind one address, add two seconds, and count from when new connections reach a healthy
+ *       member.
+ *   <li>For a large write, add two seconds for each megabyte: the client cannot tell a slow upload
+ *       from a silent member. Below about 80 kbit/s, it therefore ends the first attempt. The next
+ *       may take ten times as long, but a write without an ID has an unknown outcome. On such a
+ *       link, raise {@code silenceLimit}.
+ *   <li>On a slow link, with a busy cluster, right after a slow write, or if you raise {@code
+ *       silenceLimit}, the client gives a member more time.
+ *   <li>With etcd, a write or a lock whose request has just reached the failed member waits several
+ *       seconds longer.
+ * </ul>
+ *
+ * <h2>Requests that the client adds</h2>
+ *
+ * <p>Interceptors and an audit log of reads also see these requests:
+ *
+ * <ul>
+ *   <li><b>For watches:</b> a status request after the first watch on a connection. Then, about
+ *       every two seconds, a status request and a request on each watch stream. They let a quiet
+ *       watch resume after a compaction, except on etcd before 3.4.31 and 3.5.13. With one address,
+ *       a stream gets only every second request while nothing is written.
+ *   <li><b>For write IDs:</b> a linearizable read before the first write, and one about every 15 s
+ *       while the client writes.
+ *   <li><b>With a user:</b> a log-in whenever a member refuses the token. With etcd's simple
+ *       tokens, or through a proxy that does not pass {@code balsa.Writes}, the client also logs in
+ *       after it has lost all connections.
+ * </ul>
+ *
+ * <p>A write takes one round trip. A client's first write takes two. So does its first write after
+ * a pause: always after 30 s, and sometimes after 15 s.
+ *
+ * <p>The client does not repeat a write that may merely be queued, so repetitions do not add to an
+ * overload. Behind a proxy that balances each request, it repeats every late read, and a late write
+ * unless the previous write was slow, too.
+ *
+ * <h2>Unchecked failures</h2>
+ *
+ * <p>If a write fails, and you neither wait for its reply nor have a callback for the failure, the
+ * logger {@code dev.balsa.client.Reply} warns with the key. You have 3 s to look at a failed reply,
+ * 30 s while other writes are under way, and at most until {@code close()}. Failures of the same
+ * type in those seconds share one line. A reply that you pass on, as to {@code thenCompose} or
+ * {@code allOf}, counts as checked, so check the future that you get back.
+ *
+ * <h2>Maps</h2>
+ *
+ * <ul>
+ *   <li>etcd can take longer than its own timeout to delete a million records. {@code
+ *       asMap().clear()} then fails with {@code OutcomeUnknownException}: call it again.
+ *   <li>After a restore that repeats revisions, as etcd's does by default, a new feed cannot tell a
+ *       revision of the old history from one of the new.
+ *   <li>A map's listener may run before a cache has the change.
+ *   <li>While eight or more writes are in flight, further ones wait until a response arrives, or
+ *       until they fill a transaction.
+ *   <li>With {@code refuseWhenBusy()}, a {@code putAll} is refused whole or not at all.
+ *   <li>Expiring keys share leases. Balsa revokes such a lease within a minute after its last key
+ *       has gone. etcd keeps it until it expires, so on etcd each put can leave a lease behind.
+ * </ul>
+ *
+ * <h2>Dependencies</h2>
+ *
+ * <p>Balsa's artifacts pass the Maven enforcer's rules {@code dependencyConvergence} and {@code
+ * requireUpperBoundDeps}. The second rule still reports versions that your own BOM lowers. Spring
+ * Boot's BOM lowers Gson, JSpecify, OpenTelemetry or gRPC; Balsa works with those versions, so put
+ * them into the rule's {@code excludes}. gRPC brings in Guava's Android flavour; declare {@code
+ * guava} yourself to get the JRE flavour.
  */
 @NullMarked
 package dev.balsa.client;

@@ -130,7 +130,7 @@ public final class Examples {
     } else {
       whole = header + known + " void show() throws Exception { " + statements(code) + "\n}}";
     }
-    URI uri = URI.create("shown:///" + name + "/" + from.getFileName());
+    URI uri = URI.create("shown:///" + from.getFileName() + "/" + name + ".java");
     sources.add(
         new SimpleJavaFileObject(uri, JavaFileObject.Kind.SOURCE) {
           @Override

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /**
  * A simulated cluster that executes the commands of a golden trace and reports every event that a
- * command causes. {@code src/test/resources/traces/README.md} documents the commands.
+ * command causes. {@link GoldenTraceTest} documents the commands.
  */
 final class ScriptedCluster {
 

@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An operator's commands for a cluster that {@code balsactl} cannot reach, because its members have
- * no client port. With authentication, the client's user needs the role {@code root}. The methods
- * block, and throw the client's exceptions. Thread-safe.
+ * An operator's commands for an application's own code, which then needs neither {@code balsactl}
+ * nor a client port. With authentication, the client's user needs the role {@code root}. The
+ * methods block, and throw the client's exceptions. Thread-safe.
  *
  * <pre>{@code
  * new ClusterAdmin(balsa.client()).saveSnapshot(Path.of("/backups/monday.db"));

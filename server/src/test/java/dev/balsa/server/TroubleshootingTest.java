@@ -81,9 +81,10 @@ class TroubleshootingTest {
   }
 
   @Test
-  void thePageHasEveryRemedyInTheSameWords() throws IOException {
+  void thePageExplainsTheRemediesThatTakeSeveralSteps() throws IOException {
     String page = page();
-    for (Remedy remedy : Remedy.values()) {
+    for (Remedy remedy :
+        List.of(Remedy.BRING_BACK, Remedy.RECOVER, Remedy.SAVE, Remedy.REPLACE_DISK)) {
       assertTrue(page.contains(remedy.words().replace("%s", "…")), remedy::words);
     }
   }

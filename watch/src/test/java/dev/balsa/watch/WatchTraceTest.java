@@ -20,10 +20,44 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Replays the traces in {@code src/test/resources/traces}, whose README documents the commands:
- * every command must cause exactly the messages that the file lists below it. With {@code
- * -Dbalsa.watch.traces=rewrite} the test writes the messages into the files instead; review the
- * difference before you commit it.
+ * Replays the traces in {@code src/test/resources/traces}: every command must cause exactly the
+ * messages that the file lists below it. With {@code -Dbalsa.watch.traces=rewrite} the test writes
+ * the messages into the files instead; review the difference before you commit it.
+ *
+ * <pre>{@code
+ * > put b 8
+ *   events 1 @8 [put b=8 @8]
+ * }</pre>
+ *
+ * <p>A line with {@code >} is a command, the indented lines below it are the messages, each with
+ * its kind, the watcher's id and the revision in the header. A store begins at revision 1.
+ *
+ * <table>
+ *   <caption>Commands</caption>
+ *   <tr><th>command <th>effect
+ *   <tr><td>{@code hub}, {@code hub small}, {@code hub recentBytes=0} <td>starts again with an
+ *       empty store, and the default limits, small ones or others ({@code WatchConfig})
+ *   <tr><td>{@code stream slow} <td>opens another stream, or returns to it; its messages have its
+ *       name
+ *   <tr><td>{@code put a 1 b 2}, {@code puts a 7}, {@code delete a} <td>writes one revision, seven
+ *       (the values 1 to 7), a deletion
+ *   <tr><td>{@code put-unpublished a 1} <td>writes a revision that the hub does not learn of, as in
+ *       a snapshot; then {@code restored}
+ *   <tr><td>{@code create a}, {@code create a..c}, {@code create ..} <td>watches a key, an
+ *       interval, all keys; options: {@code from 5}, {@code id 3}, {@code progress}, {@code
+ *       prev-kv}, {@code fragment}, {@code no-put}, {@code no-delete}, {@code denied}
+ *   <tr><td>{@code cancel 0}, {@code progress}, {@code close} <td>cancels a watcher; requests
+ *       progress; closes the stream
+ *   <tr><td>{@code room 2}, {@code ready} <td>the transport takes only two more messages; it has
+ *       room again
+ *   <tr><td>{@code work}, {@code settle} <td>does one step of the pending work, or all of it
+ *   <tr><td>{@code tick 1100} <td>the time in milliseconds
+ *   <tr><td>{@code compact 5} <td>compacts the history
+ *   <tr><td>{@code status} <td>shows the number of watchers, of slow ones, and how often the
+ *       history was read
+ *   <tr><td>{@code buffer} <td>shows how many messages of the stream wait for a flush, and how
+ *       often it was flushed
+ * </table>
  */
 class WatchTraceTest {
 

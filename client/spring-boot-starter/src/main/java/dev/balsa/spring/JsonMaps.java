@@ -26,6 +26,19 @@ import org.springframework.core.ParameterizedTypeReference;
  * mapper would lose a field of the class that is not {@code transient}, each method throws an
  * {@link IllegalArgumentException} that names it. So does the write of a subclass that would not
  * read back whole.
+ *
+ * <p>A field must be named like its getter, and be read under the name that is written. A subclass
+ * needs {@code JsonTypeInfo} to read back as that class. A field of the type {@code Object} reads
+ * back as plain maps, lists, strings and numbers, and a collection class of your own keeps only its
+ * elements.
+ *
+ * <p>Settings that leave values out of your HTTP responses do not leave them out of the store.
+ * {@code JsonFilter} is ignored. {@code JsonInclude} leaves out only a null that would read back as
+ * null; but if your setters refuse the values that it would leave out, it applies in full.
+ *
+ * <p>A primitive field that an older record lacks reads as 0 or false. A {@code ZonedDateTime} or
+ * {@code OffsetDateTime} keeps its zone, unless you have chosen a pattern for the times of that
+ * class.
  */
 public final class JsonMaps {
 

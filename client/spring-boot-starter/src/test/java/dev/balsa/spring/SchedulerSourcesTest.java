@@ -55,7 +55,7 @@ class SchedulerSourcesTest {
             "EmbeddedBalsa balsa; BalsaClient client; System.Logger log; String name; String id;"
                 + " Duration ttl; LeaderWork.Work work; KeyRange range; Txn txn;"
                 + " java.util.function.Function<Stm.Tx, String> function;");
-    examples.addColumn(PAGE, "If you know Curator, Hazelcast, Redisson or Quartz", 3);
+    examples.addColumn(Examples.root().resolve("client/README.md"), "From other libraries", 3);
     examples.addBlocks(PAGE, "Growing to five voters").addBlocks(PAGE, "Logs");
     assertEquals(10, examples.size());
     assertEquals("", examples.mistakes());
@@ -77,8 +77,8 @@ class SchedulerSourcesTest {
             "EmbeddedBalsa balsa;");
     examples.addBlocks(PAGE.resolveSibling("deploying.md"), "On a laptop");
     examples.addBlocks(PAGE.resolveSibling("deploying.md"), "On Kubernetes");
-    examples.addBlocks(PAGE.resolveSibling("embedded-runbook.md"), "Prepare");
-    assertEquals(5, examples.size());
+    examples.addBlocks(PAGE.resolveSibling("deploying.md"), "On three machines");
+    assertEquals(4, examples.size());
     assertEquals("", examples.mistakes());
   }
 

@@ -27,6 +27,20 @@ import org.jspecify.annotations.Nullable;
  * run counts as done once the task has returned and the leader has recorded that. Otherwise it is
  * {@linkplain JobRun#isRepeat repeated}, so the task must be safe to repeat. The jobs of a client
  * share one lease and one thread. Use {@link Jobs} to list and steer them.
+ *
+ * <p>If you disable a job with {@code cron = "-"} and enable it later, the due times in between
+ * never run, provided that you make each change on all instances at once: through the live
+ * configuration, or while all instances are stopped. After a rolling deployment, those times count
+ * as missed, so the job may run as soon as it is enabled.
+ *
+ * <p>If only the time zone changes, or instances have different zones, the job goes on with the
+ * next local time in its leader's zone. So a job at 3:00 runs once for each date; if that time has
+ * already passed in the new zone, it counts as missed. Without Spring, you get this with {@code
+ * JobSchedule.inZone}.
+ *
+ * <p>The leader's wall clock decides when a time is due, but a time that is recorded as done does
+ * not run again. So if a leader's clock was a year ahead, the job waits for a year, and logs a
+ * warning. Delete the key {@code NAME/#job/record} to reset the job.
  */
 public final class ScheduledJob implements AutoCloseable {
 

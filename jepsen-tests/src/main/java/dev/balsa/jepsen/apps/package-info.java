@@ -74,5 +74,18 @@
  *   <li>{@code storm}: while all members are well, a client opens few connections, and the list
  *       takes at most 30 s.
  * </ul>
+ *
+ * <p>In the workload {@code map}, several threads of each application use a {@code SharedMap} with
+ * three to six keys, so that their calls share writes and transactions. For each key, one order of
+ * the calls must explain their results and the key's versions in the store. If a thread makes
+ * several calls for a key without awaiting them, they must take effect in that order. The checkers
+ * expect a revision for each write, so this workload has a search of its own. The workload's
+ * planted bugs include a lost update, a doubled one and a stale result.
+ *
+ * <p>With {@code --failover}, and in every tenth seed, one of three members fails at a time. Then
+ * no call may fail, or exceed the stated waits.
+ *
+ * <p>Failures replay as in the simulated cluster. Threads switch only where they block, and a model
+ * stands in for gRPC's transport, so these runs find neither data races nor bugs of that transport.
  */
 package dev.balsa.jepsen.apps;

@@ -53,5 +53,11 @@
  * <p>Not judged: keep-alives and time-to-live as part of the linearizable order (etcd answers them
  * from the leader's own clock and state), ranges with sort orders or revision filters, and puts
  * that ignore value or lease (the format does not have them).
+ *
+ * <h2>Tests of the checkers</h2>
+ *
+ * <p>The checkers themselves are tested with fixed examples of each kind of violation, and against
+ * a deliberately naive checker. They must also accept random correct runs, and reject the same runs
+ * after one answer was made impossible.
  */
 package dev.balsa.jepsen.check;

@@ -26,5 +26,15 @@
  * <p>Some points of background work depend on timing, so one or two cases in a hundred miss their
  * point; {@code --passed} tries them again. A heap that stays full hits the other threads wherever
  * they are, so such a case can find something new in any run.
+ *
+ * <p>The sweep needs Linux and {@code gcc}. A clean run shows that:
+ *
+ * <ul>
+ *   <li>No acknowledged write is lost, no answer is wrong, and nothing hangs.
+ *   <li>A member that cannot read or write is not ready, and its messages name the file and the
+ *       cause.
+ *   <li>When the failure ends, the member works or can be started again. No thread, file or socket
+ *       is left over.
+ * </ul>
  */
 package dev.balsa.jepsen.sweep;

@@ -92,7 +92,7 @@ class RequestCoverageTest {
   @Test
   void everyCallAndFieldOfTheConsoleIsUsed() throws IOException {
     Set<String> names = new TreeSet<>();
-    for (String row : Files.readAllLines(ROOT.resolve("server/docs/console.md"))) {
+    for (String row : Files.readAllLines(ROOT.resolve("server/docs/tools.md"))) {
       if (row.startsWith("| `/balsa/")) {
         String[] cells = row.split("\\|", -1);
         for (String path : matches("`(/balsa/[^`]+)`", cells[1])) {
@@ -107,7 +107,7 @@ class RequestCoverageTest {
   @Test
   void everyCommandOfTheToolsIsUsed() throws IOException {
     assertDrawn(
-        matches("`(balsa[^`]+)`", Files.readString(ROOT.resolve("server/docs/commands.md"))));
+        Set.copyOf(Files.readAllLines(ROOT.resolve("tools/src/test/resources/commands.txt"))));
   }
 
   private static void assertDrawn(Set<String> names) {

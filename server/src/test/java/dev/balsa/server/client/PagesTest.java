@@ -134,10 +134,10 @@ class PagesTest {
   }
 
   @Test
-  void theReadReplicaOnTheObserversPageCompiles() {
+  void theReadReplicaOnTheEmbeddingPageCompiles() {
     Examples examples = new Examples(IMPORTS, "");
     examples.addBlocks(
-        ROOT.resolve("server/docs/observers.md"), "A read replica in your application");
+        ROOT.resolve("server/docs/embedding.md"), "A read replica in your application");
     assertCompile(examples, 1);
   }
 

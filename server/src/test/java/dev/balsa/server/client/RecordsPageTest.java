@@ -54,7 +54,7 @@ class RecordsPageTest {
   @Test
   void everyCodeBlockIsPartOfATest() throws IOException {
     StringBuilder tested = new StringBuilder();
-    for (String name : List.of("Inventory", "InventoryTest", "Accounts", "RecordsPageTest")) {
+    for (String name : List.of("Inventory", "RecordsPageTest")) {
       tested.append(withoutSpace(Files.readString(SOURCES.resolve(name + ".java"))));
     }
     List<String> blocks =
@@ -63,7 +63,7 @@ class RecordsPageTest {
             .results()
             .map(block -> block.group(1))
             .toList();
-    assertEquals(5, blocks.size());
+    assertEquals(3, blocks.size());
     blocks.forEach(each -> assertTrue(tested.indexOf(withoutSpace(each)) >= 0, each));
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Compares results as scripts see them, apart from what differences.md lists. */
+/** Compares results as scripts see them, apart from the documented differences. */
 final class ListedDifferences {
 
   /** What differs between two runs of the same program, too. */

@@ -53,7 +53,7 @@ final class ApplicationSite implements AutoCloseable {
 
   /** Follows a section of the runbook for embedded members. */
   void follow(String heading) throws Exception {
-    take(heading, Runbook.of("embedded-runbook.md", heading).steps());
+    take(heading, Runbook.of("deploying.md", heading).steps());
   }
 
   /** Follows a procedure for servers, with the replacements that the runbook lists. */

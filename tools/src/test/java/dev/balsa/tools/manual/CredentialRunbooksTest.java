@@ -49,13 +49,13 @@ class CredentialRunbooksTest {
   /** Follows "Set up a secured cluster of three", on machines where the package has not run. */
   private void startUnderLoad(Map<String, String> moreSettings) throws Exception {
     Path goProgram = ClientLoad.buildGoProgram(directory);
-    site.follow("secured-cluster.md", "Create the certificates");
+    site.follow("security.md", "Create the certificates");
     copyToMembers("ca.pem member.pem member.key");
     for (int number : MEMBERS) {
       site.machine(number).useOwnUrls("https");
       site.machine(number).unset("initial-cluster");
     }
-    for (Runbook.Step step : Runbook.of("secured-cluster.md", "Start the members").steps()) {
+    for (Runbook.Step step : Runbook.of("security.md", "Start the members").steps()) {
       if (!(step instanceof Command command)) {
         site.take(step);
       } else if (!command.line().matches("(systemctl stop|rm|balsautl) .*")) {

@@ -38,7 +38,7 @@ class EmbeddedRunbookTest {
   @BeforeEach
   void prepare() throws Exception {
     site = new ApplicationSite(jar);
-    site.follow("Prepare");
+    site.follow("On three machines");
     assertOrder(1, 1);
   }
 
@@ -110,7 +110,7 @@ class EmbeddedRunbookTest {
     site.set(1, "balsa.embedded.flags.quota-backend-bytes", "1");
     site.restart(1);
     site.eventually(1, ORDER + " || " + STATUS_HAS + "NOSPACE");
-    site.follow("The store is full");
+    site.follow("Raise the quota");
     assertOrder(2, 1);
 
     site.follow("Autoscaling");

@@ -13,9 +13,12 @@ final class FlagDefaults {
 
   static final String EXPLANATION =
       """
-      Where an [embedded member](embedding.md) has another default, the table gives it after "embedded". It applies to a member with
-      `join`, unless the table says otherwise. With `--balsa-join`, a server also takes its name and URLs
-      [from its machine](self-managing.md).
+      Balsa takes etcd's flags, and `balsa --help` explains them all. This page lists those that etcd lacks, and those whose default differs.
+      Each flag is also a key of `--config-file`, and has a variable: `ETCD_BALSA_JOIN` for `--balsa-join`. A misspelt name of Balsa's own stops
+      the start.
+
+      A default after "embedded" is that of an [embedded member](embedding.md) with `join`, unless the table says otherwise. With `--balsa-join`,
+      a server takes its name and URLs [from its machine](clusters.md).
       """;
 
   /** Setting one of these to its default value differs from leaving it out. */
@@ -44,7 +47,7 @@ final class FlagDefaults {
           entry("--balsa-memory-budget-bytes", "[half of the heap](memory.md#the-budget)"),
           entry("--balsa-heap-share-bytes", "[a quarter of the heap](memory.md#the-budget)"),
           entry("--enable-grpc-gateway", "`false`, unless you turn `--balsa-console` on"),
-          entry("--balsa-console", "[off until you set it](console.md)"),
+          entry("--balsa-console", "[off until you set it](tools.md#the-console)"),
           entry("--auto-compaction-retention", "`10m`, unless you set a mode"),
           entry(
               "--balsa-early-compaction",
@@ -53,6 +56,11 @@ final class FlagDefaults {
           entry("--warning-unary-request-duration", "`2s`"));
 
   private FlagDefaults() {}
+
+  /** Whether etcd lacks this flag, or has another default for it. */
+  static boolean isListed(String flag) {
+    return flag.matches("--(balsa-.*|root-password.*|api-version)") || EMBEDDED.containsKey(flag);
+  }
 
   /** Returns the cell for a flag, given the default that the help shows. */
   static String cell(String flag, String inHelp) {

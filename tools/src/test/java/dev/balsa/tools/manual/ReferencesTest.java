@@ -7,9 +7,13 @@ import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.server.config.HelpText;
 import dev.balsa.server.config.Settings;
 import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.tools.balsactl.BalsaCtlRun;
+import dev.balsa.tools.balsautl.BalsaUtl;
+import io.prometheus.client.Collector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,17 +32,24 @@ class ReferencesTest {
     String page = References.flags(HelpText.render());
     Settings.groups().stream()
         .flatMap(group -> group.settings().stream())
+        .filter(flag -> FlagDefaults.isListed(flag.toString()))
         .forEach(flag -> assertTrue(page.matches("(?s).*\n\\| `" + flag + "[ `].*"), flag::name));
-    assertCurrent("flags.md", page);
+    assertCurrent(Page.MANUAL.resolve("flags.md"), page);
   }
 
   @Test
-  void theMetricsAreAllThatTheServerDefines(@TempDir Path store) throws IOException {
-    String page;
+  void theMetricsPageOfAServerExplainsEveryMetricThatItDefines(@TempDir Path store)
+      throws IOException {
+    List<String> explained;
     try (RocksBackend backend = RocksBackend.open(store)) {
       Metrics metrics = new Metrics();
       metrics.rocks.from(backend::statistics);
-      page = References.metrics(metrics.registry());
+      explained =
+          Collections.list(metrics.registry().metricFamilySamples()).stream()
+              .filter(family -> !family.help.isBlank())
+              // The library strips this suffix from the names of counters.
+              .map(family -> family.name + (family.type == Collector.Type.COUNTER ? "_total" : ""))
+              .toList();
     }
     try (Stream<Path> files = Files.walk(Page.ROOT.resolve("server/src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -47,31 +58,32 @@ class ReferencesTest {
                 .matcher(Files.readString(file))
                 .results()
                 .map(name -> name.group(1))
-                .filter(name -> !page.contains("`" + name))
+                .filter(name -> explained.stream().noneMatch(each -> each.startsWith(name)))
                 .toList();
         assertEquals(List.of(), missing, "the class Metrics does not register these of " + file);
       }
     }
-    assertCurrent("metrics.md", page);
+  }
+
+  /** {@code RequestCoverageTest} in jepsen-tests reads this list. */
+  @Test
+  void theListOfCommandsIsThatOfTheTools() throws IOException {
+    assertCurrent(Path.of("src/test/resources/commands.txt"), References.commands());
   }
 
   @Test
-  void theCommandsAreThoseOfTheTools() throws IOException {
-    assertCurrent("commands.md", References.commands());
+  void thePageOnToolsNamesEveryCommandThatEtcdLacks() {
+    String page = Page.read(Page.MANUAL.resolve("tools.md")).text();
+    Stream.concat(BalsaCtlRun.ownCommands().stream(), BalsaUtl.OWN.stream())
+        .forEach(command -> assertTrue(page.contains(command + "`"), command));
   }
 
-  @Test
-  void theFilesAreThoseOfADataDirectory() throws IOException {
-    assertCurrent("files.md", References.files());
-  }
-
-  private static void assertCurrent(String name, String generated) throws IOException {
-    Path file = Page.MANUAL.resolve(name);
+  private static void assertCurrent(Path file, String generated) throws IOException {
     if (Boolean.getBoolean("references.update")) {
       Files.writeString(file, generated);
     }
     assertTrue(
         generated.equals(Page.read(file).text()),
-        name + " is out of date: run this test with -Dreferences.update=true");
+        file + " is out of date: run this test with -Dreferences.update=true");
   }
 }

@@ -11,13 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The commands in the {@code sh} blocks of one section of the manual. Its comments are written for
- * operators, and these forms also direct the test:
+ * The commands in the {@code sh} blocks of one section of the manual, and the settings in its
+ * {@code yaml} blocks. The comments are written for operators, and these forms also direct the
+ * test:
  *
  * <pre>
  *   # on 10.0.0.1, then 10.0.0.2     what follows runs on each of these machines in turn; it is written
  *                                    for the first, whose name and address are replaced for the others
- *   # set in /etc/balsa/balsa.yaml:  followed by lines "#   key: value"
+ *   # /etc/FILE on 10.0.0.1          begins a block of settings for these machines
  *   COMMAND   # ... repeat ...       is repeated until it succeeds; all other commands must succeed at once
  *   COMMAND   # the ID of m3         the member ID in the command stands for that of m3
  *   COMMAND   # ... prints "TEXT"    its output must contain that text
@@ -40,20 +41,22 @@ record Runbook(List<Step> steps) {
   /** Stands for "any machine". */
   static final int WORKSTATION = 9;
 
-  private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
+  private static final Pattern BLOCK =
+      Pattern.compile("(?s)```(?:sh\n(.*?)|yaml\n *# /etc/\\S+( on [^\n]*)\n(.*?))```");
   private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.[01]\\.\\d");
   private static final Pattern REPEAT =
       Pattern.compile("(?m)^\\d+\\. Repeat steps (\\d) to \\d on (.*)$");
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
 
-  /** Reads a section of a page, up to the next heading of the same level. */
+  /** Reads a section of a page, up to the next heading of the same or a higher level. */
   static Runbook of(String page, String heading) {
-    String text = Page.read(Page.MANUAL.resolve(page)).text() + "\n## ";
-    int begin = text.indexOf("\n## " + heading + "\n");
-    assertTrue(begin >= 0, page + " has no section " + heading);
     List<Step> steps = new ArrayList<>();
-    String section = withRepeats(text.substring(begin, text.indexOf("\n## ", begin + 1)));
-    for (MatchResult block : BLOCK.matcher(section).results().toList()) {
+    for (MatchResult block :
+        BLOCK.matcher(withRepeats(section(page, heading))).results().toList()) {
+      if (block.group(1) == null) {
+        addSettings(block.group(2), block.group(3), steps);
+        continue;
+      }
       for (String stanza :
           block.group(1).stripIndent().replace("\\\n", "").split("(?m)^(?=# on )", -1)) {
         addStanza(stanza, steps);
@@ -61,6 +64,28 @@ record Runbook(List<Step> steps) {
     }
     assertFalse(steps.isEmpty(), heading + " has no commands");
     return new Runbook(List.copyOf(steps));
+  }
+
+  private static String section(String page, String heading) {
+    String text = Page.read(Page.MANUAL.resolve(page)).text();
+    Matcher begin = Pattern.compile("(?m)^(##+) " + Pattern.quote(heading) + "$").matcher(text);
+    assertTrue(begin.find(), page + " has no section " + heading);
+    return text.substring(begin.end()).split("\n#{2," + begin.group(1).length() + "} ", 2)[0];
+  }
+
+  private static void addSettings(String header, String body, List<Step> steps) {
+    List<String> addresses = addressesIn(header);
+    assertFalse(addresses.isEmpty(), "these settings name no machine: " + body);
+    for (String address : addresses) {
+      for (String line : moved(body, addresses.getFirst(), address).strip().lines().toList()) {
+        String[] setting = line.strip().split(": ", 2);
+        steps.add(new Setting(number(address), setting[0], setting[1]));
+      }
+    }
+  }
+
+  private static List<String> addressesIn(String header) {
+    return ADDRESS.matcher(header).results().map(MatchResult::group).toList();
   }
 
   /** Writes the repeated steps out for each machine. They end just before the one that says so. */
@@ -92,7 +117,7 @@ record Runbook(List<Step> steps) {
   private static void addStanza(String stanza, List<Step> steps) {
     String header = stanza.startsWith("# on ") ? stanza.substring(0, stanza.indexOf('\n')) : "";
     String body = stanza.substring(header.length());
-    List<String> addresses = ADDRESS.matcher(header).results().map(MatchResult::group).toList();
+    List<String> addresses = addressesIn(header);
     if (addresses.isEmpty()) {
       addSteps(WORKSTATION, body, steps);
     }
@@ -104,12 +129,9 @@ record Runbook(List<Step> steps) {
   private static void addSteps(int machine, String body, List<Step> steps) {
     for (Iterator<String> lines = body.lines().iterator(); lines.hasNext(); ) {
       String line = lines.next();
-      if (line.startsWith("#   ")) {
-        String[] setting = line.substring(1).strip().split(": ", 2);
-        steps.add(new Setting(machine, setting[0], setting[1]));
-      } else if (line.endsWith("<<'END'")) {
+      if (line.endsWith("<<'END'")) {
         steps.add(new Command(machine, line + "\n" + hereDocument(lines), ""));
-      } else if (!line.isBlank() && !line.startsWith("# set in /etc/")) {
+      } else if (!line.isBlank()) {
         assertFalse(line.startsWith("#"), "the test does not understand this step: " + line);
         String[] parts = line.split("\\s+# ", 2);
         steps.add(new Command(machine, parts[0], parts.length > 1 ? parts[1] : ""));

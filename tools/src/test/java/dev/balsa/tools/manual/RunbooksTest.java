@@ -353,7 +353,7 @@ class RunbooksTest {
   @Test
   @Tag("extended")
   void threeListedMembersFormAClusterWithUsers() throws Exception {
-    site.follow("running.md", "Three members");
+    site.follow("install.md", "Three members");
     assertVoters(M1, "m1", "m2", "m3");
     site.follow("security.md", "Users and permissions");
     assertEquals("1", value(M3, "--user alice:alicepw app/a"));
@@ -371,7 +371,7 @@ class RunbooksTest {
   @Tag("extended")
   @Needs(Program.OPENSSL)
   void aSecuredClusterServesOnlyItsUsers() throws Exception {
-    site.follow("secured-cluster.md", "Create the certificates");
+    site.follow("security.md", "Create the certificates");
     for (int number = 1; number <= 3; number++) {
       site.start("balsa", number);
       Machine machine = site.machine(number);
@@ -384,7 +384,7 @@ class RunbooksTest {
       machine.useOwnUrls("https");
     }
 
-    site.follow("secured-cluster.md", "Start the members");
+    site.follow("security.md", "Start the members");
 
     assertEquals("OK", site.ctl(M3, "--cacert ca.pem --user root:rootpw put a b"));
     Runbook.Command anonymous =

@@ -77,8 +77,8 @@ class SecretRunbooksTest {
     load.awaitProgress();
   }
 
-  private void follow(String heading) throws Exception {
-    for (Runbook.Step step : Runbook.of("secret.md", heading).steps()) {
+  private void follow(String page, String heading) throws Exception {
+    for (Runbook.Step step : Runbook.of(page, heading).steps()) {
       site.take(step);
       if (step instanceof Command) {
         load.awaitProgress();
@@ -109,7 +109,7 @@ class SecretRunbooksTest {
     Security secret = secret();
     site.onClientRestart(() -> load.restartWith(secret));
 
-    follow("Add a secret to a running cluster");
+    follow("security.md", "Add a secret to a running cluster");
 
     awaitRefusalOfPlainPeers();
     assertNothingHasFailed();
@@ -121,7 +121,7 @@ class SecretRunbooksTest {
     startUnderLoad(secret());
     site.onClientRestart(load::restartGoClient);
 
-    follow("Replace the secret");
+    follow("credentials.md", "Replace the secret");
 
     for (int number : MEMBERS) {
       String get = "balsactl --endpoints 10.0.0." + number + ":2379 get a --secret-file ";

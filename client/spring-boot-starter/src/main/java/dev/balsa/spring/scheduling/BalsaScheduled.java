@@ -24,6 +24,15 @@ import java.lang.annotation.Target;
  * it returns. If it throws or is cut short, it {@linkplain ScheduledJob.Task#run runs again}. Text
  * attributes may contain {@code ${...}} placeholders, and follow the live configuration.
  * {@code @EnableScheduling} is not needed.
+ *
+ * <p>Writes to Balsa are not part of the method's Spring transaction. If you pass work to other
+ * threads, wait for it.
+ *
+ * <p>Lazy beans with jobs are created at the start. If the bean's class comes from a library,
+ * declare the bean with that class, not an interface.
+ *
+ * <p>At shutdown, jobs and partitions stop before all other beans. A run that outlasts {@code
+ * spring.lifecycle.timeout-per-shutdown-phase} is interrupted, and then has 5 s to clean up.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -21,5 +21,15 @@
  * <p>{@code writes} includes logins and snapshots; {@code reads} includes health checks, the
  * console and {@code top}. Prefixes do not filter requests without keys, such as one that was
  * refused unread. A new file is readable only by its owner; rotation keeps other permissions.
+ *
+ * <ul>
+ *   <li>The field {@code user} appears only with authentication, and {@code cn} only if the client
+ *       has a certificate. {@code "by":"server"} marks changes such as the expiry of a lease.
+ *   <li>A cancelled request has a second line if it took effect all the same.
+ *   <li>Keys and names are cut off after 16 KiB. A field such as {@code key_bytes} then gives the
+ *       full length. {@code more_ops} marks a transaction cut after 3 MiB.
+ *   <li>Lines that could not be written are counted in {@code dropped_lines}.
+ *   <li>Each attempt of an exactly-once write has a line, although only one has an effect.
+ * </ul>
  */
 package dev.balsa.server.api.audit;

@@ -47,5 +47,30 @@
  * <p>The transport's {@code HttpPolicy} refuses pages of other sites; the content security policy
  * in {@code StaticFiles} blocks foreign scripts and markup in keys and values. A token is in no
  * address and no cookie, so that a browser never sends it for another site.
+ *
+ * <h2>Import, copy and restore</h2>
+ *
+ * <p>The console first reads all keys into the browser, and then writes them in several
+ * transactions, so other clients can see a part of them. If it cannot write all of them, it says
+ * what became of each key, and offers to continue after an interruption.
+ *
+ * <table>
+ *   <caption>Leases of imported keys</caption>
+ *   <tr><th>a key that <th>is written
+ *   <tr><td>had a lease that still exists <td>with that lease
+ *   <tr><td>had a lease that is gone <td>only if you confirm that it loses its lease
+ *   <tr><td>had no lease, and replaces a key that has one <td>with the lease of the key that it
+ *       replaces
+ * </table>
+ *
+ * <p>An export is a UTF-8 file with a line for each key, such as {@code
+ * {"key":"/a","value":"b","lease":"694d7e3a1c02"}}. Bytes that are not UTF-8 are in {@code
+ * key_base64} and {@code value_base64}. An import refuses other fields. If a key is on several
+ * lines, the last one counts.
+ *
+ * <p>Other programs need no {@code --cors}, unless they send a browser's headers: {@code Origin},
+ * as some WebSocket libraries do, or {@code Accept-Language} with a GET, as Deno does. Other sites
+ * may link to the console, but cannot frame it or read its calls under {@code /balsa/}, even with
+ * {@code --cors}.
  */
 package dev.balsa.server.api.console;

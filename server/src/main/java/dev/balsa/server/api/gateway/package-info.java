@@ -20,5 +20,8 @@
  * <p>{@link dev.balsa.server.api.gateway.Gateway} finds the method of a path and calls its handler
  * directly: without a second connection, and with the same checks, counters and limits as over
  * gRPC. The response goes to the caller's {@link dev.balsa.server.api.gateway.GatewayReply}.
+ *
+ * <p>WebSocket carries one message in each frame. A {@code Grpc-Timeout} header, such as {@code
+ * 5S}, limits a call.
  */
 package dev.balsa.server.api.gateway;

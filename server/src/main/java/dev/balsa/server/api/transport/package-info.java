@@ -28,5 +28,16 @@
  *
  * <p>Nothing here blocks an event loop. Requests are limited in size, time and number, and so are
  * the unread responses of a client (see {@link dev.balsa.server.api.calls.UnreadResponseLimit}).
+ *
+ * <ul>
+ *   <li><b>Unix domain sockets.</b> {@code unix://m1:1} is the file {@code m1:1} in the current
+ *       directory, and {@code unix:///run/balsa/m1.sock} is an absolute path. {@code unixs://} adds
+ *       TLS. The certificate must be valid for the host in the URL, here {@code m1}, or for {@code
+ *       localhost} if the URL has no host. In a path, write a space, {@code %}, {@code #} and
+ *       {@code ?} as {@code %20}, {@code %25}, {@code %23} and {@code %3F}. The Java client and
+ *       balsactl take the same URL, or the plain path of an existing file.
+ *   <li>An HTTP request may take any time while its bytes keep arriving. Its connection is closed
+ *       once it has stalled for 30 s.
+ * </ul>
  */
 package dev.balsa.server.api.transport;

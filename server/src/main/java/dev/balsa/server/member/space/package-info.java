@@ -2,5 +2,26 @@
  * The periodic tasks that keep room for writes, in the store's quota and in the heap. Every member
  * measures and reports ({@link dev.balsa.server.member.space.SpaceMonitor}); only the leader
  * compacts, as {@link dev.balsa.server.member.space.CompactionPolicy} decides.
+ *
+ * <p>A voter with {@code --balsa-early-compaction} asks for a compaction when its history is larger
+ * than the room that is left below nine tenths of its quota. History that it would compact early
+ * does not count for the warning at three quarters. While a member is still freeing space, it
+ * answers writes with {@code too many requests}, and raises no new alarm.
+ *
+ * <p>The settings of a voter still apply while it is down. Members that have never learned that
+ * voter's settings compact nothing for five minutes after their start.
+ *
+ * <p>If the quotas differ, writes through the other members can fill a member beyond its smaller
+ * one. Its log, the status and an alert then warn. A voter raises {@code NOSPACE} for the whole
+ * cluster once a client writes to it.
+ *
+ * <p>Removing compacted versions takes a fifth of the time of the thread that applies writes, if
+ * that thread is busy. If the next compaction is requested before the removal has finished, the
+ * removal takes at least half and slows the writers down, unless you have configured a slower pace
+ * than the default. Removal is cheapest if few versions outlive a compaction, as with counters and
+ * queues, because long runs of old versions are deleted at once.
+ *
+ * <p>An embedded member that keeps its data on the heap compacts early by default, unless it has a
+ * retention or a quota.
  */
 package dev.balsa.server.member.space;

@@ -22,5 +22,17 @@
  * dev.balsa.server.storage.archive.ArchiveHousekeeper} merges and deletes segments, {@link
  * dev.balsa.server.storage.archive.ArchiveDirectory} manages the files, and {@link
  * dev.balsa.server.storage.archive.Chunk} describes their format.
+ *
+ * <p>While the backup directory is unavailable, the member keeps the log that it could not archive
+ * yet, up to {@code --max-wals} times 64 MB. If more piles up, it leaves a gap in the archive and
+ * takes a new backup. If old files cannot be deleted or merged, the member logs why, sets {@code
+ * balsa_backup_failing} and retries within ten minutes; new backups and the archive go on.
+ *
+ * <p>An idle cluster archives nothing. With leases, log-ins or health checks, it may archive one
+ * file every ten minutes.
+ *
+ * <p>In {@code balsautl snapshot list}, the column {@code MORE} says if a missing or unreadable log
+ * file cuts a period short. Without the private key, {@code verify} checks only that encrypted
+ * files are unchanged.
  */
 package dev.balsa.server.storage.archive;

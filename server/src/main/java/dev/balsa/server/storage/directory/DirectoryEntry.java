@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Every entry of a member's directories; the manual's table is generated from this list. Other
- * files belong to the operator, and are never moved or deleted. A crash may leave any of these, and
- * older releases read them, so no name may change.
+ * Every entry of a member's directories; the manual shows those of the data directory. Other files
+ * belong to the operator, and are never moved or deleted. A crash may leave any of these, and older
+ * releases read them, so no name may change.
  */
 public enum DirectoryEntry {
   MEMBER(Place.DATA, "member", "the member's files"),
@@ -53,10 +53,7 @@ public enum DirectoryEntry {
   KEY_INDEX(Place.STORE, "key-index", "the saved key index; you may delete it"),
   HAS_LOG(Place.STORE, "has-log-N", "1", "a member has run with this store"),
   INDEPENDENT(
-      Place.STORE,
-      "independent-ID",
-      "[0-9a-f]{16}",
-      "this member [counts when hashes are compared](self-healing.md#members-that-disagree)"),
+      Place.STORE, "independent-ID", "[0-9a-f]{16}", "this member counts when hashes are compared"),
   ETCD_SNAPSHOT(Place.STORE, "etcd.db", "a snapshot that etcd is sending"),
   SEGMENT(
       Place.LOG,

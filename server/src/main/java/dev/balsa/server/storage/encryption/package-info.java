@@ -16,5 +16,17 @@
  * <p>Sizes of records, names of metadata records and the ID of the key stay readable. The temporary
  * file of cached values is encrypted with a key in memory, but not authenticated. A takeover from
  * etcd with a key writes nothing in plain text.
+ *
+ * <p>These changes to the files are not detected:
+ *
+ * <ul>
+ *   <li>On Windows, a last log file that was cut short looks like a crash.
+ *   <li>If the log's last records are overwritten with zeros, that looks like a crash. It is
+ *       detected only if the store has already applied those records, or the leader knows that the
+ *       member had them.
+ *   <li>An older copy of the whole store is accepted.
+ *   <li>While encryption is being enabled or disabled, changes to the store go unnoticed, because
+ *       it accepts plain text.
+ * </ul>
  */
 package dev.balsa.server.storage.encryption;

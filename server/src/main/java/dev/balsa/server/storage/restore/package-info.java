@@ -16,5 +16,21 @@
  * <p>One thread reads the history and builds the key index, others write the table files, and
  * {@code BackupVerification} checks the file meanwhile. Nothing is applied to the state before that
  * check has passed.
+ *
+ * <h2>The revision after a restore</h2>
+ *
+ * <p>It is the time in microseconds. If the clock is behind the backup, before 1987 or after 2112,
+ * it is a billion more than the backup's. With {@code --backup-dir}, a single member also begins
+ * above all backups in that directory. An automatic restore passes every earlier automatic one,
+ * whatever the clock says.
+ *
+ * <p>The members of a fixed list must have equal data, so they cannot each take their own clock.
+ * Each adds a billion to the backup's revision, or a million if an earlier restore has already
+ * raised it to a time. Before they serve, they all move on to the leader's time. A member that
+ * starts later gets a snapshot.
+ *
+ * <p>A restored cluster replaces its predecessor, so the next restore works with the files of both
+ * in place. If the predecessor has gone on writing after the restore, the members do not choose
+ * between the two.
  */
 package dev.balsa.server.storage.restore;

@@ -63,5 +63,26 @@
  *
  * <p>The transport and RocksDB have checksums; building the key index from the snapshot reads, and
  * so checks, every record.
+ *
+ * <h2>Disk space</h2>
+ *
+ * <p>{@code defrag} leaves a large store alone if it would gain less than 5 %. A backup keeps the
+ * versions that existed at its start until it ends, also while its client has stopped reading.
+ *
+ * <p>The leader serves a member that lags from its log on disk, and sends a snapshot only if the
+ * snapshot is smaller than the missing entries. So the leader keeps more log than {@code
+ * --max-wals} says, but never takes more than half of the free space:
+ *
+ * <table>
+ *   <caption>Log that the leader keeps</caption>
+ *   <tr><th>while a member <th>the log can grow to
+ *   <tr><td>is away <td>the size of the store, and 4 GiB at most; 320 MiB even for a small store
+ *   <tr><td>receives a snapshot or catches up <td>eight times the size of the store
+ * </table>
+ *
+ * <p>The log and {@code balsactl cluster status} show the progress every ten seconds, and say when
+ * a member cannot keep up with the writes. Such a member does not slow the others down.
+ *
+ * <p>An observer that lags far gets its snapshot from another observer if possible.
  */
 package dev.balsa.server.storage.store;
