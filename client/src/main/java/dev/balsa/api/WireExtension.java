@@ -56,6 +56,8 @@ public enum WireExtension {
   BACKUP_RECIPIENTS("StatusResponse", 1_003),
   /** {@code bool}: asks only for the header, the version, the leader, the role and the zone. */
   BRIEF_STATUS("StatusRequest", 1_000),
+  /** {@code bool}: fails instead of sending data that no quorum has confirmed as current. */
+  CURRENT_SNAPSHOT("SnapshotRequest", 1_000),
 
   /** {@code uint64}, between members: {@code --balsa-voters}; 0 without {@code --balsa-join}. */
   AUTOPILOT_VOTERS("StatusResponse", 1_010),

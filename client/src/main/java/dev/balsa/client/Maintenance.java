@@ -180,10 +180,11 @@ public final class Maintenance {
   /**
    * Writes a snapshot of one member's whole store to a stream, followed by its SHA-256 hash, in the
    * format of etcd's snapshot files. The client writes on its executor and does not close the
-   * stream.
+   * stream. The snapshot has every write that was acknowledged before the call.
    *
-   * @return the number of bytes written; fails with an {@link java.io.UncheckedIOException} if
-   *     writing to the stream fails
+   * @return the number of bytes written; fails with an {@link UnavailableException} if no quorum
+   *     confirms that, and with an {@link java.io.UncheckedIOException} if writing to the stream
+   *     fails
    */
   public Reply<Long> snapshot(OutputStream out) {
     return snapshot(out, totalBytes -> {});
@@ -196,6 +197,14 @@ public final class Maintenance {
    *     measures a large store, it receives a growing lower bound every few seconds.
    */
   public Reply<Long> snapshot(OutputStream out, LongConsumer onSize) {
-    return new SnapshotDownload(calls.engine(), out, onSize).begin();
+    return new SnapshotDownload(calls.engine(), true, out, onSize).begin();
+  }
+
+  /**
+   * As {@link #snapshot(OutputStream, LongConsumer)}, but also from a member without a quorum. It
+   * rescues that member's data, which may lack acknowledged writes.
+   */
+  public Reply<Long> snapshotOfLastCopy(OutputStream out, LongConsumer onSize) {
+    return new SnapshotDownload(calls.engine(), false, out, onSize).begin();
   }
 }

@@ -2,9 +2,14 @@ package dev.balsa.client;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.ClientError;
+import dev.balsa.api.KVGrpc;
 import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.RangeResponse;
+import dev.balsa.api.ServerError;
 import dev.balsa.api.SnapshotRequest;
 import dev.balsa.api.SnapshotResponse;
+import dev.balsa.api.WireExtension;
 import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.connection.Connection;
 import dev.balsa.client.engine.connection.GrpcCalls;
@@ -25,13 +30,16 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
 
   private static final long CONNECT_PAUSE_NANOS = 10_000_000;
 
+  private static final long RETRY_PAUSE_NANOS = 100_000_000;
+
   private final Engine engine;
+  private final boolean onlyCurrent;
   private final OutputStream out;
   private final LongConsumer onSize;
   private final Reply<Long> done = new Reply<>();
   private final Consumer<Throwable> abort = this::abort;
   private Connection connection;
-  private ClientCall<SnapshotRequest, SnapshotResponse> call;
+  private volatile ClientCall<?, ?> call;
   private long bytes;
   private long size;
   private boolean writing;
@@ -40,7 +48,11 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   private boolean loggedInAgain;
   private long connectEndNanos;
 
-  SnapshotDownload(Engine engine, OutputStream out, LongConsumer onSize) {
+  /**
+   * @param onlyCurrent whether it fails if no quorum confirms that the member's data are current
+   */
+  SnapshotDownload(Engine engine, boolean onlyCurrent, OutputStream out, LongConsumer onSize) {
+    this.onlyCurrent = onlyCurrent;
     this.engine = engine;
     this.out = out;
     this.onSize = onSize;
@@ -87,9 +99,11 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     if (engine.isClosed()) {
       fail(new ClientClosedException("the client is closed", null));
       return;
+    } else if (done.isDone()) {
+      return; // cancelled during a pause
     }
     Connection issuer = loggedInAgain ? engine.tokens().issuerOf(token) : null;
-    connection = issuer != null ? issuer : engine.endpoints().pick(null);
+    connection = issuer != null ? issuer : engine.endpoints().pick(connection);
     if (connection == null) {
       if (engine.nanoTime() - connectEndNanos < 0) {
         engine.pause(CONNECT_PAUSE_NANOS, () -> open(token));
@@ -101,13 +115,67 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
       }
       return;
     }
-    call = connection.newStream(MaintenanceGrpc.getSnapshotMethod());
-    done.onCancel(() -> call.cancel("cancelled by the caller", null));
     sentToken = token;
-    call.start(this, GrpcCalls.headers(token, false));
-    call.request(1);
-    call.sendMessage(SnapshotRequest.getDefaultInstance());
-    call.halfClose();
+    if (onlyCurrent) {
+      catchUp();
+    } else {
+      download();
+    }
+  }
+
+  /**
+   * Reads from the member first, because etcd and earlier releases send whatever state they have.
+   */
+  private void catchUp() {
+    RangeRequest read =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFrom(new byte[1]))
+            .setCountOnly(true)
+            .build();
+    ClientCall.Listener<RangeResponse> listener =
+        new ClientCall.Listener<>() {
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            connection.streamDone();
+            Recovery.guard(SnapshotDownload::caughtUp, SnapshotDownload.this, status, abort);
+          }
+        };
+    start(connection.newStream(KVGrpc.getRangeMethod()), listener, read, true);
+  }
+
+  /** A learner serves no such read, so it is left to the snapshot's request. */
+  private void caughtUp(Status status) {
+    RetryDecision decision = RetryDecision.of(status, true);
+    if (done.isDone()) {
+      return;
+    } else if (status.isOk() || ServerError.NOT_SUPPORTED_FOR_LEARNER.is(status)) {
+      download();
+    } else if (decision.blamesServer() && engine.nanoTime() - connectEndNanos < 0) {
+      engine.pause(RETRY_PAUSE_NANOS, () -> open(sentToken));
+    } else {
+      synchronized (this) {
+        closed = status;
+      }
+      finishLater();
+    }
+  }
+
+  private void download() {
+    SnapshotRequest.Builder request = SnapshotRequest.newBuilder();
+    if (onlyCurrent) {
+      WireExtension.CURRENT_SNAPSHOT.set(request, 1);
+    }
+    start(connection.newStream(MaintenanceGrpc.getSnapshotMethod()), this, request.build(), false);
+  }
+
+  private <Q, A> void start(
+      ClientCall<Q, A> next, ClientCall.Listener<A> listener, Q request, boolean requireLeader) {
+    call = next;
+    done.onCancel(() -> next.cancel("cancelled by the caller", null));
+    next.start(listener, GrpcCalls.headers(sentToken, requireLeader));
+    next.request(1);
+    next.sendMessage(request);
+    next.halfClose();
   }
 
   @Override
@@ -169,9 +237,24 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     } else if (how != null && engine.isClosed()) {
       done.completeExceptionally(
           new ClientClosedException("the client was closed", how.asRuntimeException()));
+    } else if (how != null && onlyCurrent && bytes == 0 && isUnconfirmed(how)) {
+      done.completeExceptionally(
+          new UnavailableException(
+              ("no quorum confirms that the member's data are current (%s). To save its last copy,"
+                      + " which may be old, use balsactl snapshot save --last-copy, or in Java"
+                      + " saveLastCopy or snapshotOfLastCopy")
+                  .formatted(how.getDescription()),
+              how.asRuntimeException()));
     } else if (how != null) {
       failOrLogInAgain(RetryDecision.of(how, true));
     }
+  }
+
+  /** Whether a member has answered that it has no quorum, or cannot trust its data. */
+  private static boolean isUnconfirmed(Status status) {
+    return ServerError.of(status).isPresent()
+        && (RetryDecision.of(status, true).blamesServer()
+            || status.getCode() == Status.Code.DATA_LOSS);
   }
 
   /** A server checks the token before it sends the first byte. */

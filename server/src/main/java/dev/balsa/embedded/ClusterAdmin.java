@@ -6,6 +6,7 @@ import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.api.WireExtension;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Reply;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
 import dev.balsa.server.storage.archive.Recipients;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * An operator's commands for an application's own code, which then needs neither {@code balsactl}
@@ -55,16 +57,28 @@ public final class ClusterAdmin {
   }
 
   /**
-   * Saves a member's store as {@code balsactl snapshot save} does. Only a login needs a quorum. The
-   * file gets its name when it is complete and synced. Only its owner can read it. If the member is
-   * encrypted, the file is encrypted to its {@code balsa-backup-recipient}, unless it has the flag
-   * {@code balsa-backup-unencrypted}.
+   * Saves a member's store as {@code balsactl snapshot save} does. It has every write that was
+   * acknowledged before the call, which takes a quorum. The file gets its name when it is complete
+   * and synced. Only its owner can read it. If the member is encrypted, the file is encrypted to
+   * its {@code balsa-backup-recipient}, unless it has the flag {@code balsa-backup-unencrypted}.
    *
    * @return its size in bytes
    * @throws FileAlreadyExistsException instead of replacing a file
    * @throws IllegalStateException if an encrypted member has neither of those flags
    */
   public long saveSnapshot(Path file) throws IOException {
+    return save(file, client.maintenance()::snapshot);
+  }
+
+  /**
+   * As {@link #saveSnapshot}, but only a login needs a quorum. It rescues the member's data, which
+   * may lack acknowledged writes.
+   */
+  public long saveLastCopy(Path file) throws IOException {
+    return save(file, out -> client.maintenance().snapshotOfLastCopy(out, _ -> {}));
+  }
+
+  private long save(Path file, Function<OutputStream, Reply<Long>> download) throws IOException {
     if (Files.exists(file)) {
       throw new FileAlreadyExistsException(file.toString(), null, "the file exists already");
     }
@@ -77,7 +91,7 @@ public final class ClusterAdmin {
               recipients.isEmpty()
                   ? plain
                   : Channels.newOutputStream(recipients.seal(Channels.newChannel(plain)))) {
-        client.maintenance().snapshot(out).await();
+        download.apply(out).await();
       }
       try (FileOutputStream complete = new FileOutputStream(partial.toFile(), true)) {
         complete.getFD().sync();

@@ -69,7 +69,7 @@ class EncryptedBackupsTest {
     try (EmbeddedBalsa balsa =
         encrypted().members(2).flag("balsa-backup-recipient", PUBLIC_KEY).start()) {
       balsa.member(1).stop();
-      new ClusterAdmin(balsa.client()).saveSnapshot(directory.resolve("monday.db"));
+      new ClusterAdmin(balsa.client()).saveLastCopy(directory.resolve("monday.db"));
     }
     assertTrue(BackupFile.isSealed(directory.resolve("monday.db")));
   }

@@ -66,7 +66,7 @@ class DeletedDirectoryTest extends ServerCluster {
     assertEquals("before", get("m0"));
     ByteArrayOutputStream saved = new ByteArrayOutputStream();
     try (BalsaClient client = BalsaClient.connect(server(0).endpoint())) {
-      client.maintenance().snapshot(saved).await();
+      client.maintenance().snapshotOfLastCopy(saved, _ -> {}).await();
     }
     assertTrue(saved.toString(StandardCharsets.ISO_8859_1).contains("before"));
     kill("m0");
@@ -95,7 +95,7 @@ class DeletedDirectoryTest extends ServerCluster {
     }
     ByteArrayOutputStream saved = new ByteArrayOutputStream();
     try (BalsaClient operator = logIn("right")) {
-      operator.maintenance().snapshot(saved).await();
+      operator.maintenance().snapshotOfLastCopy(saved, _ -> {}).await();
     }
     assertTrue(saved.toString(StandardCharsets.ISO_8859_1).contains("before"));
     kill("m0");

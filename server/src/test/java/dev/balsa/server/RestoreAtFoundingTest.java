@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Eventually;
 import dev.balsa.server.platform.logging.LogTap;
+import dev.balsa.server.storage.archive.BackupClaim;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.Recipients;
 import java.io.ByteArrayOutputStream;
@@ -150,6 +151,7 @@ class RestoreAtFoundingTest extends ServerCluster {
     Files.copy(
         backups.resolve(files(".*\\.cluster").get(0)),
         backups.resolve("balsa-%x.cluster".formatted(name.memberId())));
+    claim(name, cluster("b").foundingId());
     putAndArchive("a", "second");
     lose("a", "b");
 
@@ -184,8 +186,10 @@ class RestoreAtFoundingTest extends ServerCluster {
       revision = revision("a");
       backup = snapshot();
     }
+    long founding = cluster("a").foundingId();
     lose("a", "b");
     BackupName name = new BackupName(id, Instant.now().plusSeconds(2), revision, false);
+    claim(name, founding);
     Files.write(backups.resolve(name.text()), backup);
     Files.writeString(backups.resolve("balsa-%x.cluster".formatted(id)), "etcd-cluster");
     clockShift = Duration.ofMinutes(1);
@@ -193,6 +197,10 @@ class RestoreAtFoundingTest extends ServerCluster {
     start("a", 0);
 
     assertEquals(restored, get("a"));
+  }
+
+  private void claim(BackupName backup, long founding) throws IOException {
+    Files.createFile(backups.resolve(new BackupClaim(backup, founding).text()));
   }
 
   private byte[] snapshot() {

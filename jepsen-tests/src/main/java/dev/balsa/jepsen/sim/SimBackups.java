@@ -45,7 +45,7 @@ final class SimBackups {
   /** Starts the agents, which end with the process. */
   static void start(Environment environment, MemberApi memberApi) {
     Metrics metrics = new Metrics();
-    BackupCoordination coordination = new BackupCoordination();
+    BackupCoordination coordination = new BackupCoordination(memberApi.cluster()::foundingId);
     BackupConfig config =
         new BackupConfig(
             DIRECTORY, INTERVAL_NANOS, RETENTION, "3.7.0", Recipients.NONE, BackupMount.NONE);
@@ -62,6 +62,7 @@ final class SimBackups {
                 environment,
                 metrics.backup,
                 memberApi.cluster().memberId(),
+                memberApi.reads()::catchUp,
                 memberApi.maintenance()::pin,
                 () -> memberApi.reads().view().revision(),
                 coordination));

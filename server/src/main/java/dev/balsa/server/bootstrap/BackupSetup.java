@@ -99,7 +99,7 @@ public final class BackupSetup implements AutoCloseable {
             config.apiVersion(),
             recipients,
             mount);
-    BackupCoordination coordination = new BackupCoordination();
+    BackupCoordination coordination = new BackupCoordination(memberApi.cluster()::foundingId);
     ArchiveConfig archiveConfig =
         new ArchiveConfig(
             target,
@@ -128,6 +128,7 @@ public final class BackupSetup implements AutoCloseable {
                         : ""),
                 environment,
                 metrics.backup,
+                memberApi.reads()::catchUp,
                 memberApi.maintenance()::pin,
                 () -> memberApi.reads().view().revision(),
                 coordination));

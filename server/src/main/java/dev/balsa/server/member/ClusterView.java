@@ -21,6 +21,13 @@ public interface ClusterView {
   /** The id of this member's cluster. */
   long clusterId();
 
+  /**
+   * The ID of this founding of the cluster, see {@link HistoryId}; 0 while this member lacks it.
+   */
+  default long foundingId() {
+    return HistoryId.UNKNOWN;
+  }
+
   /** The current state of consensus; immutable. */
   ConsensusStatus status();
 

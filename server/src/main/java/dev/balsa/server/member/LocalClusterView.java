@@ -16,11 +16,18 @@ import java.util.Optional;
 record LocalClusterView(
     long memberId,
     long clusterId,
+    HistoryId history,
     MemberConfig config,
     KvState state,
     RaftNode<?, ?> node,
     HealthBoard health)
     implements ClusterView {
+
+  @Override
+  public long foundingId() {
+    long value = history.value();
+    return HistoryId.isKnown(value) ? value : HistoryId.UNKNOWN;
+  }
 
   @Override
   public ConsensusStatus status() {

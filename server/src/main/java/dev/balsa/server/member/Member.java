@@ -167,7 +167,13 @@ public final class Member implements AutoCloseable {
     metrics.disk.walWriteBytes.from(node::walBytesWritten);
     cluster =
         new LocalClusterView(
-            start.memberId(), start.clusterId(), config, state, node, new HealthBoard());
+            start.memberId(),
+            start.clusterId(),
+            start.history(),
+            config,
+            state,
+            node,
+            new HealthBoard());
     quota =
         new QuotaGuard(
             state.store(), environment.clock(), start.memberId(), config.node().quotaBytes());

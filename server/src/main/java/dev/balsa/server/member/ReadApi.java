@@ -2,6 +2,8 @@ package dev.balsa.server.member;
 
 import dev.balsa.mvcc.View;
 import dev.balsa.server.state.history.RevisionTimes;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 
 /** Reads of the key space. See {@link MemberApi} for the threading rules. */
 public interface ReadApi {
@@ -22,4 +24,17 @@ public interface ReadApi {
 
   /** The times of the revisions that this member has applied. */
   RevisionTimes times();
+
+  /**
+   * Completes when this member, which may be a learner, has applied every write that was
+   * acknowledged before the call. Fails with an {@link IOException} if no quorum confirms that.
+   */
+  default CompletableFuture<Void> catchUp() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    linearize(
+        ReadReply.ofHealthCheck(
+            _ -> done.complete(null),
+            error -> done.completeExceptionally(new IOException(error.text()))));
+    return done;
+  }
 }

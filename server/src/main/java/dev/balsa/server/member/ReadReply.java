@@ -17,7 +17,10 @@ public interface ReadReply extends ReadCallback<View> {
     return of(ready, failed, false);
   }
 
-  /** A reply to a health check of this member, see {@link #isHealthCheck}. */
+  /**
+   * A reply to a health check or a backup of this member, which learners get, too; see {@link
+   * #isHealthCheck}.
+   */
   static ReadReply ofHealthCheck(Consumer<View> ready, Consumer<EtcdError> failed) {
     return of(ready, failed, true);
   }

@@ -3,6 +3,7 @@ package dev.balsa.tools.balsactl;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.client.BalsaException;
+import dev.balsa.client.Maintenance;
 import dev.balsa.tools.output.FailureText;
 import dev.balsa.tools.output.Sizes;
 import dev.balsa.wal.disk.BackupDisk;
@@ -18,6 +19,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands {@code balsactl snapshot …}; those that need no server belong to balsautl. */
@@ -30,7 +32,12 @@ final class SnapshotCommand extends CtlCommand {
       name = "save",
       description =
           "Saves a server's data to a file, which is renamed into place once it is complete.")
-  int save(@Parameters(paramLabel = "FILE", arity = "0..*") List<String> arguments) {
+  int save(
+      @Parameters(paramLabel = "FILE", arity = "0..*") List<String> arguments,
+      @Option(
+              names = "--last-copy",
+              description = "Also save the data of a member without a quorum, which may be old.")
+          boolean lastCopy) {
     exactly(1, arguments, "snapshot save expects one argument <filename>");
     if (ctl().flags().endpoints().size() != 1) {
       throw new UserError(
@@ -40,7 +47,7 @@ final class SnapshotCommand extends CtlCommand {
     }
     String name = arguments.get(0);
     try {
-      download(Path.of(name), Path.of(name + ".part"));
+      download(Path.of(name), Path.of(name + ".part"), lastCopy);
     } catch (BalsaException | UncheckedIOException | IOException e) {
       throw new UserError(UserError.INTERRUPTED, "failed to save snapshot: " + BalsaCtl.explain(e));
     }
@@ -64,7 +71,7 @@ final class SnapshotCommand extends CtlCommand {
     }
   }
 
-  private void download(Path file, Path part) throws IOException {
+  private void download(Path file, Path part, boolean lastCopy) throws IOException {
     if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
       throw new IOException(file.toAbsolutePath() + " is a directory; name a file");
     }
@@ -73,7 +80,11 @@ final class SnapshotCommand extends CtlCommand {
     try (DiskFile out = new FileDisk().open(part, Disk.Access.CREATE)) {
       // It syncs in steps, so that a member on the same disk does not wait for the whole file.
       Counted counted = new Counted(new DiskOutputStream(out));
-      client().maintenance().snapshot(counted, counted::measured).await();
+      Maintenance maintenance = client().maintenance();
+      (lastCopy
+              ? maintenance.snapshotOfLastCopy(counted, counted::measured)
+              : maintenance.snapshot(counted, counted::measured))
+          .await();
       out.sync();
     } catch (BalsaException | UncheckedIOException | IOException e) {
       Files.deleteIfExists(part); // release the disk space that the incomplete file takes

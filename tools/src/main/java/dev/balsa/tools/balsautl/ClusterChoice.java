@@ -2,12 +2,10 @@ package dev.balsa.tools.balsautl;
 
 import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.ArchivedCluster;
+import dev.balsa.server.storage.archive.BackupClaim;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
-import dev.balsa.server.storage.archive.Identities;
-import dev.balsa.server.storage.restore.BackupFile;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashSet;
@@ -27,14 +25,10 @@ final class ClusterChoice {
   }
 
   static ClusterChoice in(Archive archive, BackupStore store) throws IOException {
-    Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
+
     return new ClusterChoice(
         store,
-        archive
-            .clusters(
-                backup -> BackupFile.membersIn(store, backup, Identities.NONE, scratch),
-                Instant.now())
-            .stream()
+        archive.clusters(Instant.now()).stream()
             .filter(cluster -> !cluster.restorePaths().isEmpty())
             .toList());
   }
@@ -66,23 +60,32 @@ final class ClusterChoice {
 
   private String option(ArchivedCluster cluster) {
     Archive.RestorePath last = last(cluster);
-    return "%n  --cluster %s   revision %d and later, until %s; members %s"
+    return "%n  --cluster %s   revision %d and later, until %s; members %s%s"
         .formatted(
             nameOf(cluster),
             cluster.restorePaths().get(0).backup().revision(),
             Instant.ofEpochMilli(last.lastMillis()).truncatedTo(ChronoUnit.SECONDS),
-            cluster.memberIds().stream().map(Long::toHexString).collect(Collectors.joining(", ")));
+            cluster.memberIds().stream().map(Long::toHexString).collect(Collectors.joining(", ")),
+            cluster.founding() == BackupClaim.UNKNOWN
+                ? "; these files do not name their founding"
+                : "");
   }
 
   private static Archive.RestorePath last(ArchivedCluster cluster) {
     return cluster.restorePaths().get(cluster.restorePaths().size() - 1);
   }
 
-  /** The shortest name that is unique here: a cluster ID, or a backup's name. */
+  /**
+   * The shortest name that is unique here: the ID of a cluster, founding or member, or a backup's
+   * name.
+   */
   String nameOf(ArchivedCluster cluster) {
     Set<String> names = new LinkedHashSet<>();
     if (cluster.id() != 0) {
       names.add(Long.toHexString(cluster.id()));
+    }
+    if (cluster.founding() != BackupClaim.UNKNOWN) {
+      names.add(Long.toHexString(cluster.founding()));
     }
     cluster.memberIds().forEach(member -> names.add(Long.toHexString(member)));
     return names.stream()

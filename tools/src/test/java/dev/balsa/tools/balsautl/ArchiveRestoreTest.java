@@ -26,6 +26,7 @@ import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
+import dev.balsa.server.storage.archive.BackupClaim;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.LogSegmentName;
@@ -261,6 +262,10 @@ class ArchiveRestoreTest extends OwnDirectory {
         names(backups).stream().flatMap(name -> BackupName.parse(name).stream()).toList().get(0);
     BackupName late = new BackupName(first.memberId(), Instant.now(), first.revision(), false);
     Files.copy(backups.resolve(first.text()), backups.resolve(late.text()));
+    String why = refused();
+    assertTrue(why.contains("these files do not name their founding"), why);
+    long founding = BackupClaim.in(names(backups)).getFirst().founding();
+    Files.createFile(backups.resolve(new BackupClaim(late, founding).text()));
 
     assertEquals("[key=archived]", greeting());
     assertEquals("[key=archived]", greeting("--at", "now"));

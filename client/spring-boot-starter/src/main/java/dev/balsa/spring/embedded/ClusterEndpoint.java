@@ -57,14 +57,15 @@ final class ClusterEndpoint {
         .orElseGet(() -> new WebEndpointResponse<>(MemberCheck.of(member).details(), 503));
   }
 
-  /** {@code POST voters/COUNT} or {@code POST backup/FILE}. */
+  /** {@code POST voters/COUNT}, {@code backup/FILE}, or without a quorum {@code last-copy/FILE}. */
   @WriteOperation
   public WebEndpointResponse<Object> run(@Selector String command, @Selector String argument) {
     try (BalsaClient client = clients.get()) {
       return switch (command) {
         case "voters" -> setVoters(new ClusterAdmin(client), argument);
-        case "backup" -> backUp(new ClusterAdmin(client), argument);
-        default -> error(404, "the commands are voters/COUNT and backup/FILE");
+        case "backup" -> backUp(new ClusterAdmin(client), argument, false);
+        case "last-copy" -> backUp(new ClusterAdmin(client), argument, true);
+        default -> error(404, "the commands are voters/COUNT, backup/FILE and last-copy/FILE");
       };
     } catch (NotAllowedException e) {
       return error(403, "balsa.user needs the role root: " + e.getMessage());
@@ -90,7 +91,8 @@ final class ClusterEndpoint {
     return new WebEndpointResponse<>(status);
   }
 
-  private WebEndpointResponse<Object> backUp(ClusterAdmin admin, String name) throws IOException {
+  private WebEndpointResponse<Object> backUp(ClusterAdmin admin, String name, boolean lastCopy)
+      throws IOException {
     if (!StringUtils.hasText(snapshotDirectory)) {
       return error(400, "set balsa.embedded.snapshot-directory to take backups");
     } else if (!FILE_NAME.matcher(name).matches()) {
@@ -104,7 +106,7 @@ final class ClusterEndpoint {
       return error(500, "balsa.embedded.snapshot-directory is not a directory: " + directory);
     }
     Path file = directory.resolve(name);
-    long bytes = admin.saveSnapshot(file);
+    long bytes = lastCopy ? admin.saveLastCopy(file) : admin.saveSnapshot(file);
     LOG.log(System.Logger.Level.INFO, "an operator has saved a backup as " + file);
     return new WebEndpointResponse<>(Map.of("file", file.toString(), "bytes", bytes));
   }

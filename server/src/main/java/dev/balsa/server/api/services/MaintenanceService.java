@@ -76,12 +76,16 @@ final class MaintenanceService {
         .build();
   }
 
-  /** Streams the whole state as a bbolt file, followed by its SHA-256. */
+  /**
+   * Streams the whole state as a bbolt file, followed by its SHA-256. Without a quorum, etcd's
+   * clients get this member's last copy, because that is how they rescue data.
+   */
   private void snapshot(byte[] bytes, StreamCall call, Consumer<Runnable> onReady)
       throws IOException {
-    RequestChecks.verify(SnapshotRequest.parser(), bytes);
+    boolean onlyCurrent =
+        WireExtension.CURRENT_SNAPSHOT.varintIn(SnapshotRequest.parseFrom(bytes)).orElse(0L) != 0;
     if (context.authorizer().isPermitted(call, CallAuthorizer.ROOT)) {
-      snapshots.add(call, onReady);
+      snapshots.add(call, onlyCurrent, onReady);
     }
   }
 

@@ -5,12 +5,16 @@ import dev.balsa.server.api.calls.FairSemaphore;
 import dev.balsa.server.api.calls.PiecewiseResponses;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.StreamCall;
+import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** Lets a limited number of clients save a snapshot at once; the others wait. Thread-safe. */
 final class SnapshotQueue {
+  private static final Log LOG = Log.of(SnapshotQueue.class);
+
   /** What a snapshot under way takes, also while its client does not read. */
   private static final int SNAPSHOT_BYTES = 1 << 20;
 
@@ -23,9 +27,38 @@ final class SnapshotQueue {
   }
 
   /**
+   * Sends a snapshot once this member has every write that was acknowledged before the call.
+   *
+   * @param onlyCurrent whether the call fails if no quorum confirms that
    * @param onReady accepts the action to run each time that the client can take more
    */
-  void add(StreamCall call, Consumer<Runnable> onReady) {
+  void add(StreamCall call, boolean onlyCurrent, Consumer<Runnable> onReady) {
+    Runnable enqueue =
+        () -> { // not on the thread of consensus
+          if (!context.background().execute(() -> enqueue(call, onReady))) {
+            call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+          }
+        };
+    Consumer<EtcdError> unconfirmed =
+        error -> {
+          if (onlyCurrent) {
+            call.fail(error);
+          } else {
+            LOG.warn(
+                "sending a snapshot that may be old: no quorum confirms that it is current",
+                "error",
+                error.text());
+            enqueue.run();
+          }
+        };
+    if (onlyCurrent || context.cluster().status().hasLeader()) {
+      context.reads().linearize(ReadReply.ofHealthCheck(_ -> enqueue.run(), unconfirmed));
+    } else {
+      unconfirmed.accept(EtcdError.NO_LEADER);
+    }
+  }
+
+  private void enqueue(StreamCall call, Consumer<Runnable> onReady) {
     FairSemaphore.Permit permit = running.permit(1);
     long sinceNanos = context.clock().nanoTime();
     // The others may never be read, and another member may have room.

@@ -16,7 +16,7 @@ public enum Remedy {
       "add members until most voters are undamaged; if they cannot catch up, restore a backup"),
   RECOVER("the best survivor is %s: start it once with --force-new-cluster"),
   RESTORE("no undamaged member answers: if there is none, restore a backup"),
-  SAVE("save its data with balsactl snapshot save before you restart it"),
+  SAVE("save its data with balsactl snapshot save --last-copy before you restart it"),
   REPLACE_DISK("its disk needs replacing"),
   REBUILD("rebuild it with balsactl member rebuild"),
   DISARM("if balsactl endpoint hashkv --cluster shows one hash, run balsactl alarm disarm"),

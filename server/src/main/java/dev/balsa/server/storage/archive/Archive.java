@@ -103,16 +103,6 @@ public final class Archive {
     }
   }
 
-  /** Finds the members that a cluster had when a backup was taken. */
-  @FunctionalInterface
-  public interface MemberLookup {
-    /** For callers that only need the file names. */
-    MemberLookup NONE = backup -> Set.of();
-
-    /** The member IDs; empty if the file cannot be read. */
-    Set<Long> membersIn(BackupName backup) throws IOException;
-  }
-
   private record LogPosition(long line, long index) {}
 
   private static final int MAX_ATTEMPTS = 5;
@@ -122,18 +112,17 @@ public final class Archive {
   private final Map<String, LogPosition> places = new HashMap<>();
 
   private final List<BackupName> backups;
+  private final Map<BackupName, Long> foundings;
   private final List<LogSegmentName> names;
 
   /** The segments that cannot be read, oldest first, with the reasons. */
   private final Map<LogSegmentName, String> unreadable = new LinkedHashMap<>();
 
   private Archive(
-      ArchiveDirectory directory,
-      List<BackupName> backups,
-      List<LogSegmentName> names,
-      HeaderScan scan) {
+      ArchiveDirectory directory, List<String> files, List<LogSegmentName> names, HeaderScan scan) {
     this.directory = directory;
-    this.backups = backups;
+    this.backups = ArchiveDirectory.backupsIn(files);
+    this.foundings = BackupClaim.foundings(files);
     this.names = names;
     for (LogSegmentName name : names) {
       scan.failure(name)
@@ -169,14 +158,14 @@ public final class Archive {
       names.forEach(gone::remove);
       scan.forget(gone);
       // After the segments, or the mention of a new backup could pass for that of a deleted one.
-      List<BackupName> backups = directory.backups();
+      List<String> files = directory.store().list();
       try {
         if (moment.isPresent() && attempt == 1) {
-          scan.readOutline(names, backups, moment.get());
+          scan.readOutline(names, ArchiveDirectory.backupsIn(files), moment.get());
         } else {
           scan.readAll(names);
         }
-        return new Archive(directory, backups, names, scan);
+        return new Archive(directory, files, names, scan);
       } catch (NoSuchFileException merged) { // by a running member
         if (attempt == MAX_ATTEMPTS) {
           throw merged;
@@ -199,6 +188,11 @@ public final class Archive {
     return List.copyOf(unreadable.values());
   }
 
+  /** Whether a {@link BackupClaim} names a backup. */
+  public boolean isClaimed(BackupName backup) {
+    return foundings.containsKey(backup);
+  }
+
   /** All restore paths, that of the oldest backup first. */
   public List<RestorePath> restorePaths() {
     List<RestorePath> restorePaths = new ArrayList<>();
@@ -216,22 +210,17 @@ public final class Archive {
   /**
    * The same restore paths, grouped by cluster.
    *
-   * @param lookup for backups that no log mentions
    * @param now the wall-clock time
    */
-  public List<ArchivedCluster> clusters(MemberLookup lookup, Instant now) throws IOException {
+  public List<ArchivedCluster> clusters(Instant now) throws IOException {
     ClusterGrouping grouping = new ClusterGrouping(directory, lines);
-    List<RestorePath> unmentioned = new ArrayList<>();
     for (RestorePath way : restorePaths()) {
       LogPosition place = places.get(way.backup().text());
       if (place == null) {
-        unmentioned.add(way);
+        grouping.addUnmentioned(way, foundings.getOrDefault(way.backup(), BackupClaim.UNKNOWN));
       } else {
-        grouping.add(way, place.line());
+        grouping.addMentioned(way, place.line());
       }
-    }
-    for (RestorePath way : unmentioned) {
-      grouping.add(way, lookup, now);
     }
     return grouping.clusters(now);
   }

@@ -316,6 +316,7 @@ public final class ArchiveAgent implements Agent {
         new ChunkHeader(
             new ChunkHeader.Origin(
                 owner.clusterId(),
+                coordination.founding(),
                 member.memberId(),
                 owner.etcdRelease(),
                 member.minLeaseSeconds()),

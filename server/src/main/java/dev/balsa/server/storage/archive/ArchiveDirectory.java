@@ -83,8 +83,13 @@ public final class ArchiveDirectory {
 
   /** All complete backups, oldest first. */
   public List<BackupName> backups() throws IOException {
+    return backupsIn(store.list());
+  }
+
+  /** The complete backups among these file names, oldest first. */
+  public static List<BackupName> backupsIn(List<String> names) {
     List<BackupName> found = new ArrayList<>();
-    for (String name : store.list()) {
+    for (String name : names) {
       BackupName.parse(name).ifPresent(found::add);
     }
     found.sort(Comparator.comparing(BackupName::at).thenComparingLong(BackupName::revision));
@@ -108,7 +113,7 @@ public final class ArchiveDirectory {
    * @return its size in bytes
    */
   long write(LogSegmentName name, long writer, List<Chunk> chunks) throws IOException {
-    BackupStore.Upload upload = store.create(name.text(), unfinished(writer));
+    BackupStore.Upload upload = store.create(name.text(), unfinished("log", name, writer));
     try (upload) {
       for (Chunk chunk : chunks) {
         chunk.writeTo(upload.out());
@@ -118,8 +123,9 @@ public final class ArchiveDirectory {
     return upload.sizeBytes();
   }
 
-  private static String unfinished(long writer) {
-    return "balsa-log-" + Long.toHexString(writer) + BackupName.UNFINISHED;
+  /** Has the lineage in it, because a member of another cluster may have the writer's ID. */
+  static String unfinished(String task, LogSegmentName name, long writer) {
+    return "balsa-%s-%x-%x%s".formatted(task, writer, name.line(), BackupName.UNFINISHED);
   }
 
   /** Removes a segment, unless another member has already done so. */

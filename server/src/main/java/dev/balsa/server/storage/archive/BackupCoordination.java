@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Coordinates the agents that take backups and archive the log, because an archived log is only
@@ -20,6 +21,19 @@ public final class BackupCoordination {
   private boolean delivers;
   private List<LogSegmentName> delivered = List.of();
   private Runnable whenWanted = () -> {};
+  private final LongSupplier founding;
+
+  /**
+   * @param founding gives {@link #founding}, which a member may learn after its start
+   */
+  public BackupCoordination(LongSupplier founding) {
+    this.founding = founding;
+  }
+
+  /** The ID of the founding that this member belongs to, or {@link BackupClaim#UNKNOWN}. */
+  public long founding() {
+    return founding.getAsLong();
+  }
 
   /**
    * Sets the action that wakes the backup agent when a backup is wanted. It is also called at once.

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Runs the operator's upload command for each finished file of this member, one after another,
@@ -114,11 +115,14 @@ public final class BackupUploader implements Agent {
 
   /** Uploads the next file; false if there is none. */
   private boolean deliverNext() throws IOException {
-    List<BackupName> backups = new ArrayList<>(directory.backups());
+    List<String> files = directory.store().list();
+    Map<BackupName, Long> foundings = BackupClaim.foundings(files);
+    List<BackupName> backups = new ArrayList<>(ArchiveDirectory.backupsIn(files));
     backups.sort(Comparator.comparingLong(BackupName::revision).thenComparing(BackupName::at));
     List<LogSegmentName> segments = directory.segments();
     for (BackupName each : backups) {
-      if (each.memberId() == memberId && !uploads.has(each)) {
+      if (mayBeOwn(each.memberId(), foundings.getOrDefault(each, BackupClaim.UNKNOWN))
+          && !uploads.has(each)) {
         uploader.upload(directory.file(each));
         metrics.delivered.inc();
         uploads.add(each);
@@ -146,12 +150,20 @@ public final class BackupUploader implements Agent {
    */
   private boolean isOwn(LogSegmentName segment) throws IOException {
     try {
-      return directory.headers(segment).get(0).origin().memberId() == memberId;
+      ChunkHeader.Origin origin = directory.headers(segment).get(0).origin();
+      return mayBeOwn(origin.memberId(), origin.founding());
     } catch (Chunk.DamagedException e) {
       metrics.deliveryFailed.inc();
       LOG.error("skipping upload of damaged log segment", "reason", e.getMessage());
       return false;
     }
+  }
+
+  /** In doubt a file is uploaded, because a missing one costs more than one too many. */
+  private boolean mayBeOwn(long writer, long founding) {
+    long own = coordination.founding();
+    return writer == memberId
+        && (founding == own || founding == BackupClaim.UNKNOWN || own == BackupClaim.UNKNOWN);
   }
 
   /** The next segment to upload; those of a lineage are uploaded in log order. */

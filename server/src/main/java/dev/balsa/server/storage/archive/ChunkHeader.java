@@ -35,11 +35,13 @@ public record ChunkHeader(
   /**
    * The origin of a log, and the rules by which it is applied.
    *
+   * @param founding see {@link BackupClaim}; unknown in the chunks of earlier releases
    * @param etcdRelease the release of the etcd member that started the log; empty if it was a Balsa
    *     member
    * @param minLeaseSeconds the minimum TTL of leases
    */
-  public record Origin(long clusterId, long memberId, String etcdRelease, long minLeaseSeconds) {}
+  public record Origin(
+      long clusterId, long founding, long memberId, String etcdRelease, long minLeaseSeconds) {}
 
   /** A time at which all entries up to an index had been applied. */
   public record Mark(long index, long wallMillis) {}
@@ -76,6 +78,9 @@ public record ChunkHeader(
   byte[] encode() {
     JsonObject json = new JsonObject();
     json.addProperty("cluster", Long.toHexString(origin.clusterId()));
+    if (origin.founding() != BackupClaim.UNKNOWN) {
+      json.addProperty("founding", Long.toHexString(origin.founding()));
+    }
     json.addProperty("member", Long.toHexString(origin.memberId()));
     if (!origin.etcdRelease().isEmpty()) {
       json.addProperty("etcd", origin.etcdRelease());
@@ -125,6 +130,9 @@ public record ChunkHeader(
       Origin origin =
           new Origin(
               Long.parseUnsignedLong(json.get("cluster").getAsString(), 16),
+              json.has("founding")
+                  ? Long.parseUnsignedLong(json.get("founding").getAsString(), 16)
+                  : BackupClaim.UNKNOWN,
               Long.parseUnsignedLong(json.get("member").getAsString(), 16),
               json.has("etcd") ? json.get("etcd").getAsString() : "",
               json.get("minLease").getAsLong());

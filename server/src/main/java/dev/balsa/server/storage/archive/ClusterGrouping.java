@@ -12,9 +12,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Groups the files of a backup directory by the cluster that wrote them. IDs are not enough:
- * clusters started with the same flags have the same IDs, and in early releases restored clusters
- * had them too. Two logs belong together if they have the same entries.
+ * Groups the files of a backup directory by the cluster that wrote them. Cluster and member IDs do
+ * not tell: clusters started with the same flags have the same ones. Files belong together only if
+ * they name the same founding, if their logs have the same entries, or if a log mentions a backup.
+ * Any other file is a group of its own.
+ *
+ * <p>One founding can have logs that diverge, after {@code --force-new-cluster} or on copied disks.
+ * Those are kept apart, too.
  */
 final class ClusterGrouping {
 
@@ -30,6 +34,7 @@ final class ClusterGrouping {
 
   private static final class Group {
     private final long clusterId;
+    private long founding;
     private final Set<Long> memberIds = new TreeSet<>();
     private final Set<Long> lines = new TreeSet<>();
     private final List<Archive.RestorePath> restorePaths = new ArrayList<>();
@@ -66,9 +71,14 @@ final class ClusterGrouping {
             .orElseThrow()
             .origin()
             .clusterId();
+    long founding =
+        segments.stream()
+            .flatMap(each -> each.chunks().stream())
+            .mapToLong(chunk -> chunk.origin().founding())
+            .reduce(BackupClaim.UNKNOWN, ClusterGrouping::known);
     Group found = null;
     for (Group group : groups) {
-      if (found == null && group.clusterId == clusterId && isSameLog(line, group.lines)) {
+      if (found == null && group.clusterId == clusterId && isSameLog(line, founding, group)) {
         found = group;
       }
     }
@@ -76,6 +86,7 @@ final class ClusterGrouping {
       found = new Group(clusterId);
       groups.add(found);
     }
+    found.founding = known(found.founding, founding);
     found.lines.add(line);
     for (Archive.LogSegment segment : segments) {
       for (ChunkHeader chunk : segment.chunks()) {
@@ -84,9 +95,18 @@ final class ClusterGrouping {
     }
   }
 
-  private boolean isSameLog(long line, Set<Long> others) throws IOException {
-    boolean possible = true;
-    for (long other : others) {
+  /** An upgraded member continues a log whose earlier chunks name no founding. */
+  private static long known(long earlier, long later) {
+    return later == BackupClaim.UNKNOWN ? earlier : later;
+  }
+
+  private boolean isSameLog(long line, long founding, Group group) throws IOException {
+    boolean bothKnown = founding != BackupClaim.UNKNOWN && group.founding != BackupClaim.UNKNOWN;
+    if (bothKnown && founding != group.founding) {
+      return false;
+    }
+    boolean same = bothKnown;
+    for (long other : group.lines) {
       Overlap overlap = compare(lines.get(line), lines.get(other));
       if (overlap == Overlap.UNKNOWN) {
         overlap = compare(lines.get(other), lines.get(line));
@@ -94,9 +114,9 @@ final class ClusterGrouping {
       if (overlap != Overlap.UNKNOWN) {
         return overlap == Overlap.SAME;
       }
-      possible &= agreeInTime(lines.get(line), lines.get(other));
+      same &= agreeInTime(lines.get(line), lines.get(other));
     }
-    return possible;
+    return same;
   }
 
   /** Compares the newest entry of one log that the other one should also contain. */
@@ -161,7 +181,7 @@ final class ClusterGrouping {
   }
 
   /** Adds a backup that is followed by an archived log. */
-  void add(Archive.RestorePath restorePath, long line) {
+  void addMentioned(Archive.RestorePath restorePath, long line) {
     for (Group group : groups) {
       if (group.lines.contains(line)) {
         group.memberIds.add(restorePath.backup().memberId());
@@ -170,41 +190,21 @@ final class ClusterGrouping {
     }
   }
 
-  /**
-   * Adds a backup that is not mentioned in any log, such as those of the first release.
-   *
-   * @param now the wall-clock time; names with a later time are wrong
-   */
-  void add(Archive.RestorePath restorePath, Archive.MemberLookup lookup, Instant now)
-      throws IOException {
-    Set<Long> members = new TreeSet<>(lookup.membersIn(restorePath.backup()));
-    members.add(restorePath.backup().memberId());
-    Group found = null;
-    for (Group group : groups) {
-      boolean related = group.memberIds.stream().anyMatch(members::contains);
-      if (found == null && related && follows(restorePath.backup(), group, now)) {
-        found = group;
-      }
+  /** Adds a backup that no log mentions, with the founding that has claimed it. */
+  void addUnmentioned(Archive.RestorePath restorePath, long founding) {
+    List<Group> named =
+        groups.stream()
+            .filter(group -> founding != BackupClaim.UNKNOWN && group.founding == founding)
+            .toList();
+    // Among the diverged logs of a founding, such backups make one more group, which is the last.
+    if (named.isEmpty() || (named.size() > 1 && !named.getLast().lines.isEmpty())) {
+      named = List.of(new Group(0));
+      groups.addAll(named);
     }
-    if (found == null) {
-      found = new Group(0);
-      groups.add(found);
-    }
-    found.memberIds.addAll(members);
+    Group found = named.getLast();
+    found.founding = founding;
+    found.memberIds.add(restorePath.backup().memberId());
     found.restorePaths.add(restorePath);
-  }
-
-  /** Whether a backup can belong to a group: the revisions of a member never decrease. */
-  private static boolean follows(BackupName backup, Group group, Instant now) {
-    return group.restorePaths.stream()
-        .map(Archive.RestorePath::backup)
-        .filter(other -> other.memberId() == backup.memberId())
-        .filter(other -> !other.at().isAfter(now) && !backup.at().isAfter(now))
-        .allMatch(
-            other ->
-                backup.at().isAfter(other.at())
-                    ? backup.revision() >= other.revision()
-                    : backup.at().equals(other.at()) || backup.revision() <= other.revision());
   }
 
   /**
@@ -218,6 +218,7 @@ final class ClusterGrouping {
             group ->
                 new ArchivedCluster(
                     group.clusterId,
+                    group.founding,
                     group.memberIds,
                     group.lines,
                     inOrder(group.restorePaths, now)))

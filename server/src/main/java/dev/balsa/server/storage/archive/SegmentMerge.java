@@ -74,7 +74,7 @@ final class SegmentMerge implements Closeable {
   boolean step() throws IOException {
     List<Chunk> chunks = directory.read(next());
     if (upload == null) {
-      String temporary = "balsa-merge-" + Long.toHexString(memberId) + BackupName.UNFINISHED;
+      String temporary = ArchiveDirectory.unfinished("merge", merged, memberId);
       upload = directory.store().create(merged.text(), temporary);
     }
     for (Chunk chunk : chunks) {

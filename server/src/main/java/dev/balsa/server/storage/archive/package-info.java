@@ -4,6 +4,7 @@
  *
  * <pre>
  *   backup      balsa-8e9e05c52164694d-20300102T030405Z-r42.db         contains the log up to entry 51
+ *   its claim   balsa-8e9e05c52164694d-20300102T030405Z-r42.db.founding-8f0c3a5e9b7d24
  *   lineage     balsa-log-1f0c3a5e9b7d2468-20300102T030405Z-1-51.seg
  *               balsa-log-1f0c3a5e9b7d2468-20300102T030410Z-52-7012.seg       notes that the backup ends at 51
  *               balsa-log-1f0c3a5e9b7d2468-20300102T030415Z-7013-13998.seg

@@ -17,16 +17,20 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Takes periodic backups of this member's own state, without involving the leader or delaying
- * clients. A failed backup is logged, counted, and retried.
+ * Takes periodic backups of this member's own state, without delaying clients. Each has all writes
+ * that were acknowledged before it began, so a member without a quorum takes none. A failed backup
+ * is logged, counted, and retried.
  *
  * <p>After a start, the next backup is scheduled by the age of the newest one. Otherwise repeated
  * restarts would create many backups and displace the older ones.
@@ -43,12 +47,15 @@ public final class BackupAgent implements Agent {
   /** A scan takes many requests, but its retry has to come before the alert about failures. */
   private static final long RETENTION_RETRY_NANOS = 10 * RETRY_NANOS;
 
+  private static final long CATCH_UP_POLL_NANOS = 10 * NANOS_PER_MILLI;
+
   private static final double MILLIS_PER_SECOND = 1_000;
 
   private final BackupConfig config;
   private final Environment environment;
   private final BackupMetrics metrics;
 
+  private final Supplier<CompletableFuture<?>> catchUp;
   private final Supplier<BackendSnapshot> pin;
   private final LongSupplier revision;
   private final BackupCoordination coordination;
@@ -57,10 +64,17 @@ public final class BackupAgent implements Agent {
   private long dueNanos;
   private boolean scheduled;
 
+  /** Null unless a backup has begun and waits for the writes before it. */
+  private CompletableFuture<?> catchingUp;
+
+  /** The backups that the log has named as unattributed. */
+  private final Set<String> reported = new TreeSet<>();
+
   /** Null between two backups. */
   private BackupWriter writer;
 
   private BackupName name;
+  private long founding;
 
   /**
    * The lineage that was archived when {@link #writer} started; below, index and term of the
@@ -95,6 +109,7 @@ public final class BackupAgent implements Agent {
       Environment environment,
       BackupMetrics metrics,
       long memberId,
+      Supplier<CompletableFuture<?>> catchUp,
       Supplier<BackendSnapshot> pin,
       LongSupplier revision,
       BackupCoordination coordination) {
@@ -106,12 +121,14 @@ public final class BackupAgent implements Agent {
             ""),
         environment,
         metrics,
+        catchUp,
         pin,
         revision,
         coordination);
   }
 
   /**
+   * @param catchUp completes when this member has applied all acknowledged writes, or fails
    * @param pin pins the current state; the caller closes it
    * @param revision the current revision of the key space
    * @param coordination shared with the agent that archives the log
@@ -121,6 +138,7 @@ public final class BackupAgent implements Agent {
       BackupDirectory directory,
       Environment environment,
       BackupMetrics metrics,
+      Supplier<CompletableFuture<?>> catchUp,
       Supplier<BackendSnapshot> pin,
       LongSupplier revision,
       BackupCoordination coordination) {
@@ -129,6 +147,7 @@ public final class BackupAgent implements Agent {
     this.environment = environment;
     this.metrics = metrics;
 
+    this.catchUp = catchUp;
     this.pin = pin;
     this.revision = revision;
     this.directory = directory;
@@ -147,14 +166,16 @@ public final class BackupAgent implements Agent {
         notBeforeNanos = nowNanos;
         dueNanos = nowNanos + Math.max(untilFirst(), coordination.isExpected() ? ARCHIVE_NANOS : 0);
         scheduled = true;
-        directory.label(config.mount());
+        directory.label(config.mount(), coordination.founding());
       }
       if (nowNanos - deadlineNanos() < 0) {
         return 0;
       }
       work(nowNanos);
       long endNanos = environment.clock().nanoTime();
-      resumeNanos = endNanos + throttle.worked(endNanos - nowNanos);
+      resumeNanos =
+          endNanos
+              + (catchingUp != null ? CATCH_UP_POLL_NANOS : throttle.worked(endNanos - nowNanos));
     } catch (IOException | RuntimeException e) {
       failed(nowNanos, e);
     }
@@ -167,7 +188,7 @@ public final class BackupAgent implements Agent {
    */
   private long untilFirst() throws IOException {
     long now = environment.clock().wallMillis();
-    Optional<Instant> newest = directory.newest(Instant.ofEpochMilli(now));
+    Optional<Instant> newest = directory.newest(Instant.ofEpochMilli(now), coordination.founding());
     newest.ifPresent(
         at -> metrics.newestTimestampSeconds.set(at.toEpochMilli() / MILLIS_PER_SECOND));
     long left =
@@ -187,27 +208,50 @@ public final class BackupAgent implements Agent {
   }
 
   private void work(long nowNanos) throws IOException {
-    if (writer == null && retriesRetention && nowNanos - nextBackupNanos() < 0) {
+    if (writer != null) {
+      if (!writer.step()) {
+        finished();
+      }
+    } else if (retriesRetention && nowNanos - nextBackupNanos() < 0) {
       LOG.info("retried the deletion of old backups", "removed", String.join(" ", removeOld()));
-    } else if (writer == null) {
-      retriesRetention = false;
-      dueNanos = nowNanos + config.intervalNanos();
-      // The pinned state may be newer than the revision in the name, but never older.
-      Instant at = Instant.ofEpochMilli(environment.clock().wallMillis());
-      name =
-          directory.unusedName(
-              at.truncatedTo(ChronoUnit.SECONDS),
-              revision.getAsLong(),
-              !config.recipients().isEmpty());
-      begin();
-    } else if (!writer.step()) {
-      finished();
+    } else {
+      if (catchingUp == null) {
+        retriesRetention = false;
+        dueNanos = nowNanos + config.intervalNanos();
+        catchingUp = catchUp.get();
+      }
+      if (catchingUp.isDone()) {
+        requireCurrent();
+        begin();
+      }
+    }
+  }
+
+  private void requireCurrent() throws IOException {
+    try {
+      catchingUp.join();
+    } catch (CompletionException e) {
+      throw new IOException(
+          "no quorum confirms that this member's data are current: " + e.getCause().getMessage(),
+          e);
+    } finally {
+      catchingUp = null;
     }
   }
 
   private void begin() throws IOException {
     config.mount().check();
-    directory.label(config.mount());
+    founding = coordination.founding();
+    directory.label(config.mount(), founding);
+    // The pinned state may be newer than the revision in the name, but never older.
+    Instant at = Instant.ofEpochMilli(environment.clock().wallMillis());
+    BackupName wanted =
+        new BackupName(
+            directory.memberId(),
+            at.truncatedTo(ChronoUnit.SECONDS),
+            revision.getAsLong(),
+            !config.recipients().isEmpty());
+    name = directory.claim(wanted, founding);
     backupLineage = coordination.id();
     BackendSnapshot snapshot = pin.get();
     backupIndex = number(snapshot, "consistent_index");
@@ -215,7 +259,7 @@ public final class BackupAgent implements Agent {
     removedMembers = removedMembers(snapshot);
     StateFile state = new StateFile(snapshot, config.version());
     try {
-      writer = directory.begin(name, state, config.recipients());
+      writer = new BackupWriter(directory.store(), name.text(), state, config.recipients());
     } finally {
       if (writer == null) {
         state.close();
@@ -269,9 +313,10 @@ public final class BackupAgent implements Agent {
           new BackupRetention(
                   directory.store(), directory.memberId(), config.retention(), removedMembers)
               .run(
-                  new BackupRetention.Taken(name, backupLineage, backupIndex),
+                  new BackupRetention.Taken(name, founding, backupLineage, backupIndex),
                   Duration.ofNanos(config.intervalNanos()));
       coordination.unneeded(result.unneeded());
+      reportOnce(result.unattributed());
       retriesRetention = result.failed();
       return result.removed();
     } catch (IOException e) {
@@ -281,6 +326,20 @@ public final class BackupAgent implements Agent {
     } finally {
       metrics.failing(BackupMetrics.Activity.RETENTION, retriesRetention);
       retentionRetryNanos = environment.clock().nanoTime() + RETENTION_RETRY_NANOS;
+    }
+  }
+
+  private void reportOnce(List<BackupName> unattributed) {
+    List<String> names = new ArrayList<>(unattributed.stream().map(BackupName::text).toList());
+    names.removeAll(reported);
+    if (reported.addAll(names)) {
+      LOG.warn(
+          "keeping old backups that are not known to be this cluster's, although their names have"
+              + " the ID of one of its members; move them away when you no longer need them",
+          "directory",
+          directory.store().toString(),
+          "files",
+          String.join(" ", names));
     }
   }
 
@@ -321,7 +380,7 @@ public final class BackupAgent implements Agent {
 
   @Override
   public long deadlineNanos() {
-    if (writer != null) {
+    if (writer != null || catchingUp != null) {
       return resumeNanos;
     }
     return retriesRetention ? Math.min(retentionRetryNanos, nextBackupNanos()) : nextBackupNanos();

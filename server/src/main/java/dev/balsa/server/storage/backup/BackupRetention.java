@@ -4,6 +4,7 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchivedCluster;
+import dev.balsa.server.storage.archive.BackupClaim;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Identities;
@@ -14,15 +15,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * Removes a member's old backups. Their age is determined by revision, so that a wrong clock does
- * no harm. Backups of other members are kept, and so are those of another cluster's member with the
- * same ID. Those of a member that was removed from the cluster go once there is a full set of newer
- * ones.
+ * no harm. Only files that are known to be this cluster's go: its log mentions them, or its
+ * founding has claimed them. Backups of other members are kept; those of a member that was removed
+ * from the cluster go once there is a full set of newer ones.
  *
  * @param count the number of backups to keep; 0 for all
  * @param removedMembers the IDs of the members that were removed from the cluster
@@ -34,19 +34,26 @@ record BackupRetention(BackupStore store, long memberId, long count, Set<Long> r
   /**
    * A backup that was just taken.
    *
+   * @param founding that has claimed it
    * @param line the lineage that it belongs to; 0 for none
    * @param index of the last entry that is in it
    */
-  record Taken(BackupName name, long line, long index) {}
+  record Taken(BackupName name, long founding, long line, long index) {}
 
   /**
    * The result of a run.
    *
    * @param removed the names of removed backups
    * @param unneeded log segments that precede all backups
+   * @param unattributed backups with the ID of this or a removed member, which may be another
+   *     cluster's
    * @param failed whether an old backup could not be removed
    */
-  record Result(List<String> removed, List<LogSegmentName> unneeded, boolean failed) {}
+  record Result(
+      List<String> removed,
+      List<LogSegmentName> unneeded,
+      List<BackupName> unattributed,
+      boolean failed) {}
 
   /**
    * Removes all but the newest backups, and never the one just taken. If a backup cannot be
@@ -68,18 +75,15 @@ record BackupRetention(BackupStore store, long memberId, long count, Set<Long> r
     }
     Instant now = taken.name().at();
     Instant alive = now.minus(interval.multipliedBy(2));
-    List<ArchivedCluster> clusters = archive.clusters(Archive.MemberLookup.NONE, now);
-    List<ArchivedCluster> own = clustersOf(memberId, clusters);
+    List<ArchivedCluster> clusters = archive.clusters(now);
     ArchivedCluster cluster =
-        own.stream()
+        clusters.stream()
             .filter(each -> each.lines().contains(taken.line()))
             .findFirst()
-            .or(() -> clusterOfFirstBackup(taken, own, clusters))
-            .orElse(own.size() == 1 ? own.get(0) : null);
-    if (cluster == null) {
-      logWhyAllAreKept(own);
-      return new Result(List.of(), List.of(), false);
-    }
+            .or(
+                () ->
+                    clusters.stream().filter(each -> each.isNamed(taken.name().text())).findFirst())
+            .orElseThrow(() -> new IOException(taken.name().text() + " has disappeared"));
     List<BackupName> backups = new ArrayList<>();
     cluster.restorePaths().forEach(way -> backups.add(way.backup()));
     backups.remove(taken.name());
@@ -87,11 +91,12 @@ record BackupRetention(BackupStore store, long memberId, long count, Set<Long> r
     backups.removeAll(old);
     List<BackupName> kept = new ArrayList<>(List.of(taken.name()));
     backups.stream().filter(backup -> backup.memberId() == memberId).forEach(kept::add);
-    List<BackupName> orphans = orphans(clusters, cluster, kept, interval);
+    List<BackupName> orphans = orphans(backups, kept, interval);
     backups.removeAll(orphans);
     List<String> removed = remove(old);
     removed.addAll(remove(orphans));
     ClusterLabel.deleteUnused(store, removedMembers);
+    updateClaims(archive, backups, taken.founding());
     Set<String> needed = new TreeSet<>(Set.of(taken.name().text()));
     for (BackupName backup : backups) {
       boolean expires = removedMembers.contains(backup.memberId()) && isOlder(backup, taken.name());
@@ -102,21 +107,43 @@ record BackupRetention(BackupStore store, long memberId, long count, Set<Long> r
     return new Result(
         removed,
         archive.unneeded(cluster, needed, taken.line(), taken.index()),
+        unattributed(clusters, cluster, taken.name()),
         removed.size() < old.size() + orphans.size());
   }
 
-  private static List<ArchivedCluster> clustersOf(long member, List<ArchivedCluster> clusters) {
-    return clusters.stream().filter(cluster -> cluster.memberIds().contains(member)).toList();
+  /**
+   * Claims the backups that earlier releases have taken for this cluster, while the log that proves
+   * it is still there, and deletes the claims of deleted backups.
+   */
+  private void updateClaims(Archive archive, List<BackupName> kept, long founding)
+      throws IOException {
+    if (founding == BackupClaim.UNKNOWN) {
+      return;
+    }
+    for (BackupName backup : kept) {
+      if (!archive.isClaimed(backup)) {
+        new BackupClaim(backup, founding).write(store, memberId);
+      }
+    }
+    BackupDirectory.deleteUnusedClaims(store, store.list(), founding, ownAndRemoved());
   }
 
-  /** No log names a new member yet, but it knows which one it continues. */
-  private static Optional<ArchivedCluster> clusterOfFirstBackup(
-      Taken taken, List<ArchivedCluster> own, List<ArchivedCluster> clusters) {
-    boolean first =
-        own.size() == 1 && own.get(0).id() == 0 && own.get(0).restorePaths().size() == 1;
+  private Set<Long> ownAndRemoved() {
+    Set<Long> members = new TreeSet<>(removedMembers);
+    members.add(memberId);
+    return members;
+  }
+
+  private List<BackupName> unattributed(
+      List<ArchivedCluster> clusters, ArchivedCluster own, BackupName taken) {
+    Set<Long> members = ownAndRemoved();
     return clusters.stream()
-        .filter(each -> first && each.lines().contains(taken.line()))
-        .findFirst();
+        .filter(each -> count > 0 && !each.equals(own))
+        .filter(each -> each.founding() == BackupClaim.UNKNOWN || each.founding() == own.founding())
+        .flatMap(each -> each.restorePaths().stream())
+        .map(Archive.RestorePath::backup)
+        .filter(backup -> members.contains(backup.memberId()) && !backup.equals(taken))
+        .toList();
   }
 
   /**
@@ -124,19 +151,22 @@ record BackupRetention(BackupStore store, long memberId, long count, Set<Long> r
    * never have a full set of their own, so theirs count together; but only against backups that are
    * as old as such a set, or a few deployments would displace the whole history.
    *
+   * @param backups those of the cluster
    * @param kept this member's backups, the one just taken first
    */
   private List<BackupName> orphans(
-      List<ArchivedCluster> clusters,
-      ArchivedCluster own,
-      List<BackupName> kept,
-      Duration interval) {
+      List<BackupName> backups, List<BackupName> kept, Duration interval) {
     if (count == 0) {
       return List.of();
     }
     BackupName taken = kept.get(0);
-    List<BackupName> older = ofRemovedMembers(clusters, own);
-    older.removeIf(backup -> !isOlder(backup, taken));
+    List<BackupName> older =
+        backups.stream()
+            .filter(
+                backup ->
+                    backup.memberId() != memberId && removedMembers.contains(backup.memberId()))
+            .filter(backup -> isOlder(backup, taken))
+            .toList();
     List<BackupName> all = new ArrayList<>(kept);
     all.addAll(older);
     return older.stream()
@@ -150,47 +180,8 @@ record BackupRetention(BackupStore store, long memberId, long count, Set<Long> r
         .toList();
   }
 
-  private List<BackupName> ofRemovedMembers(List<ArchivedCluster> clusters, ArchivedCluster own) {
-    List<BackupName> orphans = new ArrayList<>();
-    for (long member : removedMembers) {
-      // Once the log after them is gone, they form a group without a cluster ID. If another
-      // cluster has a member with this ID, they may be that member's.
-      List<ArchivedCluster> groups = clustersOf(member, clusters);
-      if (member != memberId
-          && groups.size() == 1
-          && (groups.get(0).equals(own) || groups.get(0).id() == 0)) {
-        groups.get(0).restorePaths().stream()
-            .map(Archive.RestorePath::backup)
-            .filter(backup -> backup.memberId() == member)
-            .forEach(orphans::add);
-      }
-    }
-    return orphans;
-  }
-
   private static boolean isOlder(BackupName backup, BackupName other) {
     return backup.revision() <= other.revision() && backup.at().isBefore(other.at());
-  }
-
-  /** Logs why no backup is removed, if there are more than this member should keep. */
-  private void logWhyAllAreKept(List<ArchivedCluster> clusters) {
-    long present =
-        clusters.stream()
-            .flatMap(cluster -> cluster.restorePaths().stream())
-            .filter(way -> way.backup().memberId() == memberId)
-            .count();
-    if (count > 0 && present > count) {
-      LOG.warn(
-          "not deleting old backups: the directory has backups from several clusters with"
-              + " this member ID, and the archived log does not yet show which belong to this"
-              + " member",
-          "directory",
-          store.toString(),
-          "local-member-id",
-          Long.toHexString(memberId),
-          "backups",
-          present);
-    }
   }
 
   private static boolean isAlive(long member, List<BackupName> backups, Instant alive) {

@@ -28,9 +28,11 @@ public final class ClusterLabel {
     }
   }
 
-  static void write(BackupStore store, long memberId, String clusterName) throws IOException {
+  static void write(BackupStore store, long memberId, long founding, String clusterName)
+      throws IOException {
     String name = fileName(memberId);
-    try (BackupStore.Upload upload = store.create(name, name + BackupName.UNFINISHED)) {
+    String temporary = name + "-" + Long.toHexString(founding) + BackupName.UNFINISHED;
+    try (BackupStore.Upload upload = store.create(name, temporary)) {
       upload.out().write(clusterName.getBytes(StandardCharsets.UTF_8));
       upload.commit();
     }

@@ -1,15 +1,12 @@
 package dev.balsa.server.storage.restore;
 
 import dev.balsa.client.pem.FileErrors;
-import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.backend.ScratchCipher;
 import dev.balsa.mvcc.backend.Space;
-import dev.balsa.mvcc.bolt.BoltDamagedException;
 import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Identities;
-import dev.balsa.server.storage.archive.UnreadableFileException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,8 +20,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * A backup: a bbolt file, usually followed by its SHA-256. A file copied from a data directory has
@@ -103,40 +98,6 @@ public final class BackupFile implements Closeable {
     try (InputStream in = store.open(name.text())) {
       return copy(path, in, name.sealed() ? identities : null, scratch);
     }
-  }
-
-  /**
-   * The members that a backup lists. None if it is damaged, or encrypted and there are no
-   * identities; a restore reports that.
-   *
-   * @param scratch a downloaded or decrypted copy goes into this directory, or one above it
-   */
-  public static Set<Long> membersIn(
-      BackupStore store, BackupName backup, Identities identities, Path scratch)
-      throws IOException {
-    if (backup.sealed() && identities.isEmpty()) {
-      return Set.of();
-    }
-    try (BackupFile open = BackupFile.open(store, backup, identities, scratch)) {
-      return open.members();
-    } catch (BoltDamagedException | MvccException | UnreadableFileException unreadable) {
-      return Set.of();
-    }
-  }
-
-  /** The IDs of the members that it lists. */
-  Set<Long> members() {
-    Set<Long> ids = new TreeSet<>();
-    new BoltBackend(bolt)
-        .scan(
-            Space.MEMBERS,
-            null,
-            null,
-            (key, value) -> {
-              ids.add(Long.parseUnsignedLong(new String(key, StandardCharsets.US_ASCII), 16));
-              return true;
-            });
-    return ids;
   }
 
   /** The index of its last log entry; 0 if it has none. */

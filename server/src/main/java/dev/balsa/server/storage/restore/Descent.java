@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the one cluster of a name that has replaced all others. Every restore founds a cluster with
- * new IDs and a clock of its own, so times alone cannot tell.
+ * new IDs and a clock of its own, so only the record of a restore can tell.
  *
  * @param clusters those with a backup
  * @param joinList the {@code --balsa-join} of the member that asks
@@ -18,9 +18,6 @@ record Descent(
     List<RestoreRecord> records,
     String joinList,
     List<String> peerUrls) {
-
-  /** The names of backups have whole seconds. */
-  private static final long NAME_MILLIS = 1_000;
 
   /**
    * The last cluster.
@@ -39,8 +36,8 @@ record Descent(
         "several clusters of this name may each have writes that the others lack: "
             + (left.isEmpty() ? clusters : left)
                 .stream().map(this::describe).collect(Collectors.joining("; "))
-            + ". Stop those that you give up, such as a rehearsal, and move away the files that"
-            + " have their IDs in their names");
+            + ". Stop those that you give up, such as a rehearsal, and move their backups away;"
+            + " balsautl snapshot list --backup-dir shows whose each one is");
   }
 
   private String describe(ClusterSpan cluster) {
@@ -58,10 +55,8 @@ record Descent(
 
   private boolean replaces(ClusterSpan newer, ClusterSpan older) {
     Optional<RestoreRecord> record = recordOf(newer).filter(each -> !each.about(older).isEmpty());
-    if (newer.equals(older)) {
+    if (newer.equals(older) || record.isEmpty()) {
       return false;
-    } else if (record.isEmpty()) {
-      return follows(newer, older);
     }
     boolean hasStoodStill =
         record.get().about(older).stream()
@@ -76,20 +71,6 @@ record Descent(
   private boolean isRehearsal(RestoreRecord record) {
     return !record.joinList().equals(joinList)
         && peerUrls.stream().anyMatch(record.sourceUrls()::contains);
-  }
-
-  /**
-   * Without a record, as after a restore by hand or by an older release, times and revisions have
-   * to agree. Parts of one cluster's archive may overlap in time.
-   */
-  private static boolean follows(ClusterSpan newer, ClusterSpan older) {
-    if (newer.endMillis() <= older.endMillis()) {
-      return false;
-    } else if (newer.id() != 0 && newer.id() == older.id()) {
-      return newer.index() >= older.index();
-    }
-    return newer.beginMillis() + NAME_MILLIS > older.endMillis()
-        && newer.revision() >= older.revision();
   }
 
   /** The highest revision with which a restore of these clusters has begun; 0 for none. */

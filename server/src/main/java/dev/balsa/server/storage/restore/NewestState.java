@@ -12,6 +12,7 @@ import dev.balsa.server.storage.archive.Archive.RestorePath;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchiveReplay;
 import dev.balsa.server.storage.archive.ArchivedCluster;
+import dev.balsa.server.storage.archive.BackupClaim;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.Identities;
@@ -108,21 +109,7 @@ public final class NewestState {
       Path scratch,
       Instant now)
       throws IOException {
-    List<ArchivedCluster> byName = archive.clusters(Archive.MemberLookup.NONE, now);
-    try {
-      return among(byName, store, identities, own, foreign, restorer, scratch);
-    } catch (IOException doubt) {
-      // A backup that no log mentions looks like another cluster until its members are read.
-      try {
-        List<ArchivedCluster> byMembers =
-            archive.clusters(
-                backup -> BackupFile.membersIn(store, backup, identities, scratch), now);
-        return among(byMembers, store, identities, own, foreign, restorer, scratch);
-      } catch (IOException again) {
-        doubt.addSuppressed(again);
-        throw doubt;
-      }
-    }
+    return among(archive.clusters(now), store, identities, own, foreign, restorer, scratch);
   }
 
   private static NewestState among(
@@ -157,7 +144,7 @@ public final class NewestState {
       throw new IOException(best.obstacle());
     } else if (best.backup().sealed() && identities.isEmpty()) {
       throw new IOException("they are encrypted, and --balsa-backup-identity is not set");
-    } else if (new OutdatedBackups(store, identities, scratch).includes(best, spans)) {
+    } else if (new OutdatedBackups(store, identities, scratch).includes(best, source)) {
       List<ArchivedCluster> rest =
           clusters.stream().map(each -> OutdatedBackups.without(best, each)).toList();
       return among(rest, store, identities, own, foreign, restorer, scratch);
@@ -198,6 +185,14 @@ public final class NewestState {
     return Instant.ofEpochMilli(paths.get(0).lastMillis());
   }
 
+  /** The foundings of this state and of the clusters that it has replaced, where they are known. */
+  private List<Long> foundings() {
+    return descent.clusters().stream()
+        .map(ClusterSpan::founding)
+        .filter(each -> each != BackupClaim.UNKNOWN)
+        .toList();
+  }
+
   /** The number of clusters that this state's cluster has replaced. */
   public int generation() {
     return descent.clusters().size() - 1;
@@ -226,7 +221,8 @@ public final class NewestState {
             restored.result().revision(),
             descent.joinList(),
             restored.sourceUrls(),
-            ancestors)
+            ancestors,
+            foundings())
         .write(store);
   }
 

@@ -7,9 +7,6 @@ import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Identities;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.List;
-import java.util.Set;
 
 /**
  * Recognizes a backup that its cluster's archived log has overtaken, although the log does not
@@ -19,17 +16,13 @@ import java.util.Set;
  */
 record OutdatedBackups(BackupStore store, Identities identities, Path scratch) {
 
-  /** Whether the log of one of these clusters, written by its members, goes beyond a backup. */
-  boolean includes(RestorePath path, List<ClusterSpan> clusters) throws IOException {
-    if (path.lastIndex() > 0 || clusters.stream().allMatch(each -> each.index() == 0)) {
+  /** Whether a cluster's log goes beyond one of its backups. */
+  boolean includes(RestorePath path, ClusterSpan cluster) throws IOException {
+    if (path.lastIndex() > 0 || cluster.index() == 0) {
       return false;
     }
     try (BackupFile backup = BackupFile.open(store, path.backup(), identities, scratch)) {
-      long index = backup.index();
-      Set<Long> members = backup.members();
-      return clusters.stream()
-          .anyMatch(
-              each -> each.index() > index && !Collections.disjoint(each.memberIds(), members));
+      return cluster.index() > backup.index();
     } catch (MvccException e) {
       throw new IOException("cannot read " + path.backup().text() + ": " + e.getMessage(), e);
     }
@@ -39,6 +32,7 @@ record OutdatedBackups(BackupStore store, Identities identities, Path scratch) {
   static ArchivedCluster without(RestorePath path, ArchivedCluster cluster) {
     return new ArchivedCluster(
         cluster.id(),
+        cluster.founding(),
         cluster.memberIds(),
         cluster.lines(),
         cluster.restorePaths().stream().filter(each -> !each.equals(path)).toList());

@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.restore;
 
+import dev.balsa.server.storage.archive.BackupClaim;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
  * @param joinList its {@code --balsa-join}
  * @param sourceUrls the peer URLs of the cluster whose backup it restored
  * @param ancestors the clusters that it replaced, as far as they reached then
+ * @param foundings of those clusters, where they were known; earlier releases record none
  */
 record RestoreRecord(
     long clusterId,
@@ -24,7 +26,8 @@ record RestoreRecord(
     long firstRevision,
     String joinList,
     List<String> sourceUrls,
-    List<Ancestor> ancestors) {
+    List<Ancestor> ancestors,
+    List<Long> foundings) {
   private static final String SUFFIX = ".restored";
 
   /** See {@link ClusterSpan}. */
@@ -66,7 +69,10 @@ record RestoreRecord(
     }
     long[] ids = numbers(self.get(0), 3);
     String joinList = String.join(",", values(text, "join"));
-    return new RestoreRecord(ids[0], ids[1], ids[2], joinList, values(text, "source"), ancestors);
+    List<Long> foundings =
+        values(text, "replaces-founding").stream().map(line -> numbers(line, 1)[0]).toList();
+    return new RestoreRecord(
+        ids[0], ids[1], ids[2], joinList, values(text, "source"), ancestors, foundings);
   }
 
   private static List<String> values(String text, String word) {
@@ -99,6 +105,7 @@ record RestoreRecord(
           "replaces %x %x %s %s"
               .formatted(each.clusterId(), each.memberId(), each.index(), each.revision()));
     }
+    foundings.forEach(each -> lines.add("replaces-founding " + Long.toHexString(each)));
     return String.join("\n", lines) + "\nend\n";
   }
 
@@ -112,6 +119,9 @@ record RestoreRecord(
 
   /** What this record says about a cluster; empty if it does not descend from it. */
   List<Ancestor> about(ClusterSpan cluster) {
+    if (cluster.founding() != BackupClaim.UNKNOWN && !foundings.contains(cluster.founding())) {
+      return List.of();
+    }
     return ancestors.stream()
         .filter(each -> cluster.is(each.clusterId(), each.memberId()))
         .toList();

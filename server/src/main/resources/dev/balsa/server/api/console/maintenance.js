@@ -114,15 +114,29 @@ export async function defragment(own) {
 /** A snapshot's last message is its SHA-256. Behind a proxy, a broken stream can look like one that has ended. */
 const CHECKSUM_BYTES = 32;
 
+/**
+ * Returns when the member has every acknowledged write.
+ * @param {AbortSignal} signal
+ */
+async function catchUp(signal) {
+  try {
+    await call('/v3/kv/range', { key: 'AA==', count_only: true }, { signal });
+  } catch (e) {
+    throw new Error('Nothing was saved, because the data of this member may be old: ' + /** @type {any} */ (e)?.message, { cause: e });
+  }
+}
+
 /** @param {any} own */
 export async function snapshot(own) {
   const progress = h('progress', { max: '1', value: '0', hidden: true });
   const done = await ask('Take a snapshot?', [
     h('p', null, 'Saves all data of the cluster to one file, about ', size(own.dbSizeInUse || own.dbSize || 0), ', including users and password hashes. Restore it with ',
       h('code', null, 'balsautl snapshot restore'), ' or ', h('code', null, 'etcdutl'), '.'),
+    h('label', { class: 'check' }, h('input', { type: 'checkbox', name: 'lastCopy' }), 'Also without a quorum; the data may then be old'),
     progress,
   ], {
-    ok: 'Download', act: async (_form, closed) => {
+    ok: 'Download', act: async (form, closed) => {
+      if (!form.has('lastCopy')) await catchUp(closed);
       progress.hidden = false;
       /** @type {Uint8Array[]} */
       const parts = [];

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** The archived log stays complete through failures of the members that write it. */
@@ -132,6 +133,7 @@ class ArchiveAgentTest extends ArchivingMembers {
                 machine.environment,
                 machine.metrics.backup,
                 id,
+                () -> CompletableFuture.completedFuture(null),
                 store::snapshot,
                 () -> store.view().revision(),
                 machine.coordination);
@@ -293,7 +295,7 @@ class ArchiveAgentTest extends ArchivingMembers {
   private void removeUnneeded(Machine machine) throws IOException {
     Archive archive = Archive.of(new ArchiveDirectory(shared, BACKUPS));
     Instant now = Instant.ofEpochMilli(machine.environment.clock().wallMillis());
-    ArchivedCluster cluster = archive.clusters(Archive.MemberLookup.NONE, now).get(0);
+    ArchivedCluster cluster = archive.clusters(now).get(0);
     List<LogSegmentName> unneeded =
         archive.unneeded(cluster, Set.of(), machine.coordination.id(), machine.index());
     assertFalse(unneeded.isEmpty());

@@ -33,6 +33,7 @@ abstract class ArchivingMembers {
   static final long SECOND = 1_000_000_000L;
   static final long LAG_NANOS = 10 * SECOND;
   static final long CLUSTER = 0xc1;
+  static final long FOUNDING = 0xf1;
 
   /** The committed log; the entry with index i is at i - 1. */
   final List<Entry> committed = new ArrayList<>();
@@ -81,7 +82,7 @@ abstract class ArchivingMembers {
 
     void start() throws IOException {
       wal = Wal.open(environment.disk(), LOG, config).wal();
-      coordination = new BackupCoordination();
+      coordination = new BackupCoordination(() -> FOUNDING);
       ArchiveConfig settings =
           new ArchiveConfig(BACKUPS, LOG, LAG_NANOS, Recipients.NONE, this::findDrive, 8 << 20);
       BackupStore store = observed(new DirectoryStore(ArchiveDirectory.disk(environment), BACKUPS));
@@ -143,7 +144,7 @@ abstract class ArchivingMembers {
         long at = environment.clock().wallMillis();
         BackupName name =
             new BackupName(id, Instant.ofEpochMilli(at + 1_000L * ++backups), index(), false);
-        shared.createDirectories(BACKUPS);
+        new BackupClaim(name, FOUNDING).write(new DirectoryStore(shared, BACKUPS), id);
         shared.open(BACKUPS.resolve(name.text()), Disk.Access.CREATE).close();
         long term = committed.get((int) index() - 1).term();
         coordination.taken(
@@ -220,7 +221,7 @@ abstract class ArchivingMembers {
     ArchiveDirectory directory = new ArchiveDirectory(shared, BACKUPS);
     long last = 0;
     Archive archive = Archive.of(directory);
-    int clusters = archive.clusters(Archive.MemberLookup.NONE, Instant.EPOCH).size();
+    int clusters = archive.clusters(Instant.EPOCH).size();
     assertTrue(clusters <= 1, seed + ": one cluster is taken for " + clusters);
     for (Archive.RestorePath restorePath : archive.restorePaths()) {
       long index = restorePath.firstIndex();

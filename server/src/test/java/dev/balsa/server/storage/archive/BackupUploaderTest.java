@@ -35,7 +35,7 @@ class BackupUploaderTest {
     LogSegmentName name = new LogSegmentName(line, at, index, index - 1);
     ChunkHeader header =
         new ChunkHeader(
-            new ChunkHeader.Origin(1, MEMBER, "", 1),
+            new ChunkHeader.Origin(1, 7, MEMBER, "", 1),
             index,
             index - 1,
             List.of(new ChunkHeader.Mark(index - 1, index * 1_000)),
@@ -75,7 +75,7 @@ class BackupUploaderTest {
             BACKUPS,
             Path.of("/", dataDir, "uploaded"),
             carried::add,
-            new BackupCoordination());
+            new BackupCoordination(() -> 7));
     for (int i = 0; i < 10; i++) {
       environment.advance(SECOND);
       courier.doWork(environment.clock().nanoTime());

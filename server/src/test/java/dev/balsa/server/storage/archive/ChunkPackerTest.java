@@ -26,7 +26,7 @@ class ChunkPackerTest {
     ChunkPacker packer = new ChunkPacker();
     ChunkHeader header =
         new ChunkHeader(
-            new ChunkHeader.Origin(9, 1, "", 1),
+            new ChunkHeader.Origin(9, 7, 1, "", 1),
             1,
             3,
             List.of(new ChunkHeader.Mark(3, 0)),

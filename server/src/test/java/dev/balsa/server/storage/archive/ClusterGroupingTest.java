@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Finds the owner of each file in a directory that several clusters share. */
 class ClusterGroupingTest {
@@ -27,11 +29,17 @@ class ClusterGroupingTest {
   private final Disk disk = new MemoryDisk();
   private final ArchiveDirectory directory = new ArchiveDirectory(disk, BACKUPS);
 
+  /** The founding that the next files name. */
+  private long founding = 0xf1;
+
   private void backup(int member, int minutes, long revision) throws IOException {
     disk.createDirectories(BACKUPS);
     Instant at = NOON.plusSeconds(minutes * MINUTE);
     BackupName name = new BackupName(member, at, revision, false);
     disk.open(directory.file(name), Disk.Access.CREATE).close();
+    if (founding != BackupClaim.UNKNOWN) {
+      new BackupClaim(name, founding).write(directory.store(), member);
+    }
   }
 
   /** Writes a part of a log; a salt makes its entries different from those of other logs. */
@@ -44,7 +52,7 @@ class ClusterGroupingTest {
     Instant at = NOON.plusSeconds(minutes * MINUTE);
     ChunkHeader header =
         new ChunkHeader(
-            new ChunkHeader.Origin(9, 1, "", 1),
+            new ChunkHeader.Origin(9, founding, 1, "", 1),
             first,
             last,
             List.of(new ChunkHeader.Mark(last, at.toEpochMilli())),
@@ -59,9 +67,7 @@ class ClusterGroupingTest {
   }
 
   private List<Set<Long>> linesOfClusters() throws IOException {
-    return Archive.of(directory).clusters(Archive.MemberLookup.NONE, NOW).stream()
-        .map(ArchivedCluster::lines)
-        .toList();
+    return Archive.of(directory).clusters(NOW).stream().map(ArchivedCluster::lines).toList();
   }
 
   @Test
@@ -95,22 +101,41 @@ class ClusterGroupingTest {
             (method, arguments) ->
                 method.equals("list") && looks.getAndIncrement() == 0 ? before : null);
     ArchiveDirectory seen = new ArchiveDirectory(changing, BACKUPS);
-    assertEquals(1, Archive.of(seen).clusters(Archive.MemberLookup.NONE, NOW).size());
+    assertEquals(1, Archive.of(seen).clusters(NOW).size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0xf2, BackupClaim.UNKNOWN})
+  void aLogThatCouldContinueAnotherIsNotOfItsClusterWithoutItsFounding(long other)
+      throws IOException {
+    log(1, 0, 1, 20, 0, false);
+    founding = other;
+    log(2, 90, 50, 60, 7, false);
+    assertEquals(List.of(Set.of(1L), Set.of(2L)), linesOfClusters());
   }
 
   @Test
-  void groupsBackupsOfTheFirstReleaseByTheirContent() throws IOException {
+  void aLogOfAnEarlierReleaseBelongsToTheFoundingThatHasItsEntries() throws IOException {
+    founding = BackupClaim.UNKNOWN;
+    log(1, 0, 1, 20, 0, false);
+    founding = 0xf1;
+    log(2, 90, 15, 40, 0, false);
+    log(3, 95, 50, 60, 0, false);
+    assertEquals(List.of(Set.of(1L, 2L, 3L)), linesOfClusters());
+  }
+
+  @Test
+  void backupsWithoutALogAreGroupedByTheirFoundingAlone() throws IOException {
     backup(1, 0, 10);
     backup(2, 1, 11);
-    backup(3, 2, 10);
+    founding = 0xf2;
     backup(1, 60, 20);
-    backup(7, 61, 5);
-    backup(1, 90, 4); // a restored cluster that had the old IDs
-    Archive.MemberLookup lookup =
-        backup -> backup.memberId() == 7 ? Set.of(7L) : Set.of(1L, 2L, 3L);
+    founding = BackupClaim.UNKNOWN;
+    backup(1, 61, 30);
+    backup(1, 90, 40);
     assertEquals(
-        List.of(List.of(10L, 10L, 11L, 20L), List.of(5L), List.of(4L)),
-        Archive.of(directory).clusters(lookup, NOW).stream()
+        List.of(List.of(10L, 11L), List.of(20L), List.of(30L), List.of(40L)),
+        Archive.of(directory).clusters(NOW).stream()
             .map(each -> each.restorePaths().stream().map(way -> way.backup().revision()).toList())
             .toList());
   }

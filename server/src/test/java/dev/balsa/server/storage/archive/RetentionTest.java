@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,7 @@ class RetentionTest extends ArchivingMembers {
             new BackupDirectory(store, member.id, ""),
             member.environment,
             member.metrics.backup,
+            () -> CompletableFuture.completedFuture(null),
             state::snapshot,
             state::revision,
             member.coordination);

@@ -148,7 +148,10 @@ class SlowStoreTest extends ArchivingMembers {
       assertComplete();
       archive(1);
       member.finishHousekeeping();
-      assertEquals(steps + 3, shared.list(BACKUPS).size(), "the hours, two segments and a backup");
+      assertEquals(
+          steps + 4,
+          shared.list(BACKUPS).size(),
+          "the hours, two segments, a backup and its claim");
     }
     assertComplete();
   }
@@ -208,8 +211,7 @@ class SlowStoreTest extends ArchivingMembers {
   }
 
   private Set<LogSegmentName> unneeded(Archive archive, RestorePath kept) throws IOException {
-    ArchivedCluster cluster =
-        archive.clusters(Archive.MemberLookup.NONE, Instant.EPOCH.plusNanos(now())).get(0);
+    ArchivedCluster cluster = archive.clusters(Instant.EPOCH.plusNanos(now())).get(0);
     return Set.copyOf(
         archive.unneeded(
             cluster, Set.of(kept.backup().text()), member.coordination.id(), member.index()));

@@ -15,8 +15,12 @@ import dev.balsa.server.platform.env.StandIn;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.metrics.BackupMetrics;
 import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
+import dev.balsa.server.storage.archive.BackupClaim;
 import dev.balsa.server.storage.archive.BackupCoordination;
 import dev.balsa.server.storage.archive.BackupMount;
+import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.DirectoryStore;
 import dev.balsa.server.storage.archive.Recipients;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
@@ -30,6 +34,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +44,8 @@ class BackupAgentTest {
   private static final Path DIRECTORY = Path.of("/backups");
   private static final long INTERVAL_NANOS = 3_600_000_000_000L;
   private static final long MEMBER = 0xabcdL;
+  private static final long FOUNDING = 0xf1;
+  private static final long TWIN = 0xf2;
   private static final int SHA_BYTES = 32;
 
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
@@ -48,6 +55,7 @@ class BackupAgentTest {
   private int entries;
 
   private BackupMount mount = BackupMount.NONE;
+  private CompletableFuture<?> caughtUp = CompletableFuture.completedFuture(null);
 
   /** Whether removing complete backups fails. */
   private boolean undeletable;
@@ -103,9 +111,10 @@ class BackupAgentTest {
         environment,
         metrics,
         MEMBER,
+        () -> caughtUp,
         store::snapshot,
         () -> store.view().revision(),
-        new BackupCoordination());
+        new BackupCoordination(() -> FOUNDING));
   }
 
   private void put() {
@@ -122,7 +131,9 @@ class BackupAgentTest {
   }
 
   private List<String> backups() throws IOException {
-    return disk.list(DIRECTORY).stream().filter(name -> name.startsWith("balsa-abcd-")).toList();
+    return disk.list(DIRECTORY).stream()
+        .filter(name -> name.startsWith("balsa-abcd-") && BackupClaim.parse(name).isEmpty())
+        .toList();
   }
 
   private byte[] content(String name) throws IOException {
@@ -143,6 +154,15 @@ class BackupAgentTest {
   private void strange(String name) throws IOException {
     disk.createDirectories(DIRECTORY);
     disk.open(DIRECTORY.resolve(name), Disk.Access.CREATE).close();
+  }
+
+  private void claimed(String name, long founding) throws IOException {
+    strange(name);
+    strange(new BackupClaim(BackupName.parse(name).orElseThrow(), founding).text());
+  }
+
+  private int backupsOfAll() throws IOException {
+    return ArchiveDirectory.backupsIn(disk.list(DIRECTORY)).size();
   }
 
   @Test
@@ -170,6 +190,7 @@ class BackupAgentTest {
         backups().stream().filter(name -> !strangers.contains(name)).toList());
     assertTrue(disk.list(DIRECTORY).containsAll(strangers));
     assertWhole(content("balsa-abcd-19700101T030001Z-r5.db"));
+    assertEquals(2, BackupClaim.in(disk.list(DIRECTORY)).size());
     assertEquals(4, metrics.taken.get());
     assertEquals(10_801, metrics.newestTimestampSeconds.get());
   }
@@ -194,13 +215,13 @@ class BackupAgentTest {
     List<String> kept =
         List.of(
             "balsa-beef-19700101T000000Z-r1.db", // of a member that was not removed
-            "balsa-dead-19700101T000001Z-r99.db", // has changes that this member's backups lack
-            "balsa-f00d-19700101T000000Z-r2.db", // two clusters had a member with this ID
-            "balsa-f00d-19700101T000001Z-r1.db");
-    strange(removed);
+            "balsa-dead-19700101T000001Z-r99.db"); // has changes that this member's backups lack
+    claimed(removed, FOUNDING);
     for (String each : kept) {
-      strange(each);
+      claimed(each, FOUNDING);
     }
+    String ofTwin = "balsa-f00d-19700101T000000Z-r1.db";
+    claimed(ofTwin, TWIN);
     removeMember("dead");
     removeMember("f00d");
     BackupAgent agent = agent(3);
@@ -208,17 +229,18 @@ class BackupAgentTest {
     assertTrue(disk.exists(DIRECTORY.resolve(removed)));
     takeBackups(agent, 1);
     assertFalse(disk.exists(DIRECTORY.resolve(removed)));
+    assertTrue(disk.exists(DIRECTORY.resolve(ofTwin)));
     assertTrue(disk.list(DIRECTORY).containsAll(kept), disk.list(DIRECTORY).toString());
   }
 
   @Test
   void manyShortLivedMembersDoNotDisplaceTheHistory() throws Exception {
     for (int id = 1; id <= 5; id++) {
-      strange("balsa-%d-19700101T00000%dZ-r1.db".formatted(id, id));
+      claimed("balsa-%d-19700101T00000%dZ-r1.db".formatted(id, id), FOUNDING);
       removeMember(String.valueOf(id));
     }
     takeBackups(agent(3), 1);
-    assertEquals(6, disk.list(DIRECTORY).size());
+    assertEquals(6, backupsOfAll());
   }
 
   @Test
@@ -245,30 +267,71 @@ class BackupAgentTest {
 
   @Test
   void aRetentionOfZeroKeepsTheBackupsOfRemovedMembers() throws Exception {
-    strange("balsa-dead-19700101T000000Z-r1.db");
+    claimed("balsa-dead-19700101T000000Z-r1.db", FOUNDING);
     removeMember("dead");
     takeBackups(agent(0), 2);
-    assertEquals(3, disk.list(DIRECTORY).size());
+    assertEquals(3, backupsOfAll());
   }
 
   @Test
-  void logsWhyOldBackupsAreKept() throws Exception {
-    // An earlier backup with a higher revision: of another cluster, started with the same flags.
-    strange("balsa-abcd-19700101T000000Z-r90.db");
-    BackupAgent agent = agent(1);
-    try (LogTap log = new LogTap(BackupRetention.class.getName())) {
-      environment.advance(INTERVAL_NANOS);
-      run(agent);
-      assertEquals(2, backups().size());
-      assertEquals(1, log.lines.size());
-      String line = log.lines.get(0);
-      assertTrue(line.startsWith("not deleting old backups: the directory has backups from"), line);
+  void anOldBackupOfUnknownOriginIsKeptAndNamedOnce() throws Exception {
+    String old = "balsa-abcd-19700101T000000Z-r1.db";
+    strange(old);
+    try (LogTap log = new LogTap(BackupAgent.class.getName())) {
+      takeBackups(agent(1), 3);
+      assertEquals(List.of(old, "balsa-abcd-19700101T030001Z-r5.db"), backups());
+      assertEquals(1, log.lines.stream().filter(line -> line.contains(old)).count());
     }
   }
 
   @Test
+  void theBackupsOfATwinAreKeptAndDelayNoneOfThisMember() throws Exception {
+    List<String> ofTwin =
+        List.of("balsa-abcd-19700101T000000Z-r1.db", "balsa-abcd-19700101T000001Z-r1.db");
+    for (String each : ofTwin) {
+      claimed(each, TWIN);
+    }
+    BackupAgent agent = agent(1);
+    run(agent);
+    assertEquals(1, metrics.taken.get());
+    takeBackups(agent, 2);
+    assertEquals(3, backups().size());
+    assertTrue(backups().containsAll(ofTwin));
+  }
+
+  @Test
+  void theBackupThatATwinIsWritingKeepsItsNameAndItsFile() throws Exception {
+    String name = "balsa-abcd-19700101T000001Z-r2.db";
+    new BackupClaim(BackupName.parse(name).orElseThrow(), TWIN)
+        .write(new DirectoryStore(disk, DIRECTORY), MEMBER);
+    strange(name + ".tmp");
+    run(agent(1));
+    assertEquals(List.of(name + ".tmp", "balsa-abcd-19700101T000002Z-r2.db"), backups());
+  }
+
+  @Test
+  void aMemberWithoutAQuorumTakesNoBackupAndKeepsItsOldOnes() throws Exception {
+    BackupAgent agent = agent(1);
+    run(agent);
+    List<String> before = backups();
+    caughtUp = CompletableFuture.failedFuture(new IOException("no leader"));
+    takeBackups(agent, 2);
+    assertEquals(before, backups());
+    assertEquals(1, metrics.failing.get());
+
+    caughtUp = new CompletableFuture<>();
+    takeBackups(agent, 1);
+    assertEquals(before, backups());
+    put();
+    caughtUp.complete(null);
+    environment.advance(1_000_000_000L);
+    run(agent);
+    assertEquals(List.of("balsa-abcd-19700101T030002Z-r6.db"), backups());
+  }
+
+  @Test
   void aBackupFromAClockThatWasAheadNeitherDelaysTheNextNorOutlivesIt() throws Exception {
-    strange("balsa-abcd-20990101T000000Z-r1.db");
+    claimed("balsa-abcd-20990101T000000Z-r1.db", FOUNDING);
     BackupAgent agent = agent(2);
     run(agent);
     assertEquals(1, metrics.taken.get());
@@ -377,7 +440,8 @@ class BackupAgentTest {
       rests++;
     }
     int writes = (content(backups().get(0)).length - SHA_BYTES - 1) / (256 << 10) + 1;
-    assertEquals(writes, rests, "one after each, but none after the checksum's");
+    assertEquals(
+        writes + 1, rests, "one after each and the claim's, but none after the checksum's");
   }
 
   @Test

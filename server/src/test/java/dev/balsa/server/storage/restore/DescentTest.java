@@ -17,8 +17,8 @@ class DescentTest {
   private static final long BUMP = 1_000_000_000;
   private static final List<String> HOME = List.of("http://home:2380");
 
-  private static ClusterSpan cluster(long id, long index, long revision, long from, long to) {
-    return new ClusterSpan(id, Set.of(id + 100), index, revision, from * HOUR, to * HOUR);
+  private static ClusterSpan cluster(long id, long index, long revision, long end) {
+    return new ClusterSpan(id, id + 200, Set.of(id + 100), index, revision, end * HOUR);
   }
 
   private static RestoreRecord restore(long id, String joinList, List<ClusterSpan> replaced) {
@@ -30,7 +30,8 @@ class DescentTest {
         HOME,
         replaced.stream()
             .map(c -> new RestoreRecord.Ancestor(c.id(), c.anyMember(), c.index(), c.revision()))
-            .toList());
+            .toList(),
+        replaced.stream().map(ClusterSpan::founding).toList());
   }
 
   private static Descent at(List<ClusterSpan> clusters, RestoreRecord... records) {
@@ -46,9 +47,8 @@ class DescentTest {
       int count = random.nextInt(2, 6);
       for (long id = 1; id <= count; id++) {
         records.add(RestoreRecord.parse(restore(id, "home", clusters).text()));
-        long begin = random.nextLong(100);
-        long end = begin + random.nextLong(20);
-        clusters.add(cluster(id, random.nextLong(1, 1_000), id * BUMP, begin, end));
+
+        clusters.add(cluster(id, random.nextLong(1, 1_000), id * BUMP, random.nextLong(100)));
       }
       clusters.remove(random.nextInt(count - 1)); // the operator has deleted its files
 
@@ -60,8 +60,8 @@ class DescentTest {
 
   @Test
   void anOriginalThatWentOnAfterTheRestoreIsADoubt() {
-    RestoreRecord record = restore(2, "home", List.of(cluster(1, 50, 10, 0, 1)));
-    List<ClusterSpan> clusters = List.of(cluster(1, 51, 10, 0, 3), cluster(2, 9, BUMP, 2, 4));
+    RestoreRecord record = restore(2, "home", List.of(cluster(1, 50, 10, 1)));
+    List<ClusterSpan> clusters = List.of(cluster(1, 51, 10, 3), cluster(2, 9, BUMP, 4));
 
     String reason = assertThrows(IOException.class, at(clusters, record)::last).getMessage();
 
@@ -71,9 +71,9 @@ class DescentTest {
 
   @Test
   void aRestoreElsewhereIsADoubtOnlyAtTheOriginalsAddresses() throws IOException {
-    ClusterSpan idle = cluster(1, 50, 10, 0, 1);
+    ClusterSpan idle = cluster(1, 50, 10, 1);
     RestoreRecord record = restore(2, "elsewhere", List.of(idle));
-    List<ClusterSpan> clusters = List.of(idle, cluster(2, 9, BUMP, 2, 4));
+    List<ClusterSpan> clusters = List.of(idle, cluster(2, 9, BUMP, 4));
 
     assertThrows(IOException.class, at(clusters, record)::last);
     assertEquals(
@@ -81,17 +81,22 @@ class DescentTest {
   }
 
   @Test
-  void withoutARecordTimesAndRevisionsHaveToAgree() throws IOException {
-    ClusterSpan restored = cluster(2, 9, BUMP, 2, 4);
+  void withoutARecordNoClusterReplacesAnother() {
+    assertThrows(
+        IOException.class, at(List.of(cluster(1, 50, 10, 1), cluster(2, 9, BUMP, 4)))::last);
+  }
 
-    assertEquals(restored, at(List.of(cluster(1, 50, 10, 0, 1), restored)).last());
-    assertThrows(IOException.class, at(List.of(cluster(1, 50, 10, 5, 6), restored))::last);
-    assertThrows(IOException.class, at(List.of(cluster(1, 50, 10, 0, 3), restored))::last);
+  @Test
+  void aRestoreDoesNotReplaceATwinOfItsOriginal() {
+    RestoreRecord record = restore(2, "home", List.of(cluster(1, 50, 10, 1)));
+    ClusterSpan twin = new ClusterSpan(1, 999, Set.of(101L), 20, 5, HOUR);
+
+    assertThrows(IOException.class, at(List.of(twin, cluster(2, 9, BUMP, 4)), record)::last);
   }
 
   @Test
   void aRestoreThatLeftNoBackupStillCountsForTheRevisions() throws IOException {
-    List<ClusterSpan> first = List.of(cluster(1, 50, 10, 0, 1));
+    List<ClusterSpan> first = List.of(cluster(1, 50, 10, 1));
     Descent descent = at(first, restore(2, "home", first));
 
     assertEquals(1, descent.last().id());
@@ -100,7 +105,7 @@ class DescentTest {
 
   @Test
   void aCutRecordIsRefusedAndAChangedOneIsParsedOrRefused() {
-    String text = restore(2, "home", List.of(cluster(1, 50, 10, 0, 1))).text();
+    String text = restore(2, "home", List.of(cluster(1, 50, 10, 1))).text();
     SplittableRandom random = new SplittableRandom(1);
     for (int at = 0; at < text.length(); at++) {
       String cut = text.substring(0, at);
