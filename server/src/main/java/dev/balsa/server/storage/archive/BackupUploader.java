@@ -125,6 +125,11 @@ public final class BackupUploader implements Agent {
           && !uploads.has(each)) {
         uploader.upload(directory.file(each));
         metrics.delivered.inc();
+        String claim = new BackupClaim(each, coordination.founding()).text();
+        if (files.contains(claim)) {
+          uploader.upload(directory.store().path(claim));
+          metrics.delivered.inc();
+        }
         uploads.add(each);
         uploads.save(backups, segments);
         return true;
