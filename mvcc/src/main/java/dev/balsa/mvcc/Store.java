@@ -318,6 +318,11 @@ public final class Store implements AutoCloseable {
     }
   }
 
+  /** Whether a small {@link #compactStep} would delay no write; if not, ask again shortly. */
+  public boolean mayCompactNow() {
+    return contents.backend.takesDeletions();
+  }
+
   /** The compaction revision; -1 if never compacted. */
   public long scheduledCompactRevision() {
     return contents.writer.compactRevision();

@@ -62,6 +62,14 @@ public interface Backend extends AutoCloseable {
    */
   void write(Batch batch);
 
+  /**
+   * Whether a few hundred more deletions in {@link Space#KEY} would delay no other write. If not,
+   * they should wait for the flush that is under way. For the writer, before each such batch.
+   */
+  default boolean takesDeletions() {
+    return true;
+  }
+
   /** Makes every batch durable whose {@link #write} returned before this call. */
   void flush();
 

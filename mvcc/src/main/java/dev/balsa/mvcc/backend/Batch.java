@@ -43,6 +43,7 @@ public final class Batch {
   private int count;
   private int historyRecords;
   private long contentBytes;
+  private int ranges;
   private long versionsInRanges;
 
   /** Receives the records of a batch. */
@@ -126,8 +127,14 @@ public final class Batch {
     putVarint(to.length);
     putRaw(to);
     count++;
+    ranges++;
     versionsInRanges += versions;
     account(Space.KEY, (long) from.length + to.length);
+  }
+
+  /** Number of range deletions. */
+  int ranges() {
+    return ranges;
   }
 
   /** The sum of the numbers given to {@link #deleteVersions}, which are not encoded. */
@@ -175,6 +182,7 @@ public final class Batch {
     count = 0;
     historyRecords = 0;
     contentBytes = 0;
+    ranges = 0;
     versionsInRanges = 0;
     if (bytes.length > SHRINK_ABOVE_BYTES) {
       bytes = new byte[4096];

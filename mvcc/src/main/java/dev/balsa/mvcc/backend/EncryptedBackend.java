@@ -1,9 +1,7 @@
 package dev.balsa.mvcc.backend;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -19,13 +17,13 @@ import java.util.function.Supplier;
  *
  * <p>So revisions, the names of metadata records and the sizes and numbers of records stay
  * readable. Each ciphertext is bound to the key that it is stored under, and the {@link
- * StoreDigest} detects missing records.
+ * StoreDigest} detects missing records. A checkpoint can only be read with the same keys.
  *
  * <p>If the cipher accepts plain text or has several keys, or no longer encrypts, existing records
  * are rewritten: those of the small spaces while the backend is opened, those of the history by
  * {@link #reencryption()}, while the backend is in use.
  */
-public final class EncryptedBackend implements Backend {
+public final class EncryptedBackend extends ForwardingBackend {
 
   private final Backend raw;
   private final RecordCodec codec;
@@ -49,6 +47,7 @@ public final class EncryptedBackend implements Backend {
   private final Batch stored = new Batch();
 
   private EncryptedBackend(Backend raw, RecordCodec codec, StoreDigest digest, SmallSpaces small) {
+    super(raw);
     this.digest = digest;
     this.raw = raw;
     this.codec = codec;
@@ -231,17 +230,6 @@ public final class EncryptedBackend implements Backend {
   }
 
   @Override
-  public void flush() {
-    raw.flush();
-  }
-
-  /** The copy contains the stored records, so it can only be read with the same keys. */
-  @Override
-  public void checkpoint(Path directory) {
-    raw.checkpoint(directory);
-  }
-
-  @Override
   public BackendSnapshot snapshot() {
     long number = snapshots.add();
     BackendSnapshot taken = null;
@@ -253,36 +241,6 @@ public final class EncryptedBackend implements Backend {
         snapshots.remove(number);
       }
     }
-  }
-
-  @Override
-  public void defragment(long historyRecords) {
-    raw.defragment(historyRecords);
-  }
-
-  @Override
-  public boolean reclaimStep(byte[] deletedBelow) {
-    return raw.reclaimStep(deletedBelow);
-  }
-
-  @Override
-  public void giveBack() {
-    raw.giveBack();
-  }
-
-  @Override
-  public void purge(boolean withHistory) {
-    raw.purge(withHistory);
-  }
-
-  @Override
-  public boolean isPurged() {
-    return raw.isPurged();
-  }
-
-  @Override
-  public void stopMerging() {
-    raw.stopMerging();
   }
 
   /** Counts a record once while it is being rewritten, so that rewriting uses up no quota. */
@@ -303,27 +261,7 @@ public final class EncryptedBackend implements Backend {
   }
 
   @Override
-  public Map<String, Long> statistics() {
-    return raw.statistics();
-  }
-
-  @Override
-  public FileCheck checkFiles() {
-    return raw.checkFiles();
-  }
-
-  @Override
   public ScratchSpace scratch() {
     return scratch;
-  }
-
-  @Override
-  public void discard() {
-    raw.discard();
-  }
-
-  @Override
-  public void close() {
-    raw.close();
   }
 }

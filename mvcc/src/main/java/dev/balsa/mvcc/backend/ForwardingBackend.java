@@ -35,6 +35,11 @@ public abstract class ForwardingBackend implements Backend {
   }
 
   @Override
+  public boolean takesDeletions() {
+    return target().takesDeletions();
+  }
+
+  @Override
   public void flush() {
     target().flush();
   }

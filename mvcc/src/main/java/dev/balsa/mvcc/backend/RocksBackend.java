@@ -47,6 +47,7 @@ public final class RocksBackend implements Backend {
   private final ColumnFamilyHandle history;
 
   private final RocksSizes sizes;
+  private final DeletionThrottle throttle;
   private final ScratchSpace scratch;
   private final boolean readOnly;
 
@@ -67,6 +68,7 @@ public final class RocksBackend implements Backend {
     this.small = families.get(0);
     this.history = families.get(1);
     this.sizes = new RocksSizes(db, small, history, options, this::hasSnapshot);
+    this.throttle = new DeletionThrottle(db, history, options);
   }
 
   /**
@@ -310,11 +312,17 @@ public final class RocksBackend implements Backend {
     try (WriteBatch records = new WriteBatch(batch.encoded())) {
       db.write(options.write, records);
       sizes.wrote(batch);
+      throttle.wrote(batch);
     } catch (RocksDBException e) {
       throw toMvccException("write to " + directory, e);
     } finally {
       nativeGuard.leave();
     }
+  }
+
+  @Override
+  public boolean takesDeletions() {
+    return guarded("count the deletions in memory", throttle::isOpen);
   }
 
   @Override
@@ -324,7 +332,7 @@ public final class RocksBackend implements Backend {
       if (scratch.sizeBytes() / 2 > scratch.availableBytes()) {
         scratch.clear(); // the disk is filling up, and records have priority
       }
-      db.flush(options.flush, List.of(small, history));
+      sizes.flush();
     } catch (RocksDBException e) {
       throw toMvccException("flush " + directory, e);
     } finally {
@@ -486,7 +494,7 @@ public final class RocksBackend implements Backend {
     }
     try {
       if (!readOnly) {
-        db.flush(options.flush, List.of(small, history));
+        sizes.flush();
       }
     } catch (RocksDBException e) {
       throw toMvccException("flush " + directory + " while closing", e);

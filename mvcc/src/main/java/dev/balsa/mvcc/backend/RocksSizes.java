@@ -158,8 +158,15 @@ final class RocksSizes {
     return "key".getBytes(StandardCharsets.US_ASCII);
   }
 
-  void reclaimSpace() throws RocksDBException {
+  /**
+   * One at a time: each flush takes a memtable, however empty, and writes stop when none is left.
+   */
+  synchronized void flush() throws RocksDBException {
     db.flush(flush, List.of(small, history));
+  }
+
+  void reclaimSpace() throws RocksDBException {
+    flush();
     if (inFiles(history) <= SMALL_BYTES) {
       merges.merge(history);
     }
@@ -170,7 +177,7 @@ final class RocksSizes {
   }
 
   void flushAndMerge(long historyRecords) throws RocksDBException {
-    db.flush(flush, List.of(small, history));
+    flush();
     merges.merge(small);
     if (!isWorthMerging(historyRecords)) {
       reclaimer.examineAll(); // the few deleted records may be large
@@ -186,7 +193,7 @@ final class RocksSizes {
   }
 
   void purge(boolean withHistory) throws RocksDBException {
-    db.flush(flush, List.of(small, history));
+    flush();
     merges.rewrite(small);
     if (withHistory) {
       merges.rewrite(history);

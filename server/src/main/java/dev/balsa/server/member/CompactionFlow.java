@@ -143,6 +143,10 @@ final class CompactionFlow {
     store.hashBeforeRemoval(this::inBackground);
     int work = 0;
     do {
+      if (!store.mayCompactNow()) {
+        pace.holdBack(nowNanos);
+        return work;
+      }
       long startNanos = meter.stepBegins();
       int done = store.compactStep(pace.maxWork());
       long endNanos = meter.stepEnds(store.compactedVersions(), isFinished());

@@ -44,6 +44,9 @@ final class CompactionPace {
   /** The most work in one turn, so that requests never wait for long. */
   static final int MAX_TURN_WORK = 64 * MAX_STEP_WORK;
 
+  /** How soon a step is tried again that the store could not take. */
+  static final long RETRY_NANOS = 10_000_000L;
+
   private final int batch;
   private final long sleepNanos;
 
@@ -55,6 +58,9 @@ final class CompactionPace {
 
   /** The work that the writes since the removal fell behind still call for. */
   private long owedWork;
+
+  /** Whether the pause holds also for a member that is idle or owes work. */
+  private boolean heldBack;
 
   private boolean pausing;
   private long nextStepNanos;
@@ -82,7 +88,13 @@ final class CompactionPace {
     } else if (busy && nowNanos - busyNanos >= LULL_NANOS) {
       busy = false;
     }
-    return !busy || !pausing || owesWork() || nowNanos - nextStepNanos >= 0;
+    return nowNanos - nextStepNanos >= 0 || (!heldBack && (!busy || !pausing || owesWork()));
+  }
+
+  /** Postpones the step that was due, because it would make the store delay writes. */
+  void holdBack(long nowNanos) {
+    heldBack = true;
+    nextStepNanos = nowNanos + RETRY_NANOS;
   }
 
   /**
@@ -114,6 +126,7 @@ final class CompactionPace {
     long byTime = (hurries ? 1 : PAUSE_PER_STEP) * (endNanos - startNanos);
     long byCount = hurries ? 0 : sleepNanos * work / batch;
     owedWork = Math.max(0, owedWork - work);
+    heldBack = false;
     pausing = true;
     nextStepNanos = endNanos + Math.max(byCount, Math.min(byTime, MAX_PAUSE_NANOS));
   }
@@ -121,6 +134,6 @@ final class CompactionPace {
   /** When the next step is due if no other work comes in between. */
   long deadlineNanos() {
     long lull = busyNanos + LULL_NANOS;
-    return lull - nextStepNanos < 0 ? lull : nextStepNanos;
+    return !heldBack && lull - nextStepNanos < 0 ? lull : nextStepNanos;
   }
 }

@@ -18,6 +18,7 @@ import dev.balsa.wal.disk.SimulatedDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +129,49 @@ class CompactionFlowTest {
         environment.step();
       }
       assertTrue(store.sizeBytes() < 600_000, store.sizeBytes() + " bytes");
+    }
+  }
+
+  @Test
+  void theRemovalWaitsWithoutSpinningWhileTheStoreTakesNoDeletions() {
+    ManualEnvironment environment =
+        new ManualEnvironment(new SimulatedDisk(new SplittableRandom(1)), 1);
+    AtomicBoolean flushing = new AtomicBoolean(true);
+    ForwardingBackend backend =
+        new ForwardingBackend(new MemoryBackend()) {
+          @Override
+          public boolean takesDeletions() {
+            return !flushing.get();
+          }
+        };
+    try (Store store = Store.open(backend, StoreConfig.DEFAULT)) {
+      CompactionFlow flow =
+          new CompactionFlow(
+              store,
+              new MemoryStoreLocation(),
+              0,
+              new CompactionPace(100, 0),
+              new CompactionMeter(new Metrics().mvcc, environment.clock()),
+              environment,
+              Assertions::fail);
+      for (int batch = 1; batch <= 10; batch++) {
+        store.beginBatch();
+        for (int i = 0; i < 100; i++) {
+          store.apply(Op.Put.of(new byte[] {'k'}, new byte[1]));
+        }
+        store.compact(100L * batch);
+        store.commitBatch(batch, 1);
+        environment.advance(CompactionPace.LULL_NANOS);
+        long now = environment.clock().nanoTime();
+        assertEquals(0, flow.step(now, batch > 5));
+        assertEquals(now + CompactionPace.RETRY_NANOS, flow.deadlineNanos());
+      }
+      flushing.set(false);
+      environment.advance(CompactionPace.RETRY_NANOS);
+      for (int i = 0; i < 100; i++) {
+        flow.step(environment.clock().nanoTime(), true);
+      }
+      assertEquals(store.scheduledCompactRevision(), store.finishedCompactRevision());
     }
   }
 
