@@ -175,7 +175,7 @@ done
 
 # Prints the commands that run the main class with the launcher's arguments. With the argument archive-classes, it runs the training
 # class instead, and writes the loaded classes to an ahead-of-time cache in archives/. This archive shortens later starts and changes
-# nothing else. It fits one build of the JVM and these jars, even if their directory is moved.
+# nothing else. It fits one build of the JVM and these jars, on any processor and even if their directory is moved.
 start_java() { # name training-class options main-class arguments...
   # The JVM does not detect changed jars, so the name contains a checksum of their sizes and timestamps.
   checksum=$(cd "$home/lib" && { stat -c '%n %s %Y' -- *.jar || stat -f '%N %z %m' -- *.jar; } 2>/dev/null | cksum)
@@ -224,6 +224,8 @@ start_java() { # name training-class options main-class arguments...
   # shellcheck disable=SC2086
   set -- $options "-Dbalsa.launcher=$0" -Xlog:disable '-Xlog:all=error,cds*=off,aot*=off:stderr' "$@"
   if [ -n "$work_dir" ]; then
+    # Java 25 would add machine code for this processor, and run it on any other without a check. Later releases may drop the flags.
+    set -- -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching "$@"
     # The training run logs warnings that would only confuse, so the end of its log is shown only if it fails.
     "$java" "-XX:AOTCacheOutput=$work_dir/archive" "$@" >"$work_dir/log" 2>&1 && mv "$work_dir/archive" "$archive" && echo exit 0 && exit
     tail -n 5 "$work_dir/log" >&2

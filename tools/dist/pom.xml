@@ -123,6 +123,7 @@
                   <skip>false</skip>
                   <target>
                     <exec executable="${project.basedir}/test/deb" osfamily="unix" failonerror="true"/>
+                    <exec executable="${project.basedir}/test/old-processor" osfamily="unix" failonerror="true"/>
                     <exec executable="${project.basedir}/test/resuming" osfamily="unix" failonerror="true"/>
                   </target>
                 </configuration>

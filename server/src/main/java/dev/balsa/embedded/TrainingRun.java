@@ -22,12 +22,14 @@ import java.util.stream.Collectors;
  * one of them restarts. They contact nothing else, and their temporary files are deleted.
  *
  * <pre>
- * java -XX:AOTCacheOutput=app.aot -cp app.jar dev.balsa.embedded.TrainingRun
+ * java -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:AOTCacheOutput=app.aot \
+ *   -cp app.jar dev.balsa.embedded.TrainingRun
  * java -XX:AOTCache=app.aot -jar app.jar
  * </pre>
  *
- * <p>Record the cache again in every build: Java 25 may not notice changed jars, and then runs the
- * old classes.
+ * <p>Without the first two options, Java 25 stores machine code, which crashes on a processor with
+ * fewer instructions. Record the cache again in every build: Java 25 may not notice changed jars,
+ * and then runs the old classes.
  *
  * <p>On two cores with Temurin 25, three new instances had each written a key after 3.5 to 4.2 s
  * instead of 7.0 to 7.9 s; those of a Spring application had started after 11 s instead of 22 s.

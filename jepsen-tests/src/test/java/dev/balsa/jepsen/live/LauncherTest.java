@@ -358,6 +358,19 @@ class LauncherTest {
     assertTrue(optionsWith("").stream().anyMatch(LauncherTest::isOfTheArchive));
   }
 
+  /** tools/dist/test/old-processor shows what such code does on another processor. */
+  @Test
+  void theClassArchiveHasNoMachineCode() throws Exception {
+    ProcessBuilder launcher =
+        new ProcessBuilder(PROGRAM.toString(), "--help").redirectErrorStream(true);
+    launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    launcher.environment().put("BALSA_JAVA_OPTS", "-Xlog:aot,aot+codecache+init");
+    byte[] output = launcher.start().getInputStream().readAllBytes();
+    String log = new String(output, StandardCharsets.UTF_8);
+    assertTrue(log.contains("Opened AOT cache"), log);
+    assertFalse(log.contains("AOT code entries"), log);
+  }
+
   private static boolean isOfTheArchive(String option) {
     return option.startsWith("-XX:SharedArchiveFile")
         || option.startsWith("-Xshare")
