@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import dev.balsa.server.config.UrlList;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -112,16 +113,25 @@ final class FlagCheck {
         || (flag.equals("balsa-console") && !value.matches("(?i)off|false") && !settings.joins());
   }
 
-  /** Checks that the flags leave {@code tls()} a port of each kind to protect. */
+  /**
+   * Checks that the flags leave {@code tls()} a port of each kind to protect. Plain ports may take
+   * its place on the loopback interface, which other machines cannot reach.
+   */
   static void secureUrls(Map<String, String> flags) {
     for (String flag :
         List.of(EmbeddedSettings.LISTEN_CLIENT_URLS, EmbeddedSettings.LISTEN_PEER_URLS)) {
       String urls = flags.getOrDefault(flag, "").toLowerCase(Locale.ROOT);
-      if (urls.contains("http:") && !urls.contains("https:")) {
+      if (!urls.contains("https:")
+          && Arrays.stream(urls.split(",")).map(String::strip).anyMatch(FlagCheck::isOpen)) {
         throw new IllegalArgumentException(
             "tls() has no effect on the http URLs of --" + flag + ": use https there");
       }
     }
+  }
+
+  private static boolean isOpen(String url) {
+    String host = url.startsWith("http://") ? UrlList.hostOf(URI.create(url)) : null;
+    return host != null && !UrlList.isLoopback(host);
   }
 
   private static boolean needsFiles(String flag) {

@@ -92,7 +92,7 @@ class BuilderSettingsTest {
     for (String urls : List.of("listen-client-urls", "listen-peer-urls")) {
       assertRefused(
           refusal,
-          inDirectory().tls(directory, directory, directory).flag(urls, "http://127.0.0.1:0"),
+          inDirectory().tls(directory, directory, directory).flag(urls, "http://0.0.0.0:0"),
           "tls() has no effect");
     }
   }

@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +22,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code tls(…)} has one authority for both ports, and still tells members from clients. */
 class OneAuthorityTest {
@@ -65,6 +68,27 @@ class OneAuthorityTest {
         assertTrue(answers(URI.create(balsa.endpoints().get(0)).getPort(), client, trusted));
         assertFalse(answers(peerPort, client, trusted), client.toString());
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http://127.0.0.1:", "HTTP://localhost:"})
+  void aPlainClientPortMayStayOnLoopback(String host, @TempDir Path directory) throws Exception {
+    TestAuthority authority = TestAuthority.in(directory, "authority");
+    KeyFiles own = authority.issue("own", Wish.of("own", "127.0.0.1"));
+    int[] ports = Ports.free(2);
+    try (EmbeddedBalsa balsa =
+        EmbeddedBalsa.builder()
+            .join("127.0.0.1")
+            .port(ports[0])
+            .voters(1)
+            .directory(directory.resolve("data"))
+            .tls(own.certificate(), own.key(), authority.certificate())
+            .flag("listen-client-urls", host + ports[1])
+            .start()) {
+      assertEquals("hello", SmallApplication.use("http://127.0.0.1:" + ports[1]));
+      assertEquals("hello", SmallApplication.use(balsa.client()));
+      assertTrue(answers(ports[0], own, authority.certificate()));
     }
   }
 }
