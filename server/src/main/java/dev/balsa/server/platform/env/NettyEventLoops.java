@@ -72,11 +72,20 @@ public final class NettyEventLoops {
     return new DefaultThreadFactory(name, true, Thread.currentThread().getPriority()) {
       @Override
       protected Thread newThread(Runnable task, String threadName) {
-        if (target.isEmpty()) {
-          return super.newThread(task, threadName);
-        }
-        Thread thread = new LoggedThread(task, target.get());
+        Runnable loop =
+            () -> {
+              try {
+                task.run();
+              } finally {
+                StreamErrorFilter.leave();
+              }
+            };
+        Thread thread =
+            target.isEmpty()
+                ? super.newThread(loop, threadName)
+                : new LoggedThread(loop, target.get());
         thread.setName(threadName);
+        StreamErrorFilter.enter(thread);
         return thread;
       }
     };

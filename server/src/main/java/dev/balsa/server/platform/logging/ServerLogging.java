@@ -27,14 +27,6 @@ public final class ServerLogging implements LogLevel, AutoCloseable {
   private static final List<String> QUIET =
       List.of("io.grpc", "io.netty", "sun", "jdk", "java", "javax");
 
-  /**
-   * The gRPC class that logs a warning with a stack trace for each response whose client has
-   * disconnected.
-   */
-  private static final String STREAMS = "io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler";
-
-  private static final String STREAM_ERROR = "Stream Error";
-
   private final LineFormat format;
   private final LineQueue queue;
   private final Logger root;
@@ -44,12 +36,6 @@ public final class ServerLogging implements LogLevel, AutoCloseable {
    */
   private final List<Logger> quiet;
 
-  /**
-   * A strong reference for the same reason. Without its filter, a client that disconnects during a
-   * thousand calls would cause a thousand warnings.
-   */
-  private final Logger streams = Logger.getLogger(STREAMS);
-
   private volatile String level;
 
   private ServerLogging(LineFormat format, LineQueue queue, Logger root, List<Logger> quiet) {
@@ -57,8 +43,6 @@ public final class ServerLogging implements LogLevel, AutoCloseable {
     this.root = root;
     this.queue = queue;
     this.quiet = quiet;
-    streams.setFilter(
-        record -> !STREAM_ERROR.equals(record.getMessage()) || root.isLoggable(Level.FINE));
   }
 
   /**
@@ -176,7 +160,6 @@ public final class ServerLogging implements LogLevel, AutoCloseable {
   /** Writes all waiting lines and ends the writer thread; later messages are lost. */
   @Override
   public void close() {
-    streams.setFilter(null);
     queue.close();
   }
 }
