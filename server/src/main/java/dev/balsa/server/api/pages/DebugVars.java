@@ -1,8 +1,8 @@
 package dev.balsa.server.api.pages;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.ConsensusStatus;
+import dev.balsa.server.platform.env.FileDescriptors;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 
@@ -16,7 +16,7 @@ final class DebugVars {
     return PageResponse.ok(
         PageResponse.JSON + "; charset=utf-8",
         "{\n\"file_descriptor_limit\": "
-            + descriptorLimit()
+            + FileDescriptors.limit()
             + ",\n\"memstats\": {\"HeapAlloc\":"
             + heap.getUsed()
             + ",\"HeapSys\":"
@@ -42,11 +42,5 @@ final class DebugVars {
         + "\",\"applied\":"
         + status.appliedIndex()
         + "}";
-  }
-
-  private static long descriptorLimit() {
-    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-        ? unix.getMaxFileDescriptorCount()
-        : 0;
   }
 }

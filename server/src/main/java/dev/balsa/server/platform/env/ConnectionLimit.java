@@ -1,10 +1,8 @@
 package dev.balsa.server.platform.env;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import dev.balsa.mvcc.backend.OpenFileLimit;
 import dev.balsa.mvcc.backend.RocksConfig;
 import dev.balsa.server.platform.logging.Log;
-import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
@@ -140,12 +138,9 @@ public final class ConnectionLimit {
   }
 
   private static long spareInThisProcess(long connections) {
-    if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
-      return Integer.MAX_VALUE;
-    }
-    long limit = unix.getMaxFileDescriptorCount();
+    long limit = FileDescriptors.limit();
     try {
-      return limit < 0 ? Integer.MAX_VALUE : spare(limit, unix.getOpenFileDescriptorCount());
+      return limit <= 0 ? Integer.MAX_VALUE : spare(limit, FileDescriptors.used());
     } catch (InternalError cannotCount) { // without /proc, or without a descriptor to read it
       return spare(limit, connections + RESERVED);
     }

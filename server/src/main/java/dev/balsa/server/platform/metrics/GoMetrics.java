@@ -1,6 +1,6 @@
 package dev.balsa.server.platform.metrics;
 
-import com.sun.management.UnixOperatingSystemMXBean;
+import dev.balsa.server.platform.env.FileDescriptors;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import io.prometheus.client.SummaryMetricFamily;
@@ -11,7 +11,6 @@ import java.lang.management.MemoryUsage;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToLongFunction;
 
 /**
  * {@code go_*}: the metrics of Go programs that dashboards for etcd use, with the closest
@@ -49,16 +48,8 @@ final class GoMetrics extends Collector {
             "go_memstats_sys_bytes",
             "Bytes that the JVM manages.",
             heap.getCommitted() + rest.getCommitted()));
-    all.add(
-        descriptors(
-            "os_fd_used",
-            "File descriptors in use.",
-            UnixOperatingSystemMXBean::getOpenFileDescriptorCount));
-    all.add(
-        descriptors(
-            "os_fd_limit",
-            "Maximum number of file descriptors.",
-            UnixOperatingSystemMXBean::getMaxFileDescriptorCount));
+    all.add(gauge("os_fd_used", "File descriptors in use.", FileDescriptors.used()));
+    all.add(gauge("os_fd_limit", "Maximum number of file descriptors.", FileDescriptors.limit()));
     all.add(collections());
     all.add(version());
     return all;
@@ -66,16 +57,6 @@ final class GoMetrics extends Collector {
 
   private static MetricFamilySamples gauge(String name, String help, long value) {
     return new GaugeMetricFamily(name, help, (double) value);
-  }
-
-  private static MetricFamilySamples descriptors(
-      String name, String help, ToLongFunction<UnixOperatingSystemMXBean> count) {
-    return gauge(
-        name,
-        help,
-        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-            ? count.applyAsLong(unix)
-            : 0);
   }
 
   private static MetricFamilySamples collections() {
