@@ -42,17 +42,18 @@
     <grpc.version>1.86.0</grpc.version>
     <!-- An old stub generator: its output runs on gRPC 1.62 and newer, so applications can keep their own version. -->
     <grpc.generator.version>1.64.0</grpc.generator.version>
+    <!-- What applications, launchers and tests get. gRPC asks for protobuf 3, which makes the JVM warn of sun.misc.Unsafe. -->
+    <protobuf.version>4.37.1</protobuf.version>
     <!--
-      The last protobuf 3, which gRPC itself depends on. Code generated with it also runs on protobuf 4, so applications can keep their own
-      version; code generated with 4 would fail on 3.
+      The last protobuf 3 generates the code, and the published jars are compiled against it. They then run on 3 and on 4, so applications
+      can keep their own version; with 4 they would fail on 3.
     -->
-    <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.compile.version>3.25.9</protobuf.compile.version>
     <!-- The version that grpc-protobuf depends on; see client/libraries. -->
     <common-protos.version>2.64.1</common-protos.version>
-    <!-- The oldest and newest versions that applications may use instead; only for tests. -->
+    <!-- The oldest versions that applications may use instead; only for tests. -->
     <grpc.oldest.version>1.62.2</grpc.oldest.version>
     <protobuf.oldest.version>3.25.5</protobuf.oldest.version>
-    <protobuf.newest.version>4.37.1</protobuf.newest.version>
     <!-- Storage under the MVCC store: an LSM tree with atomic flush and cheap checkpoints. -->
     <rocksdb.version>11.14.0</rocksdb.version>
     <!-- gRPC depends on two flavours of Guava, and the launchers need exactly one. -->
@@ -70,17 +71,23 @@
       a signature keeps an application's fat jar from starting.
     -->
     <spring-security-crypto.version>7.2.1</spring-security-crypto.version>
-    <!-- JSON Web Tokens, with all of etcd's algorithms from the JDK. Loaded only if they are configured, so embedders may exclude it. -->
+    <!--
+      JSON Web Tokens, with all of etcd's algorithms from the JDK. Optional for applications that embed the server, because it brings SLF4J,
+      which Netty and other libraries then prefer, and which warns if it has no provider.
+    -->
     <jose4j.version>0.9.7</jose4j.version>
     <!-- Reads the config file; tests also use it for the deployment files. -->
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <!-- Metrics in Prometheus' text format. -->
+    <!--
+      Metrics in Prometheus' text format, with the library that the project's specification names. This is its last release; the successor,
+      prometheus-metrics, is another library, whose version would have to match that of an application's Micrometer.
+    -->
     <simpleclient.version>0.16.0</simpleclient.version>
     <!--
-      Optional tracing. Only the API is needed to compile; the SDK and the exporter are loaded if tracing is enabled. Applications get
-      the API from us, and 1.63 has removed a class that their older instrumentation needs.
+      Tracing. Loaded only if it is enabled, and optional for applications that embed the server. All parts need one version, and the
+      exporter's sender for gRPC channels could not be resolved in a later one.
     -->
-    <opentelemetry.version>1.62.0</opentelemetry.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <!-- Command lines of the tools: parsing, help, completion. -->
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -102,8 +109,8 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <!-- client/bin/spring-cloud tests the starter beside Vault's and the config server's clients; the releases for those of Spring Boot. -->
-    <spring-cloud.version>2025.0.0</spring-cloud.version>
-    <spring-cloud-for-boot-4.version>2026.0.0</spring-cloud-for-boot-4.version>
+    <spring-cloud.version>2025.0.3</spring-cloud.version>
+    <spring-cloud-for-boot-4.version>2026.0.1</spring-cloud-for-boot-4.version>
     <!-- The starter's optional LockRegistry; the versions that those of Spring Boot manage. -->
     <spring-integration.version>6.5.10</spring-integration.version>
     <spring-integration-7.version>7.2.1</spring-integration-7.version>
@@ -112,7 +119,7 @@
     <micrometer-for-boot-4.version>1.18.1</micrometer-for-boot-4.version>
     <!-- The starter's optional JsonMaps, for both lines of Jackson; likewise. -->
     <jackson-2.version>2.21.4</jackson-2.version>
-    <jackson-3.version>3.1.8</jackson-3.version>
+    <jackson-3.version>3.1.9</jackson-3.version>
     <!-- A real user of SharedMap.asMap(); only in tests, in the version that Spring Boot 3 manages. -->
     <spring-session.version>3.5.7</spring-session.version>
     <!-- Spring Boot's ApplicationContextRunner needs it; only in tests, in the version that Spring Boot 4 manages. -->
@@ -123,7 +130,7 @@
     <jqwik.version>1.9.3</jqwik.version>
     <!-- Explores the interleavings of the client's threads; only in tests. Unlike Fray, it needs no instrumented JDK. -->
     <lincheck.version>3.7</lincheck.version>
-    <!-- The usual Java client for etcd; only for interoperability tests and client-bench. -->
+    <!-- The usual Java client for etcd; only for interoperability tests and client-bench. The vertx-grpc of 0.8.8 could not be resolved. -->
     <jetcd.version>0.8.7</jetcd.version>
     <!-- Used by examples in the client's README, which a test compiles. -->
     <reactor.version>3.9.1</reactor.version>
@@ -133,7 +140,7 @@
     <!-- Mutation testing, only in the profile "mutation". The plugin for JUnit 5 also runs jqwik's properties. -->
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
-    <!-- Kubernetes' model classes, with which a test validates our manifests. -->
+    <!-- Kubernetes' model classes, with which a test validates our manifests. The parent pom of 28.0.0 could not be resolved. -->
     <kubernetes.version>27.0.1</kubernetes.version>
     <gsonfire.version>1.9.0</gsonfire.version>
     <!-- Static analysis in the compiler. -->
@@ -144,7 +151,8 @@
     <googlejavaformat.version>1.36.1</googlejavaformat.version>
     <spotless.version>3.12.0</spotless.version>
 
-    <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
+    <!-- Names the platform for which tools/dist packs an archive. -->
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
@@ -529,6 +537,8 @@
               <interop.requests>${interop.requests}</interop.requests>
               <test.all.variants>${test.all.variants}</test.all.variants>
               <test.build.directory>${project.build.directory}</test.build.directory>
+              <!-- Otherwise any variable of the shell would be one of Spring's properties. -->
+              <spring.getenv.ignore>true</spring.getenv.ignore>
               <fuzz.seed>${fuzz.seed}</fuzz.seed>
               <fuzz.scale>${fuzz.scale}</fuzz.scale>
               <test.programs.declared>none</test.programs.declared>
@@ -551,17 +561,14 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.xolstice.maven.plugins</groupId>
+          <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-maven-plugin.version}</version>
           <configuration>
-            <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
-            <pluginId>grpc-java</pluginId>
-            <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.generator.version}:exe:${os.detected.classifier}</pluginArtifact>
-            <!-- No javax.annotation.Generated, which the JDK does not have. -->
-            <pluginParameter>@generated=omit</pluginParameter>
-            <!-- Otherwise each build regenerates the sources and recompiles everything that depends on them. -->
-            <checkStaleness>true</checkStaleness>
+            <protoc>${protobuf.compile.version}</protoc>
+            <outputDirectory>${project.build.directory}/generated-sources/protoc</outputDirectory>
+            <!-- Otherwise each build searches all jars for .proto files. -->
+            <ignoreProjectDependencies>true</ignoreProjectDependencies>
           </configuration>
         </plugin>
         <plugin>
@@ -614,7 +621,7 @@
               <excludePackageNames>
                 dev.balsa.api:dev.balsa.raft.quorum:dev.balsa.mvcc.bolt:
                 dev.balsa.client.engine:dev.balsa.client.engine.*:
-                dev.balsa.client.env:dev.balsa.client.pem:dev.balsa.client.tls:dev.balsa.client.x509:
+                dev.balsa.client.env:dev.balsa.client.host:dev.balsa.client.pem:dev.balsa.client.tls:dev.balsa.client.x509:
                 dev.balsa.server.api:dev.balsa.server.api.*:
                 dev.balsa.server.cluster:dev.balsa.server.cluster.*:
                 dev.balsa.server.etcdcompat:dev.balsa.server.etcdcompat.*:

@@ -21,9 +21,8 @@ updates:
       - dependency-name: io.grpc:grpc-stub
       - dependency-name: io.grpc:grpc-util
       - dependency-name: com.google.protobuf:*
+        update-types: [version-update:semver-major]
       - dependency-name: com.google.api.grpc:*
-      - dependency-name: io.opentelemetry:*
-        update-types: [version-update:semver-minor]
       - dependency-name: org.junit*
         update-types: [version-update:semver-major]
       - dependency-name: net.jqwik:*

@@ -36,7 +36,7 @@
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
-      <!-- Depends on protobuf-java. That is not declared here, so that Maven prefers an application's own version. -->
+      <!-- protobuf-java comes through balsa-client-libraries, so that Maven prefers an application's own version. -->
       <artifactId>grpc-protobuf</artifactId>
       <exclusions>
         <exclusion>
@@ -46,6 +46,10 @@
         <exclusion>
           <groupId>com.google.api.grpc</groupId>
           <artifactId>proto-google-common-protos</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -84,6 +88,26 @@
       <artifactId>jspecify</artifactId>
       <version>${jspecify.version}</version>
       <optional>true</optional>
+    </dependency>
+    <!-- Only to compile against; see the root pom.xml. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.compile.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- For dev.balsa.client.host, which only Spring Boot loads. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.jetbrains.lincheck</groupId>
@@ -155,14 +179,24 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.xolstice.maven.plugins</groupId>
+        <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <executions>
           <execution>
             <goals>
-              <goal>compile</goal>
-              <goal>compile-custom</goal>
+              <goal>generate</goal>
             </goals>
+            <configuration>
+              <plugins>
+                <plugin kind="binary-maven">
+                  <groupId>io.grpc</groupId>
+                  <artifactId>protoc-gen-grpc-java</artifactId>
+                  <version>${grpc.generator.version}</version>
+                  <!-- No javax.annotation.Generated, which the JDK does not have. -->
+                  <options>@generated=omit</options>
+                </plugin>
+              </plugins>
+            </configuration>
           </execution>
         </executions>
       </plugin>

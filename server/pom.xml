@@ -107,7 +107,18 @@
           <groupId>com.google.api.grpc</groupId>
           <artifactId>proto-google-common-protos</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
+        </exclusion>
       </exclusions>
+    </dependency>
+    <!-- Only to compile against; see the root pom.xml. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.compile.version}</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <!-- Lets clients reach an embedded server without a port. -->
@@ -140,9 +151,11 @@
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-crypto</artifactId>
     </dependency>
+    <!-- Optional: JSON Web Tokens. The launcher includes it. -->
     <dependency>
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>
@@ -152,12 +165,7 @@
       <groupId>io.prometheus</groupId>
       <artifactId>simpleclient_hotspot</artifactId>
     </dependency>
-    <dependency>
-      <!-- The only part of OpenTelemetry that request handling uses. -->
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-api</artifactId>
-    </dependency>
-    <!-- Optional: exports spans. It uses our gRPC, so it needs no other HTTP client. The launcher includes it. -->
+    <!-- Optional: tracing. The exporter uses our gRPC, so it needs no other HTTP client. The launcher includes it. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk</artifactId>
@@ -223,7 +231,7 @@
       <artifactId>sts</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Applications get it through jose4j, so that their own version is the nearer one and wins. -->
+    <!-- For jose4j and the SDK, in the version of the provider. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
@@ -312,16 +320,11 @@
                     <include>org.jctools:jctools-core</include>
                     <include>org.snakeyaml:snakeyaml-engine</include>
                     <include>org.springframework.security:spring-security-crypto</include>
-                    <include>org.bitbucket.b_c:jose4j</include>
-                    <include>org.slf4j:slf4j-api</include>
                     <include>io.prometheus:simpleclient</include>
                     <include>io.prometheus:simpleclient_hotspot</include>
                     <include>io.prometheus:simpleclient_tracer_common</include>
                     <include>io.prometheus:simpleclient_tracer_otel</include>
                     <include>io.prometheus:simpleclient_tracer_otel_agent</include>
-                    <include>io.opentelemetry:opentelemetry-api</include>
-                    <include>io.opentelemetry:opentelemetry-common</include>
-                    <include>io.opentelemetry:opentelemetry-context</include>
                     <!-- Optional: the launcher includes them; applications that embed the server do not get them. -->
                     <include>org.bouncycastle:bcpkix-jdk18on</include>
                     <include>org.bouncycastle:bcutil-jdk18on</include>
@@ -332,7 +335,12 @@
                     <include>com.exceptionfactory.jagged:jagged-x25519</include>
                     <include>software.amazon.awssdk:*</include>
                     <include>org.reactivestreams:reactive-streams</include>
+                    <include>org.bitbucket.b_c:jose4j</include>
+                    <include>org.slf4j:slf4j-api</include>
                     <include>org.slf4j:slf4j-nop</include>
+                    <include>io.opentelemetry:opentelemetry-api</include>
+                    <include>io.opentelemetry:opentelemetry-common</include>
+                    <include>io.opentelemetry:opentelemetry-context</include>
                     <include>io.opentelemetry:opentelemetry-sdk</include>
                     <include>io.opentelemetry:opentelemetry-sdk-common</include>
                     <include>io.opentelemetry:opentelemetry-sdk-trace</include>
@@ -351,19 +359,36 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.xolstice.maven.plugins</groupId>
+        <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <!-- The .proto files would be in the client's package etcdserverpb, and Java modules cannot share a package. -->
-          <attachProtoSources>false</attachProtoSources>
+          <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
+          <importPaths>
+            <importPath>${project.basedir}/../client/src/main/proto</importPath>
+          </importPaths>
         </configuration>
         <executions>
           <execution>
             <goals>
-              <goal>compile</goal>
+              <goal>generate</goal>
             </goals>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <!-- The tests run with the protobuf that users get, not with the one for the compiler. -->
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <classpathDependencyExcludes>com.google.protobuf:protobuf-java</classpathDependencyExcludes>
+          <additionalClasspathDependencies>
+            <dependency>
+              <groupId>com.google.protobuf</groupId>
+              <artifactId>protobuf-java</artifactId>
+              <version>${protobuf.version}</version>
+            </dependency>
+          </additionalClasspathDependencies>
+        </configuration>
       </plugin>
 
       <!--
@@ -372,6 +397,14 @@
       -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
+        <!-- For lib/: the compiler's version has displaced this one from the module's dependencies. -->
+        <dependencies>
+          <dependency>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java</artifactId>
+            <version>${protobuf.version}</version>
+          </dependency>
+        </dependencies>
         <executions>
           <execution>
             <!--
@@ -444,6 +477,10 @@
                   <restrict>
                     <path refid="maven.runtime.classpath"/>
                     <type type="file"/>
+                  </restrict>
+                  <restrict>
+                    <path refid="maven.plugin.classpath"/>
+                    <name regex="protobuf-java-[^/]*[.]jar$"/>
                   </restrict>
                 </copy>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/launch/lib"/>
@@ -656,12 +693,6 @@
                       <artifactId>protobuf-java</artifactId>
                       <version>${protobuf.oldest.version}</version>
                       <outputDirectory>${project.build.directory}/other-versions/oldest</outputDirectory>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>com.google.protobuf</groupId>
-                      <artifactId>protobuf-java</artifactId>
-                      <version>${protobuf.newest.version}</version>
-                      <outputDirectory>${project.build.directory}/other-versions/newest</outputDirectory>
                     </artifactItem>
                   </artifactItems>
                 </configuration>

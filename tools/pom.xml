@@ -60,6 +60,12 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <!-- For members with JSON Web Tokens inside a tool or a test. -->
+    <dependency>
+      <groupId>org.bitbucket.b_c</groupId>
+      <artifactId>jose4j</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Decrypts backups. -->
     <dependency>
       <groupId>com.exceptionfactory.jagged</groupId>

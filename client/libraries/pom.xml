@@ -11,14 +11,18 @@
   <!-- An empty jar, because tools that copy or list an application's dependencies would put a pom on the module path. -->
   <artifactId>balsa-client-libraries</artifactId>
   <name>Balsa client libraries</name>
-  <description>Has no code. It gives the client a library of gRPC without that library's conflicting version of protobuf.</description>
+  <description>Has no code. It gives the client protobuf 4, in place of the two versions of protobuf 3 that gRPC asks for.</description>
 
   <!--
-    grpc-protobuf asks for one version of protobuf-java, and through this library for another, which fails dependencyConvergence. An
-    exclusion there would remove both. Maven prefers the nearest version, so a dependency of the client itself would displace the version
-    that an application's own gRPC brings. Here it is as far from the application as it is below grpc-protobuf.
+    grpc-protobuf asks for one version of protobuf-java, and through the common protos for another, which fails dependencyConvergence. So
+    the client excludes both libraries there. Maven prefers the nearest version, so a dependency of the client itself would displace the
+    version that an application's own gRPC brings. Here they are as far from the application as they are below grpc-protobuf.
   -->
   <dependencies>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.google.api.grpc</groupId>
       <artifactId>proto-google-common-protos</artifactId>

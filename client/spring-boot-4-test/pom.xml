@@ -78,6 +78,19 @@
       <version>${spring-boot-4.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- An application's own gRPC server and channels. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-grpc-server</artifactId>
+      <version>${spring-boot-4.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-grpc-client</artifactId>
+      <version>${spring-boot-4.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Jackson 2 with java.time, for an application that has kept it. -->
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>

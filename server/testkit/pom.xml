@@ -25,6 +25,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.bitbucket.b_c</groupId>
+      <artifactId>jose4j</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- The relocated SLF4J cannot find the application's provider, and would warn about that. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
@@ -86,6 +91,9 @@
                     <exclude>META-INF/proguard/**</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
                     <exclude>META-INF/versions/**</exclude>
+                    <!-- Spring Boot does not see the relocated gRPC. -->
+                    <exclude>META-INF/spring.factories</exclude>
+                    <exclude>dev/balsa/client/host/**</exclude>
                   </excludes>
                 </filter>
               </filters>

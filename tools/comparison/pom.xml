@@ -56,6 +56,7 @@
     <profile>
       <id>rheakv</id>
       <dependencies>
+        <!-- RheaKV's last release. It runs with the jraft-core of the same release; 1.4 has appeared without RheaKV. -->
         <dependency>
           <groupId>com.alipay.sofa</groupId>
           <artifactId>jraft-rheakv-core</artifactId>

@@ -8,7 +8,6 @@ open module balsa.server {
   requires jdk.jfr;
   requires jdk.management;
   requires org.jctools.core;
-  requires org.slf4j; // for jose4j, an automatic module
   requires org.snakeyaml.engine;
   requires static org.bouncycastle.pkix;
   requires static org.bouncycastle.provider;

@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Applications that bring their own versions of gRPC and protobuf. The build puts the oldest and
- * the newest ones into {@code target/other-versions}.
+ * Applications that bring their own versions of gRPC and protobuf. The build puts the oldest ones
+ * into {@code target/other-versions}.
  */
 class OtherVersionsTest {
 
@@ -84,10 +84,9 @@ class OtherVersionsTest {
     return String.join(File.pathSeparator, path);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"oldest", "newest"})
-  void clientAndServerRunWithWhatTheApplicationHas(String versions) throws Exception {
-    assertRuns(classPathWith(others(versions), NONE));
+  @Test
+  void clientAndServerRunWithWhatTheApplicationHas() throws Exception {
+    assertRuns(classPathWith(others("oldest"), NONE));
   }
 
   /**

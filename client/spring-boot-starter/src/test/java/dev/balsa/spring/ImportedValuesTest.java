@@ -36,6 +36,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.validation.Errors;
@@ -156,6 +157,11 @@ public class ImportedValuesTest {
 
   private void put(String name, String value) {
     balsa.client().kv().put("config/" + name, value).await();
+  }
+
+  @Test
+  void theVariablesOfTheShellOverrideNoValueOfATest() {
+    assertEquals(Map.of(), new StandardEnvironment().getSystemEnvironment());
   }
 
   @Test

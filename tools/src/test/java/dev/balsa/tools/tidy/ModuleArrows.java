@@ -37,7 +37,13 @@ final class ModuleArrows implements Rule {
           "watch", List.of("dev.balsa.watch", "dev.balsa.mvcc", "org.agrona."),
           "client",
               List.of(
-                  "dev.balsa.client", "dev.balsa.api", "io.grpc.", "com.google.", "org.jspecify."),
+                  "dev.balsa.client",
+                  "dev.balsa.api",
+                  "io.grpc.",
+                  "com.google.",
+                  "org.jspecify.",
+                  // For the one class that only Spring Boot loads.
+                  "org.springframework.boot.autoconfigure."),
           "client/spring-boot-starter",
               List.of(
                   "dev.balsa.spring",

@@ -61,8 +61,8 @@ public record AuthConfig(
         return (clock, secrets) -> new JwtTokens(algorithm, keys, ttlSeconds, clock);
       } catch (NoClassDefFoundError e) {
         throw new IllegalArgumentException(
-            "JSON Web Tokens require org.bitbucket.b_c:jose4j and org.slf4j:slf4j-api on the class"
-                + " path",
+            "JSON Web Tokens require org.bitbucket.b_c:jose4j on the class path; on the module"
+                + " path, also --add-modules org.slf4j",
             e);
       }
     }
