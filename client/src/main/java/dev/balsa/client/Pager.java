@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import com.google.protobuf.UnknownFieldSet;
 import dev.balsa.api.RangeRequest;
 
 /**
@@ -103,9 +102,6 @@ record Pager(
         rest.toBuilder()
             .setKey(key.toByteString())
             .setRevision(oneRevision ? revisionOf(page) : 0)
-            // Linearizable, because another member may not have the revision yet.
-            .setSerializable(false)
-            .setUnknownFields(UnknownFieldSet.getDefaultInstance())
             .build();
     return new Pager(get, oneRevision, left - page.kvs().size(), maxKeys, next, ahead);
   }

@@ -1,6 +1,9 @@
 package dev.balsa.client;
 
+import com.google.protobuf.UnknownFieldSet;
 import dev.balsa.api.RangeRequest;
+import dev.balsa.api.ServerError;
+import dev.balsa.api.StalenessBound;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -86,11 +89,32 @@ public final class RangeScan implements Iterable<KeyValue> {
     @Override
     public boolean hasNext() {
       while (!page.hasNext() && rest != null) {
-        GetResult read = kv.readPage(rest.request(), result -> result).await();
+        GetResult read = read(rest.request());
         rest = rest.after(read);
         page = read.kvs().iterator();
       }
       return page.hasNext();
+    }
+
+    /**
+     * A page that needs no quorum may reach a member that lacks the revision of the first. Then the
+     * others are asked in turn, and only a last, linearizable read waits for one to catch up.
+     */
+    private GetResult read(RangeRequest request) {
+      if (request.getSerializable() || StalenessBound.nanosOf(request) > 0) {
+        for (int left = kv.calls.engine().endpoints().size(); left > 0; left--) {
+          try {
+            return kv.readPage(request, result -> result).await();
+          } catch (BalsaException failure) {
+            if (!ServerError.FUTURE_REV.is(failure)) {
+              throw failure;
+            }
+          }
+        }
+      }
+      RangeRequest.Builder linearizable = request.toBuilder().setSerializable(false);
+      linearizable.setUnknownFields(UnknownFieldSet.getDefaultInstance());
+      return kv.readPage(linearizable.build(), result -> result).await();
     }
 
     @Override
