@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import com.google.protobuf.ByteString;
 import dev.balsa.api.Compare.CompareResult;
 import dev.balsa.api.Compare.CompareTarget;
 
@@ -92,11 +91,10 @@ public final class Compare {
         .build();
   }
 
-  /** Whether this is a condition on a revision of this key that is false if the key is absent. */
-  boolean requiresKey(ByteString key) {
+  /** Whether this is a condition on a revision of one key that is false if the key is absent. */
+  boolean requiresKey() {
     long revision = Math.max(request.getModRevision(), request.getCreateRevision());
     return (request.getTarget() == CompareTarget.MOD || request.getTarget() == CompareTarget.CREATE)
-        && request.getKey().equals(key)
         && request.getRangeEnd().isEmpty()
         && (request.getResult() == CompareResult.GREATER
             || (request.getResult() == CompareResult.EQUAL && revision > 0));

@@ -1,8 +1,9 @@
 package dev.balsa.client;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.api.PutRequest;
 import java.time.Duration;
-import java.util.List;
+import java.util.Set;
 
 /**
  * A request to store a value under a key. Immutable: each method returns a new instance.
@@ -96,11 +97,9 @@ public final class Put implements Op {
         .then(this);
   }
 
-  /** Returns the put to run if these conditions hold. Only a key that exists can keep its lease. */
-  Put given(List<Compare> conditions) {
-    return ofRecord && conditions.stream().anyMatch(it -> it.requiresKey(request.getKey()))
-        ? keepingLease()
-        : this;
+  /** Returns the put to run if these keys exist. Only a key that exists can keep its lease. */
+  Put given(Set<ByteString> existing) {
+    return ofRecord && existing.contains(request.getKey()) ? keepingLease() : this;
   }
 
   /** Replaces the time to live by a lease that lasts as long. */

@@ -1,9 +1,12 @@
 package dev.balsa.client;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * An atomic transaction: if all conditions are true, it executes the operations of {@code then},
@@ -120,8 +123,14 @@ public final class Txn implements Op {
     if (conditions.isEmpty()) {
       return success;
     }
+    Set<ByteString> existing = new HashSet<>();
+    for (Compare each : conditions) {
+      if (each.requiresKey()) {
+        existing.add(each.request().getKey());
+      }
+    }
     List<Op> steps = new ArrayList<>(success);
-    steps.replaceAll(step -> step instanceof Put put ? put.given(conditions) : step);
+    steps.replaceAll(step -> step instanceof Put put ? put.given(existing) : step);
     return steps;
   }
 
