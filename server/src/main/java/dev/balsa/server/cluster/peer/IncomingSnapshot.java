@@ -23,6 +23,10 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   /** Parts that may be in memory at once. */
   static final int MAX_PARTS = 4;
 
+  /** The response header that promises a {@link Pong#TAKEN} for each part but the last. */
+  static final Metadata.Key<String> CONFIRMS =
+      Metadata.Key.of("balsa-confirms", Metadata.ASCII_STRING_MARSHALLER);
+
   /** Interval of keep-alives to the sender while this side processes what it has received. */
   private static final long KEEP_ALIVE_NANOS = 1_000_000_000L;
 
@@ -82,8 +86,10 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
 
   void start() {
     metrics.snapshotReceiveInflights.labels(from).inc();
+    Metadata headers = new Metadata();
+    headers.put(CONFIRMS, "parts");
     synchronized (call) {
-      call.sendHeaders(new Metadata());
+      call.sendHeaders(headers);
     }
     ArrivalTracer.listen(this::onArrival);
     call.request(MAX_PARTS);
@@ -91,7 +97,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
 
   private void onArrival() {
     lastProgressNanos = environment.clock().nanoTime();
-    sendKeepAlive();
+    answer(Pong.PONG);
   }
 
   /** Called by the node agent on each tick. */
@@ -99,7 +105,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
     if (finishing) {
       if (nowNanos - lastSignNanos > KEEP_ALIVE_NANOS) {
         lastSignNanos = nowNanos;
-        sendKeepAlive();
+        answer(Pong.PONG);
       }
     } else if (nowNanos - lastProgressNanos > OutgoingSnapshot.TIMEOUT_NANOS) {
       abort("no data received for " + OutgoingSnapshot.TIMEOUT_NANOS / 1_000_000_000L + " s");
@@ -107,10 +113,10 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
     wake(); // in case the executor was full before
   }
 
-  private void sendKeepAlive() {
+  private void answer(Pong pong) {
     synchronized (call) {
-      if (!callClosed && call.isReady()) {
-        call.sendMessage(Pong.PONG);
+      if (!callClosed && (pong == Pong.TAKEN || call.isReady())) {
+        call.sendMessage(pong);
       }
     }
   }
@@ -154,6 +160,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
           part != null && !done && broken == null;
           part = parts.poll()) {
         take(part);
+        answer(Pong.TAKEN);
         call.request(1);
       }
       if (broken != null && !done) {

@@ -42,6 +42,7 @@ final class OutgoingSnapshot {
   private final Consumer<OutgoingSnapshot> onDone;
   private final String to;
   private final long startNanos;
+  private final SnapshotWindow window = new SnapshotWindow();
 
   // ---- Background thread only.
 
@@ -177,8 +178,8 @@ final class OutgoingSnapshot {
       callStarted = true;
       call.sendMessage(PeerMethods.SnapshotPart.first(message, snapshot.sizeBytes()));
     }
-    while (end == null && !sent && call.isReady()) {
-      byte[] data = snapshot.next(PeerMethods.SnapshotPart.MAX_DATA_BYTES);
+    while (end == null && !sent && call.isReady() && window.nextBytes() > 0) {
+      byte[] data = snapshot.next(window.nextBytes());
       if (data == null) {
         sent = true;
         call.sendMessage(PeerMethods.SnapshotPart.last(checksum));
@@ -186,6 +187,7 @@ final class OutgoingSnapshot {
       } else {
         checksum.update(data);
         sentBytes.addAndGet(data.length);
+        window.sent(data.length, environment.clock().nanoTime());
         call.sendMessage(PeerMethods.SnapshotPart.of(data));
       }
       lastProgressNanos = environment.clock().nanoTime();
@@ -229,14 +231,25 @@ final class OutgoingSnapshot {
   private final class Events extends ClientCall.Listener<Pong> {
 
     @Override
+    public void onHeaders(Metadata headers) {
+      if (!headers.containsKey(IncomingSnapshot.CONFIRMS)) {
+        window.removeLimit();
+      }
+      onReady();
+    }
+
+    @Override
     public void onReady() {
       lastProgressNanos = environment.clock().nanoTime();
       wake();
     }
 
     @Override
-    public void onMessage(Pong atWork) {
-      lastProgressNanos = environment.clock().nanoTime();
+    public void onMessage(Pong answer) {
+      if (answer == Pong.TAKEN) {
+        window.confirmed(environment.clock().nanoTime());
+      }
+      onReady();
     }
 
     @Override

@@ -36,7 +36,9 @@ final class PeerMethods {
   /** The answer on a message stream. */
   enum Pong {
     /** Acknowledges a ping, or data that are arriving. */
-    PONG
+    PONG,
+    /** Confirms a part of a snapshot. Release 0.2.0 takes it for a {@link #PONG}. */
+    TAKEN
   }
 
   /**
@@ -71,12 +73,12 @@ final class PeerMethods {
       new Marshaller<>() {
         @Override
         public InputStream stream(Pong value) {
-          return new Payload(new byte[0]);
+          return new Payload(new byte[value == Pong.PONG ? 0 : 1]);
         }
 
         @Override
         public Pong parse(InputStream stream) {
-          return Pong.PONG;
+          return BYTES.parse(stream).length == 0 ? Pong.PONG : Pong.TAKEN;
         }
       };
 
@@ -100,7 +102,7 @@ final class PeerMethods {
   static final MethodDescriptor<Message, Pong> MESSAGES = messages("Messages");
   static final MethodDescriptor<Message, Pong> ENTRIES = messages("Entries");
 
-  /** The answers are keep-alives of the receiver. */
+  /** The answers are confirmations and keep-alives of the receiver. */
   static final MethodDescriptor<SnapshotPart, Pong> SNAPSHOT =
       MethodDescriptor.newBuilder(SnapshotPart.MARSHALLER, ANSWER)
           .setType(MethodType.BIDI_STREAMING)

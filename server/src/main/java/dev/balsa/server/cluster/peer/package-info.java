@@ -88,8 +88,9 @@
  *   4 checksum  fixed32    CRC-32C of data; in the last part that of the whole snapshot
  *   5 last      bool       the snapshot is complete
  *
- *   sender      reads the next part when the transport has room: a window of a mebibyte
+ *   sender      reads the next part when the transport and its SnapshotWindow have room
  *   receiver    asks for the next part when the disk has taken one: at most four in memory
+ *               confirms each but the last with one byte, which the header balsa-confirms announces
  *               sends an empty message now and then while it receives or processes data
  *               ends the call with OK when the snapshot is durable and checked, else with the reason
  *   both        give up when nothing has moved for 30 seconds; the next attempt starts anew

@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.PreparedStore;
@@ -23,14 +24,14 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Transfers that take longer than every timeout between members. */
-@Tag("extended")
+/** Transfers over a link where they may take longer than every timeout between members. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class NarrowLinkTest {
   private static final long A = PeerTransportTest.A;
@@ -39,6 +40,11 @@ class NarrowLinkTest {
   private static final int BYTES = 200_000;
 
   private final BlockingQueue<Boolean> snapshotResults = new LinkedBlockingQueue<>();
+
+  private final AtomicLong readBytes = new AtomicLong();
+  private final AtomicLong writtenBytes = new AtomicLong();
+  private final AtomicLong mostOnTheWay = new AtomicLong();
+  private volatile boolean refuses;
 
   private final StubHost a =
       new StubHost(A, 1) {
@@ -51,7 +57,11 @@ class NarrowLinkTest {
   private final StubHost b =
       new StubHost(B, 1) {
         @Override
-        public StoreLocation.Incoming receiveSnapshot(Message message, long sizeBytes) {
+        public StoreLocation.Incoming receiveSnapshot(Message message, long sizeBytes)
+            throws IOException {
+          if (refuses) {
+            throw new IOException("another snapshot is being received or installed");
+          }
           return new Discarded();
         }
       };
@@ -112,6 +122,7 @@ class NarrowLinkTest {
   }
 
   @Test
+  @Tag("extended")
   void aLargeEntryArrivesAlthoughPingsWaitBehindIt() throws InterruptedException {
     wire.throttleRequests(BYTES / 20);
     List<Entry> large = List.of(new Entry(1, 1, EntryType.NORMAL, new byte[BYTES]));
@@ -120,6 +131,7 @@ class NarrowLinkTest {
   }
 
   @Test
+  @Tag("extended")
   void aLargeEntryArrivesAlthoughTheOtherStreamLosesItsPackets() throws InterruptedException {
     wire.throttleRequests(BYTES / 20);
     List<Entry> large = List.of(new Entry(1, 1, EntryType.NORMAL, new byte[BYTES]));
@@ -133,6 +145,7 @@ class NarrowLinkTest {
   }
 
   @Test
+  @Tag("extended")
   void copiesOfAnEntryThatIsOnItsWayDoNotHoldUpTheNextOne() throws InterruptedException {
     wire.hold();
     for (int copy = 1; copy <= 20; copy++) {
@@ -149,21 +162,42 @@ class NarrowLinkTest {
   }
 
   @Test
+  @Tag("extended")
   void aSnapshotArrivesAlthoughOneOfItsPartsTakesMoreThanHalfAMinute() throws InterruptedException {
     wire.throttleRequests(BYTES / 35);
+    assertTrue(sendSnapshot(BYTES));
+  }
+
+  @Test
+  void aSnapshotThatIsRefusedPutsNoDataOnTheLink() throws InterruptedException {
+    refuses = true;
+    assertFalse(sendSnapshot(1));
+    assertEquals(0, readBytes.get());
+  }
+
+  @Test
+  void aSnapshotDoesNotQueueUpBeforeTheLink() throws InterruptedException {
+    assertTrue(sendSnapshot(1));
+    assertEquals(BYTES, writtenBytes.get());
+    // Even on a fast link, the window grows only by what has arrived.
+    assertTrue(mostOnTheWay.get() < BYTES * 3 / 4, mostOnTheWay + " bytes were on the way");
+  }
+
+  private boolean sendSnapshot(int minPartBytes) throws InterruptedException {
     var mark = new SnapshotMetadata(9, 1, Members.ofVoters(A, B));
     from.sendSnapshot(
         new Message(MessageType.SNAPSHOT, A, B, 1, 0, 0, List.of(), 0, false, 0, 0, mark),
-        new OnePart(mark));
-    assertTrue(await(snapshotResults));
+        new Zeros(mark, minPartBytes));
+    return await(snapshotResults);
   }
 
-  private static final class OnePart implements StoreLocation.Outgoing {
+  private final class Zeros implements StoreLocation.Outgoing {
     private final SnapshotMetadata mark;
-    private boolean isRead;
+    private final int minPartBytes;
 
-    OnePart(SnapshotMetadata mark) {
+    Zeros(SnapshotMetadata mark, int minPartBytes) {
       this.mark = mark;
+      this.minPartBytes = minPartBytes;
     }
 
     @Override
@@ -178,18 +212,20 @@ class NarrowLinkTest {
 
     @Override
     public byte[] next(int maxBytes) {
-      byte[] part = isRead ? null : new byte[BYTES];
-      isRead = true;
-      return part;
+      int bytes = (int) Math.min(Math.max(minPartBytes, maxBytes), BYTES - readBytes.get());
+      mostOnTheWay.accumulateAndGet(readBytes.addAndGet(bytes) - writtenBytes.get(), Math::max);
+      return bytes == 0 ? null : new byte[bytes];
     }
 
     @Override
     public void close() {}
   }
 
-  private static final class Discarded implements StoreLocation.Incoming {
+  private final class Discarded implements StoreLocation.Incoming {
     @Override
-    public void write(byte[] data) {}
+    public void write(byte[] data) {
+      writtenBytes.addAndGet(data.length);
+    }
 
     @Override
     public PreparedStore finish() {

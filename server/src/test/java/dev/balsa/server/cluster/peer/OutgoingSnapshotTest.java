@@ -81,6 +81,7 @@ class OutgoingSnapshotTest {
         @Override
         public void start(Listener<A> listener, Metadata headers) {
           done.add("start");
+          listener.onHeaders(new Metadata()); // like release 0.2.0, which confirms no parts
         }
 
         @Override
