@@ -714,6 +714,7 @@
                     <include>**/SingleServer.class</include>
                     <include>**/SkewedClock.class</include>
                     <include>**/Calls.class</include>
+                    <include>**/LogTap*.class</include>
                   </includes>
                 </configuration>
               </execution>

@@ -78,7 +78,9 @@ public enum WireExtension {
   LEASE_PROGRESS("LeaseCheckpointRequest", 1_000),
   /** {@code balsapb.TokenUses}, in the log. */
   TOKEN_USES("InternalAuthenticateRequest", 1_000),
-  /** {@code balsapb.RaiseRevision}, a command in the log. */
+  /** {@code balsapb.RaiseRevision} with a target, a command in the log. */
+  RAISE_REVISION_TO("InternalRaftRequest", 2_041),
+  /** {@code balsapb.RaiseRevision} with a time, a command in the logs of release 0.2.0. */
   RAISE_REVISION("InternalRaftRequest", 2_042),
   /** {@code uint64}, in the log: the most heap for the values that a transaction keeps. */
   KEPT_VALUES_LIMIT("InternalRaftRequest", 2_043),

@@ -10,8 +10,11 @@ import java.time.Instant;
  */
 final class RestoreEvidence {
 
-  /** The usual minimum that a restore adds to the revision; it may keep the cluster's ID. */
-  private static final long REVISION_BUMP = 1_000_000_000;
+  /**
+   * What a restore, which may keep the cluster's ID, adds to the revision unless the previous one
+   * was less than 17 minutes ago.
+   */
+  private static final long REVISION_BUMP = 100_000_000;
 
   private final BalsaClient client;
   private long restores;

@@ -24,11 +24,13 @@ import dev.balsa.server.storage.archive.BackupCoordination;
 import dev.balsa.server.storage.archive.BackupMount;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.BackupUploader;
+import dev.balsa.server.storage.archive.DirectoryStore;
 import dev.balsa.server.storage.archive.Recipients;
 import dev.balsa.server.storage.backup.BackupAgent;
 import dev.balsa.server.storage.backup.BackupConfig;
 import dev.balsa.server.storage.backup.BackupDirectory;
 import dev.balsa.server.storage.backup.BackupLocation;
+import dev.balsa.server.storage.backup.RecoveryBackup;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +43,10 @@ import java.util.Optional;
 public final class BackupSetup implements AutoCloseable {
 
   private static final Log LOG = Log.of(BackupSetup.class);
+
+  private static final String CHOICE =
+      "this member is encrypted, so that needs a choice: set --balsa-backup-recipient to a public"
+          + " key of age for encrypted backups, or --balsa-backup-unencrypted for plain backups";
 
   /** How long a stopping member waits for a bucket, to archive its last entries. */
   private static final long STOP_NANOS = 5_000_000_000L;
@@ -176,10 +182,7 @@ public final class BackupSetup implements AutoCloseable {
           "--balsa-backup-restore needs --balsa-join and --balsa-backup-dir; otherwise use balsautl snapshot restore");
     }
     if (BackupSettings.lacksChoice(config)) {
-      throw new ConfigException(
-          "this member is encrypted, so --balsa-backup-dir needs a choice: set"
-              + " --balsa-backup-recipient to a public key of age for encrypted backups, or"
-              + " --balsa-backup-unencrypted for plain backups");
+      throw new ConfigException("--balsa-backup-dir is set, and " + CHOICE);
     }
     if (config.get(BackupSettings.READ_ONLY)) {
       LOG.warn("this member takes no backups, because it has --balsa-backup-read-only");
@@ -201,6 +204,20 @@ public final class BackupSetup implements AutoCloseable {
     return BackupSettings.requiresEncryption(config)
         ? Optional.of(recipients(config))
         : Optional.empty();
+  }
+
+  /** An encrypted member refuses a recovery rather than write its history in plain text. */
+  static RecoveryBackup beforeRecovery(BalsaConfig config, Environment environment) {
+    Recipients recipients = recipients(config);
+    if (recipients.isEmpty() && BackupSettings.requiresEncryption(config)) {
+      return _ -> {
+        throw new IOException("--force-new-cluster saves the history in a backup, and " + CHOICE);
+      };
+    }
+    return RecoveryBackup.in(
+        new DirectoryStore(ArchiveDirectory.disk(environment), config.dataDir()),
+        recipients,
+        config.apiVersion());
   }
 
   static BackupStore store(BalsaConfig config, Environment environment) {

@@ -16,6 +16,7 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.platform.tls.TlsServer;
+import dev.balsa.server.storage.backup.RecoveryBackup;
 import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.directory.StartPolicy;
 import dev.balsa.server.storage.directory.StartPolicy.Action;
@@ -147,7 +148,10 @@ final class MemberSetup {
             network,
             parts ->
                 MemberTasks.of(parts, config.get(ClusterSettings.FINISH_UPGRADE), certificates),
-            audit == null ? (kind, body, outcome) -> {} : audit::logServerCommand);
+            audit == null ? (kind, body, outcome) -> {} : audit::logServerCommand,
+            platform.store() instanceof StoreDirectory
+                ? BackupSetup.beforeRecovery(config, environment)
+                : RecoveryBackup.NONE);
     if (hasPeerPort() && IdentityResolver.expectsPeers(config)) {
       peerPort.open();
     }

@@ -242,6 +242,7 @@ record Bootstrap(
               metadata.nodeId(),
               membership.peerUrls(),
               applied,
+              store.revision(),
               facts,
               recovered,
               clock.wallMicros());

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,7 +54,6 @@ final class HistoryGuard implements MessageGuard {
   private final RaftCore core;
   private final LongSupplier random;
   private final PeerLink peers;
-  private final Predicate<Message> maySend;
   private final SnapshotGate snapshots;
   private final long headStartTicks;
   private long leaderlessTicks;
@@ -80,7 +78,6 @@ final class HistoryGuard implements MessageGuard {
       RaftCore core,
       RestoredState log,
       PeerLink peers,
-      Predicate<Message> maySend,
       SnapshotGate snapshots,
       LongSupplier random,
       int electionTicks) {
@@ -89,7 +86,6 @@ final class HistoryGuard implements MessageGuard {
     this.id = id;
     this.core = core;
     this.peers = peers;
-    this.maySend = maySend;
     this.random = random;
     committedAt(log.snapshot().index(), log.snapshot().term());
     for (Entry entry : log.entries()) {
@@ -99,16 +95,13 @@ final class HistoryGuard implements MessageGuard {
     }
   }
 
-  /** Leaders of older releases and of etcd do not; their messages carry no ID. */
+  /** Leaders of etcd do not; their messages carry no ID. */
   @Override
   public boolean checksProposalTerm(Message fromLeader) {
     return RaftExtensions.historyIdIn(fromLeader) != HistoryId.UNKNOWN;
   }
 
-  /**
-   * Returns the messages that may be sent, with this member's ID, and the mark for {@link
-   * SnapshotGate}.
-   */
+  /** Returns the messages with this member's ID, and the mark for {@link SnapshotGate}. */
   @Override
   public List<Message> stamp(List<Message> messages) {
     if (messages.isEmpty()) {
@@ -116,9 +109,7 @@ final class HistoryGuard implements MessageGuard {
     }
     List<Message> stamped = new ArrayList<>(messages.size());
     for (Message each : messages) {
-      if (maySend.test(each)) {
-        stamped.add(stamp(each));
-      }
+      stamped.add(stamp(each));
     }
     return stamped;
   }

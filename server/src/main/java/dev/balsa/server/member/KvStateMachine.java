@@ -31,6 +31,7 @@ import dev.balsa.server.state.apply.EtcdRelease;
 import dev.balsa.server.state.apply.MembershipApplier;
 import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.auth.AuthSnapshot;
+import dev.balsa.server.storage.backup.RecoveryBackup;
 import dev.balsa.server.storage.store.EtcdSnapshot;
 import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.watch.WatchHub;
@@ -86,6 +87,7 @@ final class KvStateMachine
   private final ApplyMeter meter;
   private final HeapMeter heap;
   private final Environment environment;
+  private final RecoveryBackup backup;
   private final Clock clock;
   private final Consumer<Throwable> onFailure;
   private final Runnable onSnapshotFailure;
@@ -111,10 +113,12 @@ final class KvStateMachine
       HeapMeter heap,
       Environment environment,
       Metrics metrics,
+      RecoveryBackup backup,
       Consumer<Throwable> onFailure,
       Runnable onSnapshotFailure) {
     this.state = state;
     this.heap = heap;
+    this.backup = backup;
     this.onSnapshotFailure = onSnapshotFailure;
     this.environment = environment;
     this.onFailure = onFailure;
@@ -154,9 +158,15 @@ final class KvStateMachine
   /**
    * Applies entries as one batch of the store, and returns how many. A change of users or roles
    * ends the batch: each grant writes its whole role again, and watchers may have to end before the
-   * next event. So does a jump of the revision.
+   * next event. So does a jump of the revision; that of a recovery also begins one, after its
+   * backup.
    */
   private int applySome(List<Entry> batch, Results<CommandOutcome> results) throws IOException {
+    if (isRecovery(batch.getFirst())
+        && store.revision() > Math.max(1, store.scheduledCompactRevision())) {
+      store.writeBatch();
+      backup.save(store);
+    }
     store.beginBatch();
     int count = 0;
     long addedBytes = 0;
@@ -165,6 +175,7 @@ final class KvStateMachine
     RevisionRaise raise = state.cluster().lastRaise();
     long compacted = store.scheduledCompactRevision();
     while (count < batch.size()
+        && (count == 0 || !isRecovery(batch.get(count)))
         && state.cluster().lastRaise().equals(raise)
         && state.auth().snapshot() == users
         && addedBytes < MAX_ADDED_BYTES
@@ -188,6 +199,10 @@ final class KvStateMachine
       watchers.restored();
       LOG.info("raised the revision, and compacted the history", "revision", store.revision());
     }
+    if (!state.cluster().lastRaise().equals(raise)) {
+      store.writeBatch();
+      store.flush(); // so that a rollback to 0.2.0 after a crash does not meet the entry
+    }
     long nowNanos = clock.nanoTime();
     for (int i = 0; i < commands.size(); i++) {
       AppliedEntry applied = commands.get(i);
@@ -197,6 +212,10 @@ final class KvStateMachine
     commands.clear();
     leases.promoteIfElected(nowNanos);
     return count;
+  }
+
+  private static boolean isRecovery(Entry entry) throws IOException {
+    return entry.type() == EntryType.NORMAL && RevisionRaise.isRecovery(entry.data());
   }
 
   private static long addedBytes(Entry entry, AppliedEntry applied) {
@@ -315,7 +334,7 @@ final class KvStateMachine
 
   /**
    * Once a move from etcd is finished, new members know nothing of it, and would apply etcd's
-   * entries by Balsa's rules. And neither etcd nor earlier releases can raise the revision.
+   * entries by Balsa's rules. And neither etcd nor 0.2.0 can apply a jump of the revision.
    */
   @Override
   public long lastWithheldIndex() {

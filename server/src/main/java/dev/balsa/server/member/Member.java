@@ -27,6 +27,7 @@ import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.command.FormatProto.Release;
 import dev.balsa.server.state.history.EntryClock;
+import dev.balsa.server.storage.backup.RecoveryBackup;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.wal.disk.MarkerFile;
@@ -74,7 +75,7 @@ public final class Member implements AutoCloseable {
   private final RestoredRevision restoredRevision;
   private volatile TaskRunner tasks;
 
-  /** Starts a member without a listener for its own commands. */
+  /** Starts a member without a listener for its own commands, and without backups. */
   public static Member start(
       MemberConfig config,
       Environment environment,
@@ -90,7 +91,8 @@ public final class Member implements AutoCloseable {
         metrics,
         network,
         periodicTasks,
-        (kind, body, outcome) -> {});
+        (kind, body, outcome) -> {},
+        RecoveryBackup.NONE);
   }
 
   /**
@@ -109,7 +111,8 @@ public final class Member implements AutoCloseable {
       Metrics metrics,
       PeerLink.Network network,
       Function<MemberParts, TaskRunner> periodicTasks,
-      OwnCommandListener ownCommands)
+      OwnCommandListener ownCommands,
+      RecoveryBackup backup)
       throws IOException {
     Bootstrap.Start start =
         new Bootstrap(
@@ -127,7 +130,7 @@ public final class Member implements AutoCloseable {
 
       LeaseProposer leaseProposer = new LeaseProposer();
       KvState state = KvState.load(start, location, config, environment, leaseProposer);
-      member = new Member(config, environment, metrics, network, ownCommands, start, state);
+      member = new Member(config, environment, metrics, network, ownCommands, backup, start, state);
       leaseProposer.connect(member.writes, member.restoredRevision);
       member.startNode(config, environment, metrics, location, periodicTasks, start.restored());
       return member;
@@ -148,6 +151,7 @@ public final class Member implements AutoCloseable {
       Metrics metrics,
       PeerLink.Network network,
       OwnCommandListener ownCommands,
+      RecoveryBackup backup,
       Bootstrap.Start start,
       KvState state) {
     this.start = start.withoutEntries();
@@ -162,7 +166,7 @@ public final class Member implements AutoCloseable {
     heapGuard = new HeapGuard(heap, state.store()::view);
     machine =
         new KvStateMachine(
-            state, config, heap, environment, metrics, this::fail, this::snapshotFailed);
+            state, config, heap, environment, metrics, backup, this::fail, this::snapshotFailed);
     node = buildNode(config.node(), state.etcdMode(), environment, start.restored());
     metrics.disk.walWriteBytes.from(node::walBytesWritten);
     cluster =
@@ -199,7 +203,7 @@ public final class Member implements AutoCloseable {
     MarkerFile mark =
         DirectoryEntry.FOUNDING_FORMAT.marker(environment.disk(), config.walDirectory());
     founding = new FoundingFormat(cluster, writes, peers, mark, start.foundingFormat());
-    restoredRevision = new RestoredRevision(cluster, writes, peers, environment.clock());
+    restoredRevision = new RestoredRevision(cluster, writes, environment.clock());
     damage = new DamageMonitor(cluster, peers, environment, metrics.disk);
     LocalHost.Services services = buildServices(config, environment, metrics, state);
     host.serve(services);
@@ -327,7 +331,6 @@ public final class Member implements AutoCloseable {
                 core,
                 restored,
                 peers,
-                restoredRevision::maySend,
                 damage.snapshots(),
                 random,
                 config.node().electionTicks()));

@@ -14,6 +14,7 @@ import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
 import dev.balsa.server.state.apply.MemberRegistry;
+import dev.balsa.server.state.apply.RevisionClock;
 import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.server.state.command.FormatProto.RaiseRevision;
@@ -49,6 +50,7 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
   /**
    * @param peerUrls the member's peer URLs, in case the log does not know the member
    * @param applied the store's applied index
+   * @param revision its revision
    * @param facts the cluster's state at that index
    * @throws IOException if an entry that changes members cannot be read
    */
@@ -56,6 +58,7 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
       long memberId,
       List<String> peerUrls,
       long applied,
+      long revision,
       ClusterSnapshot facts,
       Recovered recovered,
       long wallMicros)
@@ -66,7 +69,13 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
     advance(roster, applied, kept);
     List<Proposal> changes = changes(memberId, peerUrls, roster);
     long lastIndex = recovered.snapshot().index() + kept.size();
-    changes.add(raise(wallMicros, changes.isEmpty()));
+    long last = revision;
+    for (Entry entry : kept) {
+      if (entry.index() > applied && entry.type() == EntryType.NORMAL) {
+        last = RevisionRaise.boundAfter(last, entry.data());
+      }
+    }
+    changes.add(raise(RevisionClock.target(last, wallMicros), changes.isEmpty()));
     long term = state.term() + 1;
     List<Entry> appended = new ArrayList<>();
     for (Proposal change : changes) {
@@ -148,10 +157,10 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
     return changes;
   }
 
-  private static Proposal raise(long wallMicros, boolean wasAlone) {
+  private static Proposal raise(long target, boolean wasAlone) {
     RaiseRevision command =
-        RaiseRevision.newBuilder().setWallMicros(wallMicros).setRepeated(wasAlone).build();
-    byte[] data = CommandCodec.encode(0, CommandKind.RAISE_REVISION, command.toByteArray());
+        RaiseRevision.newBuilder().setTarget(target).setRepeated(wasAlone).build();
+    byte[] data = CommandCodec.encode(0, CommandKind.RAISE_REVISION_TO, command.toByteArray());
     return new Proposal(0, EntryType.NORMAL, data);
   }
 

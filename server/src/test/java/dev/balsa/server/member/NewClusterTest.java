@@ -56,7 +56,7 @@ class NewClusterTest {
         new Recovered(
             null, new byte[0], new HardState(2, 0, 3), SnapshotMetadata.EMPTY, log, List.of());
     ClusterSnapshot facts = new ClusterSnapshot(FOUNDERS, List.of(), List.of(), null);
-    return NewCluster.of(1, FOUNDERS.get(0).peerUrls(), 3, facts, recovered, 0);
+    return NewCluster.of(1, FOUNDERS.get(0).peerUrls(), 3, 1, facts, recovered, 0);
   }
 
   private static List<Long> removedBy(NewCluster alone) throws IOException {

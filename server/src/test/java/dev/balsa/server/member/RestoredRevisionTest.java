@@ -8,6 +8,7 @@ import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
 import dev.balsa.raft.Message;
 import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.RevisionClock;
 import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An earlier release stops at the command that raises the revision, so it must never get it. */
+/** Members that were restored separately raise their revision together, and only once. */
 class RestoredRevisionTest {
 
   private static final int LATE = 2;
@@ -26,7 +27,6 @@ class RestoredRevisionTest {
     for (int i = 0; i < cluster.size(); i++) {
       cluster.machine(i).markRestored(store -> {});
     }
-    cluster.network.olderReleases.add(cluster.ids.get(LATE));
     cluster.boot(0);
     cluster.boot(1);
     return cluster;
@@ -36,36 +36,19 @@ class RestoredRevisionTest {
     return message.entries().stream().anyMatch(entry -> RevisionRaise.isCommand(entry.data()));
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
-  void anEarlierReleaseThatConnectsBeforeTheCommitGetsASnapshot(long seed) throws Exception {
-    SimulatedCluster cluster = twoOfThreeRestored(seed);
-    List<Long> receivers = new ArrayList<>();
-    cluster.network.lost = message -> hasCommand(message) && receivers.add(message.to());
-    cluster.turnUntil(() -> !receivers.isEmpty(), "the proposal");
-
-    cluster.boot(LATE);
-    cluster.pass(500_000_000);
-
-    assertFalse(receivers.contains(cluster.ids.get(LATE)));
-    cluster.network.lost = message -> false;
-    cluster.agree();
-    assertTrue(cluster.machine(LATE).store.view().compactRevision() > RevisionRaise.MARGIN);
-  }
-
   @Test
   void aLeaseThatExpiresBeforeTheJumpDoesNotCancelIt() throws Exception {
     SimulatedCluster cluster = new SimulatedCluster(1, 3);
     for (int i = 0; i < cluster.size(); i++) {
       cluster.machine(i).markRestored(RestoredRevisionTest::putLeasedKey);
     }
-    cluster.network.failingQueries.addAll(cluster.ids);
+    cluster.network.lost = RestoredRevisionTest::hasCommand;
     cluster.start().pass(15_000_000_000L);
 
-    cluster.network.failingQueries.clear();
+    cluster.network.lost = _ -> false;
     cluster.agree();
 
-    assertTrue(cluster.machine(0).store.view().compactRevision() > RevisionRaise.MARGIN);
+    assertTrue(cluster.machine(0).store.view().compactRevision() > RevisionClock.MARGIN);
     cluster.turnUntil(() -> cluster.machine(0).store.leases().size() == 0, "the expiry");
   }
 
@@ -84,9 +67,10 @@ class RestoredRevisionTest {
     List<Long> receivers = new ArrayList<>();
     cluster.network.lost = message -> hasCommand(message) && !receivers.add(message.to());
     RevisionRaise first = cluster.machine(0).member.lastRaise();
-    byte[] again = RaiseRevision.newBuilder().setOnlyAt(1).build().toByteArray();
+    byte[] again =
+        RaiseRevision.newBuilder().setTarget(Long.MAX_VALUE).setOnlyAt(1).build().toByteArray();
 
-    cluster.replica(0).writes().propose(CommandKind.RAISE_REVISION, again, outcome -> {});
+    cluster.replica(0).writes().propose(CommandKind.RAISE_REVISION_TO, again, outcome -> {});
     cluster.pass(2_000_000_000);
     cluster.boot(LATE);
     cluster.agree();

@@ -95,7 +95,7 @@ final class SimulatedMember {
     Store restored = Store.open(backend, StoreConfig.DEFAULT);
     restored.beginBatch();
     contents.accept(restored);
-    RevisionRaise.markDue(restored);
+    new RevisionRaise.Due(restored.revision(), 0).writeTo(restored);
     restored.commitBatch(0, 0);
     restored.flush();
     home = new MemoryStoreLocation(backend.crashed());

@@ -76,7 +76,7 @@ final class MigrateCommand implements Callable<Integer>, Program.Action {
       BoltBackend state = new BoltBackend(file.bolt());
       printReplaySummary(source.tail(), members(state), err);
       RevisionPolicy revisions =
-          isMinorityOf(members(state)) ? RestoreCommand.raise(config, 0) : RevisionPolicy.KEEP;
+          isMinorityOf(members(state)) ? RestoreCommand.raise(config, 0, 0) : RevisionPolicy.KEEP;
       RestoredMemberWriter.Result result =
           new RestoredMemberWriter(config, ProgressReporter.on(err), false)
               .run(file, revisions, source.tail()::replay);

@@ -65,8 +65,9 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
       names = "--bump-revision",
       paramLabel = "N",
       description =
-          "Increase the revision by exactly this amount; requires --mark-compacted. 0 keeps the"
-              + " revision and the history (default: beyond all revisions issued so far).")
+          "Increase the revision by at least this amount; requires --mark-compacted. It always goes"
+              + " beyond all revisions issued so far, except with 0, which keeps the revision and"
+              + " the history.")
   private Long bumpBy;
 
   @Option(
@@ -138,13 +139,16 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
   }
 
   private RevisionPolicy revisions(RestoreConfig config, long issued) {
-    return bumpBy == null ? raise(config, issued) : RevisionPolicy.bumpBy(bumpBy);
+    if (bumpBy == null) {
+      return raise(config, issued, 0);
+    }
+    return bumpBy == 0 ? RevisionPolicy.KEEP : raise(config, issued, bumpBy);
   }
 
-  /** The default: a revision that no client has seen. */
-  static RevisionPolicy raise(RestoreConfig config, long issued) {
+  /** Gives a revision that no client has seen. */
+  static RevisionPolicy raise(RestoreConfig config, long issued, long minGain) {
     long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-    return RevisionPolicy.raise(config.size(), nowMicros, issued);
+    return RevisionPolicy.raise(config.size(), nowMicros, issued, minGain);
   }
 
   static void report(RestoredMemberWriter.Result result, OutputFlags output) {

@@ -46,6 +46,7 @@ final class ExtensionDecoder {
           entry(WireExtension.TOKEN_USES, message(TokenUses.parser())),
           entry(WireExtension.RAISE_FORMAT, message(RaiseFormat.parser())),
           entry(WireExtension.RAISE_REVISION, message(RaiseRevision.parser())),
+          entry(WireExtension.RAISE_REVISION_TO, message(RaiseRevision.parser())),
           entry(WireExtension.AUTOPILOT_UPDATE, message(Update.parser())),
           entry(WireExtension.FINISH_MOVE, message(Empty.parser())),
           entry(WireExtension.ENTRY_TIME, number(ExtensionDecoder::time)));

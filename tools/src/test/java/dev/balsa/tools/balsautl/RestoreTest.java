@@ -35,6 +35,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Future;
@@ -186,13 +187,31 @@ class RestoreTest extends OwnDirectory {
       try (HeldState first = new HeldState(servers.get(0).clientPort());
           HeldState last = new HeldState(servers.get(servers.size() - 1).clientPort())) {
         long begin = last.revision();
-        assertTrue(begin > reached && begin < 1L << 53, begin + " after " + reached);
+        assertTrue(begin > reached && begin < 100_000_000_000_000L, begin + " after " + reached);
         assertEquals(begin, first.hashKv(0).compactRevision());
         assertEquals(40, first.keys(0).size());
         first.put("one", "x", 0);
         first.put("two", "x", 7);
         HeldState.same(first, last, begin + 1);
         reached = first.revision();
+      } finally {
+        servers.forEach(BalsaServer::close);
+      }
+    }
+  }
+
+  @Test
+  void etcdsRecipeWithABumpNeverTakesTheRevisionBack() throws Exception {
+    Path file = snapshot(5);
+    long reached = 0;
+    String[] recipe = {"--bump-revision=1000000000", "--mark-compacted"};
+    for (int[] shape : new int[][] {{1, 0}, {1, 2}, {3, 2}}) {
+      String[] flags = Arrays.copyOf(recipe, shape[1]);
+      List<BalsaServer> servers = restoreAndStart(file, shape[0], shape[0], flags);
+      try (HeldState restored = new HeldState(servers.getFirst().clientPort())) {
+        assertTrue(restored.revision() > reached, restored.revision() + " after " + reached);
+        restored.put("one", "x", 0);
+        reached = restored.revision();
       } finally {
         servers.forEach(BalsaServer::close);
       }
@@ -231,11 +250,12 @@ class RestoreTest extends OwnDirectory {
         "snapshot restore", file, "--data-dir", data, "--bump-revision", 1_000, "--mark-compacted");
     try (BalsaServer server = SingleServer.onFreePort(data).start();
         HeldState state = new HeldState(server.clientPort())) {
-      assertEquals(1_101, state.revision());
+      long bumped = state.revision();
+      assertTrue(bumped >= 1_101, "revision " + bumped);
       assertEquals(100, state.keys(0).size());
-      assertEquals(1_101, state.hashKv(0).compactRevision());
+      assertEquals(bumped, state.hashKv(0).compactRevision());
       state.put("next", "x", 0);
-      assertEquals(1_102, state.events(1_102, 1_102).get(0).revision());
+      assertEquals(bumped + 1, state.events(bumped + 1, bumped + 1).get(0).revision());
     }
   }
 
@@ -361,15 +381,17 @@ class RestoreTest extends OwnDirectory {
     byte[] value = new byte[1_200_000];
     new Random(1).nextBytes(value);
     Path data = directory.resolve("data");
-    UtlRun.ok(
-        "snapshot restore",
-        snapshot(15, i -> value),
-        "--data-dir",
-        data,
-        "--bump-revision=100",
-        "--mark-compacted");
+    String restored =
+        UtlRun.ok(
+            "snapshot restore",
+            snapshot(15, i -> value),
+            "--data-dir",
+            data,
+            "--bump-revision=100",
+            "--mark-compacted");
     String found = UtlRun.ok("check", data);
-    assertTrue(found.contains("index, ok, saved at revision 116"), found);
+    String revision = restored.replaceFirst("(?s).* is ready: (revision \\d+),.*", "$1");
+    assertTrue(found.contains("index, ok, saved at " + revision), found);
   }
 
   /** The import runs beside the verification, and may meet the damage first or not at all. */

@@ -94,7 +94,7 @@ public final class MemberTasks {
     tasks.eachTick(founding).when(founding::isPending).alsoBetweenTicks();
     tasks.eachTick(attributes::publishVersion).onLeader().alsoBetweenTicks();
     RestoredRevision restored = member.restoredRevision();
-    tasks.eachTick(restored).when(restored::isNeeded);
+    tasks.eachTick(restored).onLeader().when(restored::isPending);
     tasks
         .every(SECOND, attributes::publish)
         .when(() -> attributes.isDue() && !restored.isPending())

@@ -204,7 +204,7 @@ public final class Applier {
       }
       case AUTOPILOT -> updateAutopilot(command);
       case RAISE_FORMAT -> raiseFormat(command);
-      case RAISE_REVISION -> raiseRevision(index, command);
+      case RAISE_REVISION, RAISE_REVISION_TO -> raiseRevision(index, command);
       default -> result(command, authCommands.execute(index, kind, r));
     };
   }
@@ -345,7 +345,7 @@ public final class Applier {
 
   private AppliedEntry raiseRevision(long index, Command command) {
     try {
-      cluster.raiseRevision(index, RevisionRaise.commandIn(command.message()));
+      cluster.raiseRevision(index, RevisionRaise.commandIn(command.kind(), command.message()));
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot decode the log entry that raises the revision", e);
     }

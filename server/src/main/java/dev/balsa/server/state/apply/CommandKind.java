@@ -50,6 +50,9 @@ public enum CommandKind {
   RAISE_FORMAT(WireExtension.RAISE_FORMAT.number()),
 
   /** See {@link RevisionRaise}. */
+  RAISE_REVISION_TO(WireExtension.RAISE_REVISION_TO.number()),
+
+  /** The same, as release 0.2.0 wrote it. */
   RAISE_REVISION(WireExtension.RAISE_REVISION.number()),
 
   /** Changes the {@link AutopilotState}; see {@link AutopilotCodec}. */
@@ -73,6 +76,7 @@ public enum CommandKind {
           CLUSTER_VERSION_SET,
           RAISE_FORMAT,
           RAISE_REVISION,
+          RAISE_REVISION_TO,
           FINISH_MOVE,
           AUTOPILOT,
           DOWNGRADE_INFO_SET,
@@ -129,7 +133,7 @@ public enum CommandKind {
       case LEASE_CHECKPOINT -> r.hasLeaseCheckpoint();
       case CLUSTER_MEMBER_ATTR_SET -> r.hasClusterMemberAttrSet();
       case CLUSTER_VERSION_SET -> r.hasClusterVersionSet();
-      case RAISE_FORMAT, RAISE_REVISION, FINISH_MOVE, AUTOPILOT ->
+      case RAISE_FORMAT, RAISE_REVISION, RAISE_REVISION_TO, FINISH_MOVE, AUTOPILOT ->
           r.getUnknownFields().hasField(fieldNumber);
       case DOWNGRADE_INFO_SET -> r.hasDowngradeInfoSet();
       case AUTHENTICATE -> r.hasAuthenticate();
@@ -150,6 +154,11 @@ public enum CommandKind {
       case AUTH_ROLE_GRANT_PERMISSION -> r.hasAuthRoleGrantPermission();
       case AUTH_ROLE_REVOKE_PERMISSION -> r.hasAuthRoleRevokePermission();
     };
+  }
+
+  /** Whether this is a {@link RevisionRaise}, in either form. */
+  public boolean raisesRevision() {
+    return this == RAISE_REVISION || this == RAISE_REVISION_TO;
   }
 
   /** Whether etcd has no such command. */

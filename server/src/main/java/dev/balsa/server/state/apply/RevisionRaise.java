@@ -12,16 +12,13 @@ import java.nio.charset.StandardCharsets;
  * A jump of the revision after a restore or a recovery, beyond all revisions that the lost cluster
  * may have issued. Everything before it counts as compacted, so watchers have to reload.
  *
- * <p>A backup cannot know how far its cluster got, or how often it was restored before. So the new
- * revision is the time in microseconds, which grows faster than any cluster writes.
+ * <p>A single member is restored at the revision that {@link RevisionClock} gives. Members that are
+ * restored separately have no common time, and the survivor of {@code --force-new-cluster} still
+ * has to apply its log: in both cases, a command in the log carries the revision. Release 0.2.0
+ * stops at that command and etcd skips it, so a member that lacks it gets a snapshot instead.
  *
- * <p>A single member is restored at that revision. Members that are restored separately have no
- * common time, and the survivor of {@code --force-new-cluster} still has to apply its log: in both
- * cases, a command in the log carries the time. Earlier releases do not know that command, so a
- * member that lacks it gets a snapshot instead.
- *
- * @param index of the last such command, even one without effect, which stops those releases, too;
- *     0 for none
+ * @param index of the last such command, even one without effect, which stops 0.2.0, too; 0 for
+ *     none
  * @param from the last revision before the jump
  */
 public record RevisionRaise(long index, long from) {
@@ -29,49 +26,64 @@ public record RevisionRaise(long index, long from) {
   /** The state of a log without the command. */
   public static final RevisionRaise NONE = new RevisionRaise(0, 0);
 
-  /** What is added to a revision where the clock is of no use. */
-  public static final long MARGIN = 1_000_000_000L;
-
-  private static final long MICROS_PER_SECOND = 1_000_000;
-
-  /** A clock before 1987 was never set. */
-  private static final long MIN_MICROS = 1L << 49;
-
-  /** A clock after 2112 is wrong. This leaves half of the numbers that are exact in JavaScript. */
-  private static final long MAX_MICROS = 1L << 52;
-
   private static final byte[] LAST = "balsaRevisionRaise".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] DUE = "balsaRestoredRevision".getBytes(StandardCharsets.US_ASCII);
 
-  /** The revision to jump to. Members apply this rule, so it must not change. */
-  public static long target(long revision, long wallMicros) {
-    boolean usable = wallMicros > Math.max(revision, MIN_MICROS) && wallMicros < MAX_MICROS;
-    return usable ? wallMicros : revision + MARGIN;
-  }
-
   /**
-   * Where members that are restored separately begin, without a clock. A revision that is a time
-   * already gains only a second: it has to stay behind the clock, which orders the restores.
+   * The note in a restored store that its cluster has to raise the revision before it serves. It
+   * stays after the jump.
+   *
+   * @param at the revision at which the jump is due; 0 for none
+   * @param gained the part of that revision that the operator has asked for
    */
-  public static long beforeJump(long revision) {
-    return revision + (revision > MIN_MICROS ? MICROS_PER_SECOND : MARGIN);
+  public record Due(long at, long gained) {
+
+    /** Reads the note of a store. */
+    public static Due in(Store store) {
+      byte[] record = store.getAux(Space.META, DUE);
+      ByteBuffer fields = ByteBuffer.wrap(record == null ? new byte[Long.BYTES] : record);
+      return new Due(fields.getLong(), fields.hasRemaining() ? fields.getLong() : 0);
+    }
+
+    /** Writes the note into the open batch of a store. */
+    public void writeTo(Store store) {
+      store.putAux(Space.META, DUE, pair(at, gained));
+    }
+
+    /** The command that makes the jump at the given time. */
+    public RaiseRevision command(long wallMicros) {
+      long target = RevisionClock.target(at - gained, gained, wallMicros);
+      return RaiseRevision.newBuilder().setTarget(target).setOnlyAt(at).build();
+    }
   }
 
-  /** Whether the data of a log entry are the command. */
+  /** Whether the data of a log entry are the command, in either form. */
   public static boolean isCommand(byte[] data) {
-    return CommandKind.RAISE_REVISION.begins(data);
+    return CommandKind.RAISE_REVISION_TO.begins(data) || CommandKind.RAISE_REVISION.begins(data);
   }
 
-  /** Notes in a restored store that its cluster has to raise the revision before it serves. */
-  public static void markDue(Store store) {
-    store.putAux(
-        Space.META, DUE, ByteBuffer.allocate(Long.BYTES).putLong(store.revision()).array());
+  /** Whether they are the command with which {@code --force-new-cluster} ends. */
+  public static boolean isRecovery(byte[] data) throws InvalidProtocolBufferException {
+    return CommandKind.RAISE_REVISION_TO.begins(data)
+        && RaiseRevision.parseFrom(CommandCodec.bodyOf(data)).getOnlyAt() == 0;
   }
 
-  /** The revision at which the jump is due; 0 for none. The record stays after the jump. */
-  public static long dueAt(Store store) {
-    byte[] record = store.getAux(Space.META, DUE);
-    return record == null ? 0 : ByteBuffer.wrap(record).getLong();
+  /** A revision that the store does not exceed when it applies an entry at the given one. */
+  public static long boundAfter(long revision, byte[] data) throws InvalidProtocolBufferException {
+    return isCommand(data)
+        ? target(revision, RaiseRevision.parseFrom(CommandCodec.bodyOf(data)))
+        : revision + 1;
+  }
+
+  /** Members apply this rule, so it must not change. The commands of 0.2.0 have only a time. */
+  private static long target(long revision, RaiseRevision command) {
+    if (command.getTarget() != 0) {
+      return Math.max(command.getTarget(), revision + 1);
+    }
+    long micros = command.getWallMicros();
+    return micros > Math.max(revision, 1L << 49) && micros < 1L << 52
+        ? micros
+        : revision + 1_000_000_000;
   }
 
   /** Removes the record of the last jump from a store that gets a new log. */
@@ -87,9 +99,9 @@ public record RevisionRaise(long index, long from) {
             ByteBuffer.wrap(record).getLong(), ByteBuffer.wrap(record).getLong(Long.BYTES));
   }
 
-  static RaiseRevision commandIn(InternalRaftRequest request)
+  static RaiseRevision commandIn(CommandKind kind, InternalRaftRequest request)
       throws InvalidProtocolBufferException {
-    return RaiseRevision.parseFrom(CommandKind.RAISE_REVISION.ownBodyIn(request));
+    return RaiseRevision.parseFrom(kind.ownBodyIn(request));
   }
 
   /** Applies the command of a later entry, and returns the last jump after it. */
@@ -97,11 +109,14 @@ public record RevisionRaise(long index, long from) {
     long revision = store.revision();
     boolean acts = command.getOnlyAt() == 0 || command.getOnlyAt() == revision;
     if (acts) {
-      store.raiseRevision(target(revision, command.getWallMicros()));
+      store.raiseRevision(target(revision, command));
     }
     long last = (command.getRepeated() || !acts) && index != 0 ? from : revision;
-    byte[] record = ByteBuffer.allocate(2 * Long.BYTES).putLong(entryIndex).putLong(last).array();
-    store.putAux(Space.META, LAST, record);
+    store.putAux(Space.META, LAST, pair(entryIndex, last));
     return new RevisionRaise(entryIndex, last);
+  }
+
+  private static byte[] pair(long first, long second) {
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(first).putLong(second).array();
   }
 }

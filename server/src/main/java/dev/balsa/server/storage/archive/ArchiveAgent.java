@@ -346,7 +346,7 @@ public final class ArchiveAgent implements Agent {
     marks.forget(last);
     coordination.known(backups);
     if (entries.stream().anyMatch(entry -> RevisionRaise.isCommand(entry.data()))) {
-      coordination.wantBackup(); // earlier releases cannot replay that entry
+      coordination.wantBackup(); // after a rollback, 0.2.0 could not replay that entry
     }
     metrics.segments.inc();
     metrics.bytes.inc((double) size);

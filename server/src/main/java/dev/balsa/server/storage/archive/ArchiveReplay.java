@@ -158,8 +158,7 @@ public final class ArchiveReplay {
       if (applied.kind() == CommandKind.AUTOPILOT) {
         cluster.resetAutopilotForRestore();
       }
-      compacted =
-          applied.kind() == CommandKind.COMPACTION || applied.kind() == CommandKind.RAISE_REVISION;
+      compacted = applied.kind() == CommandKind.COMPACTION || applied.kind().raisesRevision();
       listener.accept(index, applied);
     }
   }

@@ -24,6 +24,11 @@ public enum DirectoryEntry {
       "(damaged|[0-9a-f]{1,16})\\+*",
       "former data; of `removed-damaged`, only the latest is kept"),
   SET_ASIDE_ORDER(Place.DATA, ".removing-ID", ".+", "tells the next start to set the data aside"),
+  BEFORE_RECOVERY(
+      Place.DATA,
+      "before-recovery-REVISION",
+      "[0-9]+\\.db(\\.age)?",
+      "a backup with the history that `--force-new-cluster` has compacted; you may delete it"),
   RESTORING(Place.DATA, ".restoring", "an automatic restore that is under way"),
   RESTORED(Place.DATA, ".restored", "its result, which the next start moves in"),
   REBUILT(Place.DATA, ".rebuilt-MILLIS", "[0-9]{1,18}", "the time of a recent rebuild"),

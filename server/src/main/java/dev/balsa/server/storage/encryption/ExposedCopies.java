@@ -22,6 +22,9 @@ record ExposedCopies(Disk plainDisk, Path dataDir, Path walDir) {
         exposed.add(copy);
       }
     }
+    DirectoryEntry.BEFORE_RECOVERY.listIn(plainDisk, dataDir).stream()
+        .filter(backup -> backup.toString().endsWith(".db"))
+        .forEach(exposed::add);
     return exposed;
   }
 

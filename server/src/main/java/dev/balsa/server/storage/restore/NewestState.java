@@ -6,7 +6,6 @@ import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberJson;
-import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.Archive.RestorePath;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
@@ -198,14 +197,6 @@ public final class NewestState {
     return descent.clusters().size() - 1;
   }
 
-  /**
-   * Whatever the clock says, the revision goes beyond the start of every recorded restore, also of
-   * one that was lost before its first backup.
-   */
-  private long raised(long revision, long wallMicros) {
-    return RevisionRaise.target(Math.max(revision, descent.highestFirstRevision()), wallMicros);
-  }
-
   /** Records beside the backups that the restored cluster descends from all those found there. */
   public void recordDescent(BackupStore store, Restored restored) throws IOException {
     List<RestoreRecord.Ancestor> ancestors = new ArrayList<>();
@@ -242,8 +233,10 @@ public final class NewestState {
           BackupFile.open(store, path.backup(), identities, config.dataDir().toAbsolutePath())) {
         List<String> urls = new ArrayList<>();
         AtomicLong fromRevision = new AtomicLong();
+        // Whatever the clock says, the revision goes beyond the start of every recorded restore,
+        // also of one that was lost before its first backup.
         RevisionPolicy revisions =
-            new RevisionPolicy(revision -> raised(revision, wallMicros), false);
+            RevisionPolicy.raise(1, wallMicros, descent.highestFirstRevision(), 0);
         RestoredMemberWriter.Finish verified =
             state -> {
               urls.addAll(peerUrls(new BoltBackend(backup.bolt())));

@@ -147,9 +147,9 @@ public record RestoredMemberWriter(
       Store store, List<MemberInfo> members, RevisionPolicy revisions) {
     store.beginBatch();
     RevisionRaise.deleteFrom(store);
-    if (revisions.raisedAtStart()) {
-      RevisionRaise.markDue(store);
-    }
+    revisions
+        .dueAtStart()
+        .ifPresent(gained -> new RevisionRaise.Due(store.revision(), gained).writeTo(store));
     RetryCache.deleteFrom(store);
     TokenTable.deleteFrom(store);
     for (MemberInfo member : members) {

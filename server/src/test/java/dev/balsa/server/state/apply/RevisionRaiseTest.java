@@ -1,7 +1,6 @@
 package dev.balsa.server.state.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
@@ -9,27 +8,35 @@ import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.server.state.command.FormatProto.RaiseRevision;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RevisionRaiseTest {
 
   private static final long NOW = 1_800_000_000_000_000L;
 
   @ParameterizedTest
-  @ValueSource(longs = {-1, 0, 60_000_000, NOW, (1L << 52) - 1, 1L << 53, Long.MAX_VALUE})
-  void revisionsRiseAndStayExactInJavaScriptWhateverTheClockSays(long wallMicros) {
-    long revision = 41;
-    for (int restores = 0; restores < 100_000; restores++) {
-      long next = RevisionRaise.target(revision, wallMicros);
-      assertTrue(next >= revision + 1_000_000_000 && next < 1L << 53);
-      revision = next;
-    }
+  @CsvSource({
+    "1800000000000000, 1800000000000000",
+    "562949953421312, 1000000001",
+    "4503599627370496, 1000000001",
+    "0, 1000000001"
+  })
+  void aCommandOfRelease020KeepsItsEffect(long wallMicros, long revision) {
+    assertEquals(revision, after(RaiseRevision.newBuilder().setWallMicros(wallMicros)));
   }
 
   @Test
-  void anOldBackupBeginsAboveAChainOfEarlierRestores() {
-    long second = RevisionRaise.target(RevisionRaise.target(41, NOW) + 500, NOW + 1_000_000);
-    assertTrue(RevisionRaise.target(41, NOW + 2_000_000) > second + 500);
+  void aCommandWithATargetNeedsNoClockAndAlwaysRises() {
+    assertEquals(77, after(RaiseRevision.newBuilder().setTarget(77)));
+    assertEquals(2, after(RaiseRevision.newBuilder().setTarget(1)));
+  }
+
+  private static long after(RaiseRevision.Builder command) {
+    try (Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT)) {
+      store.beginBatch();
+      RevisionRaise.NONE.apply(store, 5, command.build());
+      return store.revision();
+    }
   }
 
   @Test
@@ -43,7 +50,7 @@ class RevisionRaiseTest {
 
       first.apply(store, 7, RaiseRevision.newBuilder().setRepeated(true).build());
       assertEquals(new RevisionRaise(7, 1), RevisionRaise.load(store));
-      assertEquals(NOW + RevisionRaise.MARGIN, store.scheduledCompactRevision());
+      assertEquals(NOW + 1_000_000_000, store.scheduledCompactRevision());
     }
   }
 }
