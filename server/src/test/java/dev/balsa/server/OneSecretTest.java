@@ -106,7 +106,7 @@ class OneSecretTest extends ServerCluster {
     }
   }
 
-  /** Whether a peer port speaks HTTP/2 without TLS, as members of release 0.1.0 need it. */
+  /** Whether a peer port speaks HTTP/2 without TLS. */
   private boolean allowsPlainPeers(int slot) {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), peerPort(slot))) {
       String preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -345,7 +345,7 @@ class OneSecretTest extends ServerCluster {
     flags.addAll(List.of(joinList(0, 1), "--balsa-voters=2"));
     start("hidden", 0, "--balsa-join-secret=" + OLD);
     start("stranger", 1);
-    awaitReason("stranger", peerUrl(0) + " (it has a join secret; set");
+    awaitReason("stranger", "if it has a join secret, set --balsa-join-secret-file");
   }
 
   @Test

@@ -4,6 +4,5 @@ package dev.balsa.server.member;
 public enum MoveReadiness {
   READY,
   RUNS_ETCD,
-  RUNS_OLDER_BALSA,
   NO_ANSWER
 }

@@ -102,14 +102,10 @@ final class ClusterCommand extends CtlCommand {
     try {
       return request.get();
     } catch (InvalidRequestException e) {
-      if (GrpcError.UNKNOWN_METHOD.is(e)) {
-        throw new UserError(
-            UserError.FAILED, "this endpoint runs an older release of Balsa: upgrade it first");
-      }
       throw GrpcError.UNKNOWN_SERVICE.is(e)
           ? new UserError(
               UserError.FAILED,
-              "this endpoint runs etcd or an older release of Balsa: use balsactl member list and"
+              "this endpoint runs etcd: use balsactl member list and"
                   + " balsactl endpoint status --cluster")
           : e;
     }

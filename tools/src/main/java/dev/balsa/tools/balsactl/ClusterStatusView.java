@@ -41,7 +41,7 @@ record ClusterStatusView(ClusterStatus status) {
       if (!member.getHealthDetail().isEmpty()) {
         lines.add(
             "Problem:     %s is %s: %s"
-                .formatted(nameOf(member.getId()), health(member), member.getHealthDetail()));
+                .formatted(nameOf(member.getId()), member.getHealth(), member.getHealthDetail()));
       }
     }
     lines.replaceAll(ControlCharacters::escape);
@@ -72,23 +72,15 @@ record ClusterStatusView(ClusterStatus status) {
 
   private static String state(Member member) {
     String state =
-        switch (health(member)) {
+        switch (member.getHealth()) {
           case "healthy" -> member.getStopping() ? "stopping" : "up";
           case "unreachable" -> member.getStopping() ? "stopped" : "unreachable";
-          default -> health(member);
+          default -> member.getHealth();
         };
     boolean hasPriority = member.hasLeaderPriority() && member.getLeaderPriority() != 1;
     return state
         + (member.getEphemeral() ? ", temporary data" : "")
         + (hasPriority ? ", leader priority " + member.getLeaderPriority() : "");
-  }
-
-  /** Older releases tell only whether a member is reachable. */
-  private static String health(Member member) {
-    if (member.getHealth().isEmpty()) {
-      return member.getReachable() ? "healthy" : "unreachable";
-    }
-    return member.getHealth();
   }
 
   private String seenFrom() {
@@ -110,7 +102,7 @@ record ClusterStatusView(ClusterStatus status) {
   private String count(String role) {
     List<Member> members = withRole(role);
     TreeMap<String, Integer> counts = new TreeMap<>();
-    members.forEach(member -> counts.merge(health(member), 1, Integer::sum));
+    members.forEach(member -> counts.merge(member.getHealth(), 1, Integer::sum));
     counts.remove("healthy");
     String problems =
         counts.entrySet().stream()

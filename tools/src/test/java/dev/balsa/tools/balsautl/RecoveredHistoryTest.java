@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.BalsaServer;
-import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.EncryptionSettings;
+import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.storage.backup.RecoveryBackup;
 import java.io.IOException;
 import java.nio.file.Files;

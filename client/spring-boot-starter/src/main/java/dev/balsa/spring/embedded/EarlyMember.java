@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.StringUtils;
 
 /**
@@ -27,8 +26,8 @@ record EarlyMember(EmbeddedProperties known) {
   }
 
   /** Whether its settings can lead to a store that exists. */
-  boolean hasCluster(Binder settings) {
-    return known.joins() ? known.hasStorage(settings) : hasUnjoinedData();
+  boolean hasCluster() {
+    return known.joins() ? known.hasStorage() : hasUnjoinedData();
   }
 
   /** The names of these files are part of the data format. */
@@ -66,11 +65,14 @@ record EarlyMember(EmbeddedProperties known) {
     return new EmbeddedProperties(
         known.join(),
         known.directory(),
+        known.temporaryDirectory(),
         known.port(),
         known.joins() ? Integer.valueOf(-1) : null,
         known.name(),
         known.clusterName(),
         known.voters(),
+        known.leaderPriority(),
+        known.finishUpgrade(),
         known.joinSecret(),
         known.joinSecretValue(),
         known.insecure(),

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 
 /**
  * {@code balsa.Move}: finishes a move from etcd; see {@link MoveMethods}. Every member is asked
- * first, because etcd and older releases stop at the entry that finishes it.
+ * first, because etcd stops at the entry that finishes it.
  */
 record MoveService(ApiContext context) {
 
@@ -94,11 +94,9 @@ record MoveService(ApiContext context) {
         .formatted(
             Long.toHexString(member.id()),
             member.name().isEmpty() ? String.join(",", member.peerUrls()) : member.name(),
-            switch (readiness) {
-              case RUNS_ETCD -> "runs etcd: replace it with Balsa, or remove it";
-              case RUNS_OLDER_BALSA -> "runs an older release of Balsa: upgrade it";
-              default -> "does not respond: start it, or remove it";
-            });
+            readiness == MoveReadiness.RUNS_ETCD
+                ? "runs etcd: replace it with Balsa, or remove it"
+                : "does not respond: start it, or remove it");
   }
 
   private void propose(UnaryCall call) {

@@ -7,7 +7,6 @@ import dev.balsa.server.cluster.join.JoinProto.Request;
 import dev.balsa.server.cluster.join.JoinSecret.Proof;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.ReadReply;
-import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
@@ -71,14 +70,9 @@ final class Admission {
       api.reads()
           .linearize(
               ReadReply.of(
-                  view -> answer.accept(isTied() ? Verdict.NONE : Verdict.MAY_REBUILD),
+                  view -> answer.accept(Verdict.MAY_REBUILD),
                   error -> answer.accept(Verdict.NONE)));
     }
-  }
-
-  /** An older release would give up its data despite a tie. */
-  private boolean isTied() {
-    return api.cluster().alarms().contains(DamagePolicy.TIE);
   }
 
   private void propose(Request request, Proof proof, Consumer<Reply.Builder> reply) {

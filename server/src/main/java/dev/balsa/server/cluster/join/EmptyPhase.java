@@ -217,10 +217,6 @@ final class EmptyPhase implements Phase {
   private void found(Proposal proposal) throws IOException {
     application.withdraw();
     JoinFile file = context.file();
-    // A backup may have a format with which the cluster can still go back to an older release.
-    boolean encrypts =
-        !proposal.getRestore()
-            && proposal.getParticipantsList().stream().allMatch(Peer::getSpeaksTls);
     file.write(
         file.content().toBuilder()
             .setFounderId(founderId)
@@ -229,7 +225,7 @@ final class EmptyPhase implements Phase {
             .clearRecoveries() // of an admission that ended before the log was created
             .clearRestore()
             .setRequiresProof(context.config().secret().isSet())
-            .setRequiresTls(encrypts));
+            .setRequiresTls(context.config().secret().isSet()));
     LOG.info(
         "founding a cluster: all members were empty and accepted the same founders",
         "cluster-id",

@@ -15,8 +15,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Proves the secret that members share by HMACs. Members of release 0.1.0 know no other way, and
- * those with certificates of their own do not use the secret's TLS. Thread-safe.
+ * Proves the secret that members share by HMACs. Members with certificates of their own do not use
+ * the secret's TLS. Thread-safe.
  */
 public final class JoinSecret {
 

@@ -136,9 +136,7 @@ public final class Joiner implements AutoCloseable {
   /** Whether connections between members must have the TLS of the join secret. */
   public boolean requiresTls() {
     JoinConfig config = context.config();
-    return context.file().content().getRequiresTls()
-        && config.secret().isSet()
-        && !config.insecure();
+    return requiresProof() && config.secret().isSet() && !config.insecure();
   }
 
   /** Takes over the member that was started with the outcome. */
@@ -173,7 +171,7 @@ public final class Joiner implements AutoCloseable {
                 .clearUrls()
                 .addAllUrls(context.config().peerUrls())
                 .setRequiresProof(stored.getRequiresProof() && hasSecret)
-                .setRequiresTls(stored.getRequiresTls() && hasSecret));
+                .setRequiresTls(stored.getRequiresProof() && hasSecret));
   }
 
   private void noteRemoval() throws IOException {

@@ -39,7 +39,9 @@ record Lineage(Report self, Report other) {
     return differ && !isListed() && !reversed().isListed();
   }
 
-  /** Older releases record no recoveries, so the member list has the last word. */
+  /**
+   * A member that an early release admitted has no record of recoveries; the member list decides.
+   */
   private boolean isListed() {
     long id = self.getSelf().getId();
     return !hasLeftOther() && other.getMembersList().stream().anyMatch(each -> each.getId() == id);

@@ -5,7 +5,6 @@ import dev.balsa.server.cluster.join.JoinProto.Reply;
 import dev.balsa.server.cluster.join.JoinProto.Reply.Verdict;
 import dev.balsa.server.cluster.join.JoinProto.Report;
 import dev.balsa.server.member.damage.DamagePolicy;
-import dev.balsa.server.member.damage.Remedy;
 import dev.balsa.server.member.damage.Situation;
 import dev.balsa.server.member.damage.Situation.Seen;
 import dev.balsa.server.member.damage.Situation.State;
@@ -56,11 +55,6 @@ final class RebuildSurvey {
                 Comparator.comparing((Reply each) -> each.getVerdict() == Verdict.MAY_REBUILD)
                     .thenComparingLong(each -> each.getFrom().getCommittedIndex()))
             .orElseThrow();
-    if (isTooOld(best.getFrom())) {
-      return new Wait(
-          "its data are kept, because the others run a release that is too old; "
-              + Remedy.UPGRADE.words());
-    }
     boolean confirmed = best.getVerdict() == Verdict.MAY_REBUILD;
     List<Report> reports = new ArrayList<>(own.stream().map(Reply::getFrom).toList());
     reports.add(self);
@@ -109,12 +103,6 @@ final class RebuildSurvey {
       return State.ABSENT;
     }
     return report.getDamage().isEmpty() ? State.SOUND : State.DAMAGED;
-  }
-
-  /** Whether a running member is of a release that does not say which members vote. */
-  private static boolean isTooOld(Report report) {
-    return report.getCommittedIndex() == 0
-        && report.getMembersList().stream().noneMatch(Peer::getVoter);
   }
 
   /** A member whose file {@code join} is damaged does not know its cluster. */

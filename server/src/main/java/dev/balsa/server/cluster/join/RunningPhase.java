@@ -13,7 +13,6 @@ import dev.balsa.server.member.Member;
 import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.AutopilotState;
-import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -76,7 +75,7 @@ final class RunningPhase implements Phase {
             .setClusterId(cluster.clusterId())
             .setRevision(member.api().reads().view().revision())
             .setRequiresProof(stored.getRequiresProof())
-            .setRequiresTls(stored.getRequiresTls())
+            .setRequiresTls(stored.getRequiresProof())
             .setCommittedIndex(cluster.status().committedIndex())
             .setDamage(damaged.own(cluster.memberId()))
             .setTie(cluster.alarms().contains(DamagePolicy.TIE))
@@ -136,7 +135,7 @@ final class RunningPhase implements Phase {
       return;
     }
     for (Report claimant : claimants) {
-      // Older releases record no recoveries, but no single history has two that removed each other.
+      // Even without a record of a recovery: no single history has two that removed each other.
       if (self.getHasLeader()
           && claimant.getHasLeader()
           && member.wasRemoved(claimant.getSelf().getId())) {
@@ -227,7 +226,6 @@ final class RunningPhase implements Phase {
     compareVoters();
     showIfOpen();
     requireProofsOnceAllGiveThem();
-    requireTlsOnceAllSpeakIt();
     alarm.tick();
     if (cluster.status().hasLeader()) {
       ledNanos = context.now();
@@ -271,19 +269,8 @@ final class RunningPhase implements Phase {
         && cluster.members().stream()
             .filter(each -> !each.learner() && each.id() != cluster.memberId())
             .allMatch(each -> proven.contains(each.id()))) {
-      context.file().write(stored.toBuilder().setRequiresProof(true));
+      context.file().write(stored.toBuilder().setRequiresProof(true).setRequiresTls(true));
       LOG.info("requiring the join secret from all members: every voter has it");
-    }
-  }
-
-  /** The format says that no member goes back to a release that lacks the secret's TLS. */
-  private void requireTlsOnceAllSpeakIt() throws IOException {
-    Stored stored = context.file().content();
-    if (stored.getRequiresProof()
-        && !stored.getRequiresTls()
-        && cluster.has(ClusterFeature.SECRET_TLS)) {
-      context.file().write(stored.toBuilder().setRequiresTls(true));
-      LOG.info("every member can encrypt, so only --balsa-insecure allows peers that do not");
     }
   }
 

@@ -21,10 +21,10 @@ final class OutdatedPeers {
       Metadata.Key.of("balsa-format", Metadata.ASCII_STRING_MARSHALLER);
 
   /**
-   * The format that the oldest accepted release supports. The headers say nothing else about a
-   * release, so all builds with this format are accepted.
+   * The format that 0.2.0, the oldest accepted release, supports. The headers say nothing else
+   * about a release.
    */
-  private static final int OLDEST_ACCEPTED = 3;
+  private static final int OLDEST_ACCEPTED = 4;
 
   private final Set<Long> outdated = ConcurrentHashMap.newKeySet();
   private final InboundStreams streams;

@@ -16,8 +16,8 @@ import java.util.function.Function;
 /**
  * Encrypts the connections to and from {@code http} peer URLs with the TLS of the join secret.
  *
- * <p>Members use TLS with each other as soon as both can. Connections without it are allowed until
- * the cluster requires TLS, so that step cuts none that a member needs. Thread-safe.
+ * <p>While an operator adds the secret by a rolling restart, members use TLS with each other as
+ * soon as both can, and connections without it are allowed. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a channel that fails to close is closed anyway
 public final class PeerEncryption {

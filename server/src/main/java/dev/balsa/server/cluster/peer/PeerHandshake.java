@@ -4,7 +4,6 @@ import dev.balsa.server.cluster.join.JoinSecret;
 import dev.balsa.server.member.HistoryId;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.MemberInfo;
 import io.grpc.Context;
@@ -30,8 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param to the id of the member that the call is meant for
  * @param urls the caller's peer URLs, for members whose log does not contain it yet; empty if
  *     unknown
- * @param process distinguishes processes that run with copies of the same data; empty in older
- *     releases
+ * @param process distinguishes processes that run with copies of the same data; empty outside of
+ *     streams
  * @param history the value of the caller's {@link HistoryId}
  * @param proof proves the join secret; empty if the caller has none
  */
@@ -255,14 +254,11 @@ record PeerHandshake(
       }
       PeerHandshake handshake = PeerHandshake.of(headers);
       String unproven = transport.proofError(handshake == null ? ANONYMOUS : handshake);
-      boolean stranger = unproven != null && transport.isClosed();
-      // Release 0.1.0 asks without a proof. If it got no list after the loss of its disk, it would
-      // start as a founder and vote again.
-      if (asksForMembers(call) && !(stranger && host.cluster().has(ClusterFeature.SECRET_TLS))) {
-        return next.startCall(call, headers);
-      } else if (stranger) {
+      if (unproven != null && transport.isClosed()) {
         logOnce(handshake, unproven, false);
         return refuse(call, Status.FAILED_PRECONDITION.withDescription(forCaller(unproven)));
+      } else if (asksForMembers(call)) {
+        return next.startCall(call, headers);
       }
       String rejection =
           handshake == null ? "it sent no handshake" : handshake.rejectionReason(host);

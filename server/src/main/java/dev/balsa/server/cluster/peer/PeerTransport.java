@@ -13,7 +13,6 @@ import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeerQueryService;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.metrics.NetworkMetrics;
-import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.storage.store.StoreLocation;
 import io.grpc.ClientInterceptor;
@@ -159,8 +158,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   }
 
   private boolean requiresTls() {
-    return (joiner != null && joiner.requiresTls())
-        || (secretOnly && host != null && host.cluster().has(ClusterFeature.SECRET_TLS));
+    return secretOnly || (joiner != null && joiner.requiresTls());
   }
 
   /** Why a caller has not proved the secret although it must; null if all is well. */

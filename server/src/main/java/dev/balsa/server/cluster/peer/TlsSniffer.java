@@ -67,7 +67,10 @@ final class TlsSniffer extends ByteToMessageDecoder {
       encryption
           .server()
           .rejected()
-          .log(ctx, "it has no join secret, or runs release 0.1.0" + PeerHandshake.WHILE_ADDING);
+          .log(
+              ctx,
+              "it has no join secret, or runs release 0.1.0 (then upgrade the cluster to 0.2.0 first)"
+                  + PeerHandshake.WHILE_ADDING);
       if (first == 'G') {
         // A founder without the secret asks by GET. After silence it would write a log.
         ctx.pipeline().addBefore(ctx.name(), null, new HttpResponseEncoder());

@@ -42,7 +42,7 @@
  *
  * <p>With a join secret, all of this runs inside TLS ({@link
  * dev.balsa.server.cluster.peer.PeerEncryption}), and "every caller" is one that has the secret.
- * Members of release 0.1.0 have no such TLS, and prove the secret in each call instead.
+ * Members with certificates of their own prove the secret in each call instead.
  *
  * <p>HTTP/1.1 clients get etcd's pages there: {@code /members}, {@code /version}.
  *

@@ -23,7 +23,7 @@ record EtcdVersions(String server, String cluster, String rules) {
   private static final String CLUSTER = "etcdcluster";
   private static final String RULES = "rulesof";
 
-  /** The id of the responding member, if its release can finish the move from etcd. */
+  /** The id of the responding member, which etcd does not report. */
   private static final String CAN_FINISH = "canfinishmove";
 
   /** Parses the page; null if it is malformed. */
@@ -50,7 +50,7 @@ record EtcdVersions(String server, String cluster, String rules) {
     }
     JsonObject json = JsonParser.parseString(response.text()).getAsJsonObject();
     if (!json.has(CAN_FINISH)) {
-      return json.has(RULES) ? MoveReadiness.RUNS_OLDER_BALSA : MoveReadiness.RUNS_ETCD;
+      return MoveReadiness.RUNS_ETCD;
     }
     return json.get(CAN_FINISH).equals(new JsonPrimitive(Long.toHexString(memberId)))
         ? MoveReadiness.READY

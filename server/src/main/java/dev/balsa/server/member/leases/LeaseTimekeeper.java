@@ -244,7 +244,7 @@ public final class LeaseTimekeeper {
     private final long clockMillis = clock.millis();
     private final long uncountedNanos;
 
-    /** How long the old leader may still renew leases; earlier releases do not check that. */
+    /** How long the old leader may still renew leases; etcd does not check that. */
     private final long overlapNanos =
         Math.max(LeadershipCheck.OVERLAP_NANOS, continues ? 0 : settings.electionNanos());
 

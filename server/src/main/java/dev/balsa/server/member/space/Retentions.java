@@ -73,13 +73,10 @@ public final class Retentions implements PeriodicTask {
     return own().getStrict();
   }
 
-  /** Learns from the members' reports. A member of an earlier release has no say. */
+  /** Learns from the members' reports. */
   void learn(List<MemberInfo> members, Map<Long, HealthReport> reports) {
     reports.forEach(
         (id, report) -> {
-          if (!report.hasSpace()) {
-            known.putIfAbsent(id, Retention.newBuilder().setMember(id).build());
-          }
           for (Retention each : report.getSpace().getRetentionsList()) {
             if (each.getMember() == id || !known.containsKey(each.getMember())) {
               known.put(each.getMember(), each);

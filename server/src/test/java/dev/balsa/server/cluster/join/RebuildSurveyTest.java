@@ -32,8 +32,6 @@ class RebuildSurveyTest {
           confirms damaged away     |             | (m1, m3) to rebuild one, so all data are kept; start one more member
           runs stopped runs         |             | the best survivor is m4
           damaged stopped away      |             | no undamaged member answers
-          older older older         |             | too old; stop all members
-          older confirms away       |             | SetAside
           ties ties ties            |             | choose the data to keep
           refuses refuses away      |             | could not join again: no secret
           confirms bans away        |             | StayOut
@@ -74,9 +72,6 @@ class RebuildSurveyTest {
       report.addAllMembers(List.of(peer(1), peer(2), peer(3), peer(4)));
     }
     report.setTie(state.equals("ties")).setHasLeader(true);
-    if (state.equals("older")) {
-      report.clearCommittedIndex().getMembersBuilderList().forEach(Peer.Builder::clearVoter);
-    }
     Verdict verdict =
         switch (state) {
           case "confirms", "foreign", "ties" -> Verdict.MAY_REBUILD;

@@ -57,28 +57,28 @@ class OutdatedPeersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3})
+  @ValueSource(ints = {1, 2, 3, 4})
   void thePreviousReleaseIsAcceptedInEveryFormatThatItSupports(int format) {
-    assertNull(OutdatedPeers.reason(handshake("3"), cluster(format)));
+    assertNull(OutdatedPeers.reason(handshake("4"), cluster(format)));
   }
 
   @Test
   void thePreviousReleaseIsRefusedOnceTheClusterHasANewerFormat() {
-    String reason = OutdatedPeers.reason(handshake("3"), cluster(4));
-    assertTrue(reason.contains("supports cluster format 3, and the cluster uses 4"), reason);
+    String reason = OutdatedPeers.reason(handshake("4"), cluster(5));
+    assertTrue(reason.contains("supports cluster format 4, and the cluster uses 5"), reason);
   }
 
   @ParameterizedTest
   @NullSource
-  @ValueSource(strings = "2")
-  void anEarlyBuildIsRefusedWithTheRemedyEvenIfItSupportsTheClustersFormat(String format)
+  @ValueSource(strings = {"2", "3"})
+  void release010IsRefusedWithTheRemedyEvenIfItSupportsTheClustersFormat(String format)
       throws Exception {
     StubHost host = new StubHost(HOST, CLUSTER);
     host.members = List.of(new MemberInfo(CALLER, "b", List.of(), List.of(), false));
     assertEquals(ClusterFormat.FIRST, host.cluster().format());
     Status end = openStream(host, handshake(format));
     assertEquals(Status.Code.FAILED_PRECONDITION, end.getCode());
-    String remedy = "upgrade them together, or first upgrade them to the last build of 0.1.0";
+    String remedy = "upgrade them together, or first upgrade them to 0.2.0";
     assertTrue(end.getDescription().contains(remedy), end::toString);
     var health = ClusterHealth.foundIn(host.health().toReport(any -> true).build(), CALLER);
     assertEquals(Condition.TOO_OLD, health.condition());

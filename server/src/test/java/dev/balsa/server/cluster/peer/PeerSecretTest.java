@@ -18,9 +18,9 @@ import dev.balsa.raft.MessageType;
 import dev.balsa.server.cluster.join.JoinSecret;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.SecretTls;
-import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The join secret between two members, in a cluster that still allows release 0.1.0. */
+/** The join secret between two members, in a cluster of the first format. */
 @Timeout(60)
 class PeerSecretTest {
 
@@ -80,7 +80,7 @@ class PeerSecretTest {
   }
 
   /**
-   * @param speaksTls false for the way of release 0.1.0
+   * @param speaksTls false for a member that proves the secret in each call instead
    */
   private End end(StubHost host, boolean speaksTls, String... secrets) throws IOException {
     Path file = Files.write(directory.resolve("secret-" + host.memberId()), List.of(secrets));
@@ -133,11 +133,10 @@ class PeerSecretTest {
     }
   }
 
-  @ParameterizedTest
+  @Test
   @Tag("extended")
-  @ValueSource(booleans = {true, false})
-  void aCallerThatHasOnlyARemovedSecretLosesItsConnections(boolean speaksTls) throws Exception {
-    End caller = end(a, speaksTls, OLD);
+  void aCallerThatHasOnlyARemovedSecretLosesItsConnections() throws Exception {
+    End caller = end(a, true, OLD);
     End called = end(b, true, OLD, NEW);
     connect(caller, called);
 
@@ -189,7 +188,7 @@ class PeerSecretTest {
   }
 
   @Test
-  void aCallerWithoutTheSecretGetsNeitherPagesNorAStream() throws Exception {
+  void aCallerWithoutTheSecretGetsNeitherPagesNorTheMemberList() throws Exception {
     URI url = listen(end(b, true, OLD));
     PeerTransport stranger = transport(a, Optional.empty());
 
@@ -198,37 +197,34 @@ class PeerSecretTest {
           assertThrows(IOException.class, () -> url.resolve(page).toURL().openStream().close());
       assertTrue(refused.getMessage().contains("code: 401"), refused::getMessage);
     }
-    tickUntil(stranger, "a refusal", () -> stranger.refusal(B).contains("no join secret"));
-    assertFalse(stranger.refusal(B).contains(Long.toHexString(CLUSTER)), stranger.refusal(B));
+    assertNull(members(stranger, url));
   }
 
   /** On 403, an etcd member stops, and tells its operator to delete its data. */
   @Test
   void anEtcdMemberWithAStaleAddressIsNotToldThatItWasRemoved() throws Exception {
-    URI url = listen(end(b, true, OLD));
+    URI url = listen(end(b, false, OLD));
     HttpURLConnection message = (HttpURLConnection) url.resolve("/raft").toURL().openConnection();
     message.setRequestMethod("POST");
 
     assertEquals(HttpURLConnection.HTTP_UNAUTHORIZED, message.getResponseCode());
   }
 
-  /** It asks without a proof, and would otherwise vote again after the loss of its disk. */
   @Test
-  void aMemberOfTheOlderReleaseLearnsThatItHasRunBefore() throws Exception {
-    URI url = listen(end(b, true, OLD));
-    MemberInfo started =
-        new MemberInfo(A, "a", List.of("http://a:1"), List.of("http://a:2"), false);
-    b.members = List.of(started);
-
-    ClusterLookup.Found found = members(transport(a, Optional.empty()), url);
-    assertEquals(new ClusterLookup.Found(CLUSTER, b.members), found);
+  void aMemberOfRelease010WithTheSecretIsRefusedWithTheWayThrough020() throws Exception {
+    End old = end(a, false, OLD);
+    try (LogTap log = new LogTap("dev.balsa")) {
+      listen(end(b, true, OLD));
+      tickUntil(
+          old.transport(), "a refusal", () -> log.lines.toString().contains("to 0.2.0 first"));
+    }
+    assertFalse(old.transport().isConnected(B));
   }
 
   /** A port with an unchecked certificate of its own lacks the secret's TLS, too. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void afterTheUpgradeOnlyHoldersOfTheSecretGetTheMemberList(boolean speaksTls) throws Exception {
-    b.format = ClusterFormat.LATEST;
+  void onlyHoldersOfTheSecretGetTheMemberList(boolean speaksTls) throws Exception {
     URI url = listen(end(b, speaksTls, OLD));
 
     assertNull(members(transport(a, Optional.empty()), url));
