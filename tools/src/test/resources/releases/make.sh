@@ -8,6 +8,7 @@
 #   answers.txt   what the release answered about all of this
 # and NAME-encrypted.zip with those of them that the release encrypts, if any, and their keys. If the release takes over etcd's
 # directories, NAME-from-etcd.zip has the same as NAME.zip for a member that began as etcd: the program in $ETCD, by default etcd.
+# If it raises revisions, NAME-restored.zip has the same for a member that it has restored, and whose log has a --force-new-cluster.
 # If it has --balsa-join, NAME-self-managing.zip has the directory cluster, with the data directories of three voters and an observer.
 set -eu
 release=$(cd "$1" && pwd)
@@ -122,11 +123,18 @@ make() { # NAME, with the variables below
   ctl role add root
   ctl user grant-role root root
   ctl auth enable
-  end TERM
   user=root:root
+  [ -z "$restored" ] || ctl snapshot save "$work/snapshot.db"
+  end TERM
+  if [ -n "$restored" ]; then
+    rm -r "$work/data"
+    "$release/tools/bin/balsautl" snapshot restore "$work/snapshot.db" --data-dir "$work/data"
+    rm "$work/snapshot.db"
+  fi
   # shellcheck disable=SC2086
-  start "$balsa" $data_flags --balsa-backup-dir "$work/backups" $backup_flags
+  start "$balsa" $data_flags --balsa-backup-dir "$work/backups" $backup_flags $restored
   until ls "$work"/backups/*.db*; do sleep 0.2; done
+  [ -z "$restored" ] || ctl put restored "after the last compacted revision"
   compacted=$(revision)
   change second
   ctl compact "$compacted"
@@ -179,12 +187,19 @@ make_self_managing() {
 ! has --balsa-join || make_self_managing
 
 founder=$balsa
+restored=
 unencrypted=
 data_flags=
 backup_flags='--balsa-backup-interval 1s --balsa-backup-retention 1'
 ! has --balsa-backup-lag || backup_flags='--balsa-backup-lag 1s'
 ! has --balsa-backup-unencrypted || backup_flags="$backup_flags --balsa-backup-unencrypted"
 make "$name"
+
+if "$release/tools/bin/balsautl" snapshot restore --help | grep -q 'revision is raised'; then
+  restored=--force-new-cluster
+  make "$name-restored"
+  restored=
+fi
 
 if [ "$name" != 238e671 ] && [ "$name" != 468d72b ]; then # these cannot take over
   founder=${ETCD:-etcd}

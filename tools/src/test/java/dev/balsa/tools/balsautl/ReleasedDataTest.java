@@ -37,11 +37,11 @@ class ReleasedDataTest extends OwnDirectory {
   private static final Pattern COMMAND = Pattern.compile("^\\$ ", Pattern.MULTILINE);
 
   /** The first format of snapshots, that of archived logs, and the latest release. */
-  private static final Pattern BACKUPS_IN_THE_GATE = Pattern.compile("238e671|468d72b|fbcc292ec");
+  private static final Pattern BACKUPS_IN_THE_GATE = Pattern.compile("238e671|468d72b|c6b4bd7a3");
 
   /** The first release of each format, and the latest one. */
   private static final Pattern DATA_IN_THE_GATE =
-      Pattern.compile("238e671|468d72b|797d0fc0-|(182f6760|e90f83c6|b1e29114)-self|fbcc292ec");
+      Pattern.compile("238e671|468d72b|797d0fc0-|(182f6760|e90f83c6|b1e29114)-self|c6b4bd7a3");
 
   /** Addresses, what a restart changes, and a field that etcdctl 3.4 does not print. */
   private static final Pattern CHANGING =
