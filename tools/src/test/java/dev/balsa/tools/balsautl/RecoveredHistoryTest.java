@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.BackupSettings;
-import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.UnsafeSettings;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.storage.backup.RecoveryBackup;
@@ -63,7 +63,7 @@ class RecoveredHistoryTest extends OwnDirectory {
     Path backup = directory.resolve("data/before-recovery-3.db");
 
     try (LogTap log = new LogTap(RecoveryBackup.class.getName());
-        BalsaServer server = member().set(ClusterSettings.FORCE_NEW_CLUSTER, true).start();
+        BalsaServer server = member().set(UnsafeSettings.FORCE_NEW_CLUSTER, true).start();
         HeldState state = new HeldState(server.clientPort())) {
       assertTrue(state.revision() > 3 && state.revision() < 100_000_000_000_000L);
       assertTrue(log.lines.toString().contains(backup.toString()), log.lines::toString);
@@ -79,7 +79,7 @@ class RecoveredHistoryTest extends OwnDirectory {
     Path backup = directory.resolve("data/before-recovery-3.db");
     Path obstacle = Files.createDirectories(backup.resolve("obstacle"));
 
-    SingleServer forced = member().set(ClusterSettings.FORCE_NEW_CLUSTER, true);
+    SingleServer forced = member().set(UnsafeSettings.FORCE_NEW_CLUSTER, true);
     String why = assertThrows(IOException.class, forced::start).getMessage();
     assertTrue(why.contains("cannot save the history to " + backup), why);
 
@@ -96,7 +96,7 @@ class RecoveredHistoryTest extends OwnDirectory {
     SingleServer member = member().set(EncryptionSettings.KEY_FILE, key.toString());
     deleteByMistake(member);
 
-    SingleServer forced = member.set(ClusterSettings.FORCE_NEW_CLUSTER, true);
+    SingleServer forced = member.set(UnsafeSettings.FORCE_NEW_CLUSTER, true);
     String why = assertThrows(IOException.class, forced::start).getMessage();
     assertTrue(why.contains("--balsa-backup-recipient"), why);
     forced.set(BackupSettings.RECIPIENT, RECIPIENT).start().close();
