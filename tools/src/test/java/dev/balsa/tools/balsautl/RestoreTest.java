@@ -182,8 +182,9 @@ class RestoreTest extends OwnDirectory {
   void everyRestoreOfOneBackupBeginsAboveTheLastAndCompactsTheHistory() throws Exception {
     Path file = snapshot(40);
     long reached = 1_000;
-    for (int[] shape : new int[][] {{1, 1}, {3, 3}, {3, 2}, {1, 1}}) {
-      List<BalsaServer> servers = restoreAndStart(file, shape[0], shape[1]);
+    String[][] flags = {{}, {"--bump-revision=1000000000", "--mark-compacted"}}; // etcd's recipe
+    for (int[] shape : new int[][] {{1, 1, 0}, {3, 3, 0}, {3, 2, 1}, {1, 1, 1}, {1, 1, 0}}) {
+      List<BalsaServer> servers = restoreAndStart(file, shape[0], shape[1], flags[shape[2]]);
       try (HeldState first = new HeldState(servers.get(0).clientPort());
           HeldState last = new HeldState(servers.get(servers.size() - 1).clientPort())) {
         long begin = last.revision();
@@ -194,24 +195,6 @@ class RestoreTest extends OwnDirectory {
         first.put("two", "x", 7);
         HeldState.same(first, last, begin + 1);
         reached = first.revision();
-      } finally {
-        servers.forEach(BalsaServer::close);
-      }
-    }
-  }
-
-  @Test
-  void etcdsRecipeWithABumpNeverTakesTheRevisionBack() throws Exception {
-    Path file = snapshot(5);
-    long reached = 0;
-    String[] recipe = {"--bump-revision=1000000000", "--mark-compacted"};
-    for (int[] shape : new int[][] {{1, 0}, {1, 2}, {3, 2}}) {
-      String[] flags = Arrays.copyOf(recipe, shape[1]);
-      List<BalsaServer> servers = restoreAndStart(file, shape[0], shape[0], flags);
-      try (HeldState restored = new HeldState(servers.getFirst().clientPort())) {
-        assertTrue(restored.revision() > reached, restored.revision() + " after " + reached);
-        restored.put("one", "x", 0);
-        reached = restored.revision();
       } finally {
         servers.forEach(BalsaServer::close);
       }
@@ -381,17 +364,9 @@ class RestoreTest extends OwnDirectory {
     byte[] value = new byte[1_200_000];
     new Random(1).nextBytes(value);
     Path data = directory.resolve("data");
-    String restored =
-        UtlRun.ok(
-            "snapshot restore",
-            snapshot(15, i -> value),
-            "--data-dir",
-            data,
-            "--bump-revision=100",
-            "--mark-compacted");
+    String restored = UtlRun.ok("snapshot restore", snapshot(15, _ -> value), "--data-dir", data);
     String found = UtlRun.ok("check", data);
-    String revision = restored.replaceFirst("(?s).* is ready: (revision \\d+),.*", "$1");
-    assertTrue(found.contains("index, ok, saved at " + revision), found);
+    assertTrue(found.contains("index, ok, saved at " + restored.split("ready: |,", -1)[1]), found);
   }
 
   /** The import runs beside the verification, and may meet the damage first or not at all. */

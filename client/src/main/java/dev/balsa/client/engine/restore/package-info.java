@@ -21,7 +21,7 @@
  *       delete the same key in one revision. A client that sees only one of the two changes,
  *       through a filtered watch or a read between them, may mistake that for a restore.
  *   <li><b>A job's {@code isRepeat()} is false</b> for a repeated run if the cluster keeps its ID
- *       and its revision rises by less than a billion, as it does within 17 minutes of an earlier
+ *       and its revision rises by less than 100 million, as it does within 17 minutes of an earlier
  *       restore.
  * </ul>
  */

@@ -19,13 +19,15 @@
  *
  * <h2>The revision after a restore</h2>
  *
- * <p>It is the time in microseconds. If the clock is behind the backup, before 1987 or after 2112,
- * it is a billion more than the backup's. With {@code --backup-dir}, a single member also begins
- * above all backups in that directory. An automatic restore passes every earlier automatic one,
- * whatever the clock says.
+ * <p>It is the time, as {@code RevisionClock} counts it. If the clock is behind the backup, or not
+ * between 2026 and 2057, it is a billion more than the backup's. Such a revision is ahead of the
+ * clock, as is one for which {@code --bump-revision} has asked: by 2.8 hours for each billion.
+ * Until the clock has caught up, a restore from a file passes it only with a sufficient bump. With
+ * {@code --backup-dir}, a single member also begins above all backups in that directory. An
+ * automatic restore passes every earlier automatic one, whatever the clock says.
  *
  * <p>The members of a fixed list must have equal data, so they cannot each take their own clock.
- * Each adds a billion to the backup's revision, or a million if an earlier restore has already
+ * Each adds a billion to the backup's revision, or a second if an earlier restore has already
  * raised it to a time. Before they serve, they all move on to the leader's time. A member that
  * starts later gets a snapshot.
  *
