@@ -13,7 +13,10 @@ import dev.balsa.client.recipes.Stm;
 import java.io.IOException;
 import java.io.Writer;
 import java.net.URLEncoder;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -81,13 +84,24 @@ final class Accounts implements AutoCloseable {
 
   String issueKey(String userId) {
     String key = UUID.randomUUID().toString();
-    keys.put(key, userId).await();
+    keys.put(hash(key), userId).await();
     return key;
   }
 
   /** Returns the key's user. Each use gives the key another 30 minutes. */
   Optional<String> authenticate(String key) {
-    return keys.touch(key).await() ? keys.get(key).await() : Optional.empty();
+    String id = hash(key);
+    return keys.touch(id).await() ? keys.get(id).await() : Optional.empty();
+  }
+
+  /** The store gets only a hash, because IDs appear in backups, the console and error messages. */
+  static String hash(String key) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getBytes(UTF_8));
+      return HexFormat.of().formatHex(digest);
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JDK has SHA-256", e);
+    }
   }
 
   /** Sends the IDs of a tenant's changed users as server-sent events, until a write fails. */

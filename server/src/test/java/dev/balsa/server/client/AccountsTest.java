@@ -181,7 +181,7 @@ class AccountsTest {
     assertEquals(
         Optional.of(new NewUser("acme", "lovelace@x", "Ada", 1, "555")), upgraded.get(ada).await());
 
-    third.keys.remove(revoked).await();
+    third.keys.remove(Accounts.hash(revoked)).await();
     assertEquals(Optional.empty(), second.authenticate(revoked));
     assertEquals(Optional.of(ada), second.authenticate(used));
     assertEquals(1, third.keys.count().await());
@@ -194,6 +194,7 @@ class AccountsTest {
         Accounts accounts = new Accounts(balsa.client())) {
       String used = accounts.issueKey("ada");
       String idle = accounts.issueKey("ada");
+      assertEquals(Optional.empty(), accounts.keys.get(used).await(), "only its hash is stored");
       for (int i = 0; i < 2; i++) {
         balsa.faults().advanceClock(Duration.ofMinutes(20));
         assertEquals(Optional.of("ada"), accounts.authenticate(used));
