@@ -32,8 +32,17 @@ public abstract sealed class BalsaException extends RuntimeException
   /** Whether {@link #toString} was called; see {@link ReplyUse#isWrapped}. */
   transient volatile boolean described;
 
+  /** The key that the message names after "the key", for {@link KeyRedaction}; null for none. */
+  transient volatile Bytes key;
+
   BalsaException(String message, Throwable cause) {
     super(message, cause);
+  }
+
+  /** Sets {@link #key}, and returns this exception. */
+  final BalsaException about(Bytes named) {
+    key = named;
+    return this;
   }
 
   @Override

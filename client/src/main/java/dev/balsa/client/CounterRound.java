@@ -223,7 +223,9 @@ final class CounterRound extends Turn<Addition> {
       return Long.parseLong(cell.valueText());
     } catch (NumberFormatException quotesTheValue) {
       throw new InvalidRequestException(
-          "the key " + cell.key() + " belongs to a counter, but its value is not a number", null);
+              "the key " + cell.key() + " belongs to a counter, but its value is not a number",
+              null)
+          .about(cell.key());
     }
   }
 }

@@ -118,7 +118,7 @@ final class IgnoredFailures {
     FailedWrite first = writes.get(0);
     // The exception of the application's own function may quote a value.
     String reason =
-        first.failure() instanceof BalsaException known ? ": " + known.getMessage() : "";
+        first.failure() instanceof BalsaException known ? ": " + KeyRedaction.messageOf(known) : "";
     String others =
         writes.size() == 1
             ? ""

@@ -123,7 +123,10 @@ final class KeyMonitor {
       }
       if (reason != null) {
         System.getLogger(KeyMonitor.class.getName())
-            .log(System.Logger.Level.DEBUG, "failed to follow key " + key + "; will retry", reason);
+            .log(
+                System.Logger.Level.DEBUG,
+                "failed to follow key " + KeyRedaction.of(key) + "; will retry",
+                reason);
       }
     }
   }

@@ -205,9 +205,13 @@ public final class MapCache<V> implements AutoCloseable {
     try {
       return new Cached<>(map.entry(stored), null, RangeFollower.stamp(stored));
     } catch (InvalidRequestException unreadable) {
-      SharedMap.warn("a cache has an unreadable record: " + unreadable.getMessage());
+      SharedMap.warn("a cache has an unreadable record: " + KeyRedaction.messageOf(unreadable));
     } catch (OutOfMemoryError full) { // loading again would never end if the record is the cause
-      SharedMap.warn("a cache cannot decode the value of the key " + stored.key() + ": " + full);
+      SharedMap.warn(
+          "a cache cannot decode the value of the key "
+              + KeyRedaction.of(stored.key())
+              + ": "
+              + full);
     }
     return new Cached<>(null, stored, RangeFollower.stamp(stored));
   }

@@ -55,7 +55,7 @@ public final class MapFeed<V> implements AutoCloseable {
     /** Called last if the feed ends for another reason than {@link #close}. By default, it logs. */
     default void onEnd(RuntimeException reason) {
       if (!(reason instanceof ClientClosedException)) {
-        warn("a map's feed has ended: " + reason);
+        warn("a map's feed has ended: " + KeyRedaction.ofThrown(reason));
       }
     }
   }
@@ -270,7 +270,7 @@ public final class MapFeed<V> implements AutoCloseable {
         if (changes.stream().noneMatch(each -> each.unreadable)) {
           throw failure;
         }
-        warn("a feed's listener starts afresh: " + failure.getMessage());
+        warn("a feed's listener starts afresh: " + KeyRedaction.messageOf(failure));
         listener.reset(revision);
       }
     }

@@ -88,7 +88,8 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
     try {
       return previous.map(stored -> map.decode(id, stored.value())).orElse(null);
     } catch (InvalidRequestException unreadable) {
-      SharedMap.warn("replaced a value that was not readable: " + unreadable.getMessage());
+      SharedMap.warn(
+          "replaced a value that was not readable: " + KeyRedaction.messageOf(unreadable));
       return null;
     }
   }

@@ -66,7 +66,7 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
     this.watches = watches;
     this.range = range;
     readable = form.readable();
-    name = (readable ? "the cache of " : "the listener of ") + range.key();
+    name = (readable ? "the cache of " : "the listener of ") + KeyRedaction.of(range.key());
     core = new FollowerCore<>(Pager.of(Get.range(range).request(), true), form);
     content = new RangeContent<>(context, name);
     current = new Pass();
@@ -204,8 +204,11 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
   private void listenerFailed(Change<V> change, Throwable thrown) {
     if (!content.hasEnded()) { // else it has probably read the copy just after its end
-      String text = "a listener failed on the key " + change.key() + "; it gets further changes";
-      Recovery.log(RangeFollower.class, text, thrown);
+      String text =
+          "a listener failed on the key "
+              + KeyRedaction.of(change.key())
+              + "; it gets further changes";
+      Recovery.log(RangeFollower.class, text, KeyRedaction.ofThrown(thrown));
     }
   }
 

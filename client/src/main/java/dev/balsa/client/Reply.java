@@ -533,7 +533,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   private static RuntimeException unwrapped(Throwable cause) {
     if (cause instanceof BalsaException failure) {
-      return failure.copy();
+      return failure.copy().about(failure.key);
     }
     if (cause instanceof RuntimeException failure) {
       return failure;

@@ -99,21 +99,21 @@ final class ReplyUse {
     return end() == reply && failure instanceof BalsaException known && known.described;
   }
 
-  /** Describes the write without its values. */
+  /** Describes the write for the log: without its values, and with its key shortened. */
   String describe() {
     Object write = subject;
     if (write instanceof PutRequest put) {
-      return "the put of " + Bytes.from(put.getKey());
+      return "the put of " + KeyRedaction.of(put.getKey());
     } else if (write instanceof DeleteRangeRequest delete) {
-      return "the deletion of " + Bytes.from(delete.getKey());
+      return "the deletion of " + KeyRedaction.of(delete.getKey());
     } else if (write instanceof TxnRequest txn) {
-      return "the transaction on " + Bytes.from(firstKey(txn));
+      return "the transaction on " + KeyRedaction.of(firstKey(txn));
     } else if (write instanceof LeaseGrantRequest) {
       return "the grant of a lease";
     } else if (write instanceof LeaseRevokeRequest revoke) {
       return "the revocation of the lease " + Long.toHexString(revoke.getID());
     } else if (write instanceof Bytes key) {
-      return "the write of " + key;
+      return "the write of " + KeyRedaction.of(key);
     }
     return write == null || write instanceof String
         ? (String) write

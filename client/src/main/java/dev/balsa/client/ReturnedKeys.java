@@ -55,7 +55,7 @@ record ReturnedKeys(RestoreDetector restores, Endpoint server, Lease lease) {
     if (now != null && now.getKvsCount() > 0 && now.getKvs(0).getCreateRevision() <= createdUpTo) {
       restores.report(
           lease.epoch(),
-          "key " + Bytes.from(now.getKvs(0).getKey()) + " is back after its deletion");
+          "key " + KeyRedaction.of(now.getKvs(0).getKey()) + " is back after its deletion");
     }
   }
 }

@@ -107,7 +107,7 @@ public final class SharedMap<V> {
 
   private static void warnOfEnd(RuntimeException reason) {
     if (!(reason instanceof ClientClosedException)) {
-      warn("a map's listener receives no more changes: " + reason);
+      warn("a map's listener receives no more changes: " + KeyRedaction.ofThrown(reason));
     }
   }
 
@@ -259,7 +259,8 @@ public final class SharedMap<V> {
   /** Like {@link #listen(Listener)}, but only logs the changes that the codec cannot read. */
   public Watcher listenSkippingUnreadable(BiConsumer<? super String, ? super Optional<V>> changed) {
     return listen(
-        changed, (id, failure) -> warn("a listener skips a change: " + failure.getMessage()));
+        changed,
+        (id, failure) -> warn("a listener skips a change: " + KeyRedaction.messageOf(failure)));
   }
 
   /**
@@ -529,7 +530,8 @@ public final class SharedMap<V> {
   String id(Bytes key) {
     Bytes id = key.from(prefix.size());
     if (!id.toByteString().isValidUtf8()) {
-      throw new InvalidRequestException("the key " + key + " is not text in UTF-8", null);
+      throw new InvalidRequestException("the key " + key + " is not text in UTF-8", null)
+          .about(key);
     }
     return id.utf8();
   }

@@ -171,7 +171,7 @@ abstract class Turn<W extends QueuedWrite<?>>
     for (W each : applied) {
       if (policy.losingNanos(each.sinceNanos, nanos) > timeoutNanos) {
         String text = "request timed out, because other clients keep changing the key " + key;
-        each.fail(new RetryLaterException(text, null));
+        each.fail(new RetryLaterException(text, null).about(key));
       }
     }
     end(learnt);

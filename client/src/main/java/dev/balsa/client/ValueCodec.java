@@ -168,7 +168,8 @@ public final class ValueCodec<V> {
     } catch (Exception e) {
       Exception cause = withoutValue(e);
       throw new InvalidRequestException(
-          "cannot decode the value of the key " + key + ": " + cause.getMessage(), cause);
+              "cannot decode the value of the key " + key + ": " + cause.getMessage(), cause)
+          .about(key);
     }
   }
 

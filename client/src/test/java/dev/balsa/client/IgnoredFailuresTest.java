@@ -71,11 +71,11 @@ class IgnoredFailuresTest {
 
   @ParameterizedTest
   @MethodSource("writes")
-  void aFailedWriteIsLoggedOnceWithItsKeyIfItsReplyIsDropped(Function<Kv, Reply<?>> write) {
+  void aFailedWriteIsLoggedOnceWithItsKeysPrefixIfItsReplyIsDropped(Function<Kv, Reply<?>> write) {
     var unused = write.apply(client.kv());
     cluster.time.pass(LONG_MILLIS);
     assertEquals(1, log.size(), log::toString);
-    assertTrue(log.get(0).contains("stock/1") && !log.get(0).contains("secret"), log::toString);
+    assertTrue(log.get(0).contains("stock/...") && !log.get(0).contains("secret"), log::toString);
   }
 
   @ParameterizedTest

@@ -57,7 +57,7 @@ public final class ServerLogging implements LogLevel, AutoCloseable {
   }
 
   /** Whether this is the server process, which contains no other logging framework. */
-  static boolean isServerProcess() {
+  public static boolean isServerProcess() {
     return ServerLogManager.class.getName().equals(System.getProperty(MANAGER));
   }
 

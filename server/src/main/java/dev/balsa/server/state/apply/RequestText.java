@@ -5,14 +5,16 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import dev.balsa.api.LoggedKeys;
+import dev.balsa.server.platform.logging.ServerLogging;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * Formats a request as one line for log messages: keys in full, only the size of values, no
- * secrets.
+ * Formats a request as one line for log messages: only the size of values, and no secrets. A server
+ * shows whole keys, as etcd does; in an application's log, they are {@link LoggedKeys}.
  *
  * <pre>header:&lt;ID:42&gt; put:&lt;key:"foo" value_size:3&gt;</pre>
  */
@@ -78,7 +80,8 @@ public final class RequestText {
       if (VALUES.contains(name)) {
         text.append(name).append("_size:").append(bytes.size());
       } else {
-        text.append(name).append(":\"").append(TextFormat.escapeBytes(bytes)).append('"');
+        ByteString key = ServerLogging.isServerProcess() ? bytes : LoggedKeys.shorten(bytes);
+        text.append(name).append(":\"").append(TextFormat.escapeBytes(key)).append('"');
       }
     } else if (value instanceof String string) {
       text.append(name).append(":\"").append(TextFormat.escapeDoubleQuotesAndBackslashes(string));
