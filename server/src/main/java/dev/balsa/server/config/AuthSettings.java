@@ -57,7 +57,7 @@ public final class AuthSettings {
           "balsa-recheck-watches",
           ValueTypes.bool(),
           "true",
-          "End a watch as soon as its user may no longer read its range.");
+          "End a watch as soon as its user may no longer read its range, or gets a new password.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
  * Cancels watchers whose user may no longer read their range. It runs on the apply thread, between
  * a change of permissions and the next entry, so no later event escapes.
  *
- * <p>A stream cannot present new credentials. So if the member cannot tell who its user is, the
- * stream ends like a lost connection. Clients then log in and resume their watches, and each of
- * those is checked as a new one.
+ * <p>A stream cannot present new credentials. So if its token has been revoked, as by a new
+ * password, or the member cannot tell who its user is, the stream ends like a lost connection.
+ * Clients then log in and resume their watches, and each of those is checked as a new one.
  */
 final class WatchAuthorizer {
 

@@ -92,8 +92,8 @@ class RevokedWatchTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"simple", "jwt"})
-  void aWatchGoesOnWhileItsUserKeepsThePermission(String tokens, @TempDir Path directory)
-      throws Exception {
+  void aWatchGoesOnWhileItsUserKeepsThePermissionAndThePassword(
+      String tokens, @TempDir Path directory) throws Exception {
     Path key = Files.writeString(directory.resolve("key"), "k".repeat(64));
     String jwt = "jwt,sign-method=HS256,priv-key=" + key;
     start(EmbeddedBalsa.builder().flag("auth-token", tokens.equals("jwt") ? jwt : tokens));
@@ -109,12 +109,16 @@ class RevokedWatchTest {
         auth.deleteUser("bob").await();
       }
       assertDelivers(watch, "app/others");
-      // Her client can no longer log in, so only the stream that is open can deliver.
-      auth.changePassword("ann", "new").await();
-      assertDelivers(watch, "app/password");
       auth.disable().await();
       auth.enable().await();
       assertDelivers(watch, "app/again");
+      auth.changePassword("ann", "old").await(); // her client logs in again, and resumes
+      assertDelivers(watch, "app/password");
+
+      auth.changePassword("ann", "new").await();
+      root.kv().put("app/after", "").await();
+      String error = assertThrows(NotAllowedException.class, watch::next).getMessage();
+      assertTrue(error.contains("authentication failed"), error);
     }
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.balsa.api.AuthDisableRequest;
 import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthRoleAddRequest;
 import dev.balsa.api.AuthRoleDeleteRequest;
@@ -290,18 +291,47 @@ class WatchAuthorizerTest {
     successor.expect("secret");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"her password", "other users"})
-  void aWatchOutlastsASnapshotThatShowsItsUserToBeTheSame(String changed) throws Exception {
+  @Test
+  void aNewPasswordEndsTheStreamsOfTokensButNotThoseOfCertificates() throws Exception {
+    enable();
+    Received token = new Received(annLogsIn(), "a");
+    Received certificate = new Received("ann", "a");
+    put("a", "before");
+    changeAnnsPassword("bmV3");
+    put("a", "secret");
+    token.expect("before", INTERRUPTED);
+    certificate.expect("before", "secret");
+  }
+
+  @Test
+  void aNewPasswordCountsAlsoIfItArrivesInASnapshot() throws Exception {
     enable();
     Received ann = new Received(annLogsIn(), "a");
     cutOff();
-    if (changed.equals("her password")) {
-      changeAnnsPassword("bmV3");
-    } else {
-      for (int i = 0; i < 10; i++) {
-        addUser("user" + i, "b2xk");
-      }
+    changeAnnsPassword("bmV3");
+    put("a", "secret");
+    catchUpBySnapshot();
+    ann.expect(INTERRUPTED);
+  }
+
+  @Test
+  void aTokenThatDisablingHasRevokedGetsNothingOnceAuthenticationIsBack() throws Exception {
+    enable();
+    Received ann = new Received(annLogsIn(), "a");
+    propose(CommandKind.AUTH_DISABLE, AuthDisableRequest.newBuilder());
+    put("a", "open");
+    enable();
+    put("a", "secret");
+    ann.expect("open", INTERRUPTED);
+  }
+
+  @Test
+  void aWatchOutlastsASnapshotThatShowsItsUserToBeTheSame() throws Exception {
+    enable();
+    Received ann = new Received(annLogsIn(), "a");
+    cutOff();
+    for (int i = 0; i < 10; i++) {
+      addUser("user" + i, "b2xk");
     }
     put("a", "after");
     catchUpBySnapshot();

@@ -6,7 +6,9 @@ import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Authority;
+import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.server.state.auth.Credentials;
+import java.util.function.BooleanSupplier;
 
 /**
  * Checks whether callers have permission for their calls. While authentication is disabled, a check
@@ -37,13 +39,19 @@ public record CallAuthorizer(ClusterView cluster, ReadApi reads, Authority autho
     return refused == null;
   }
 
-  /** The same for a stream, which is ended if it is not permitted. */
-  public boolean isPermitted(StreamCall call, Authority.AccessRule rule) {
-    EtcdError refused = isAuthDisabled() ? null : refusal(call.credentials(), rule);
-    if (refused != null) {
-      call.fail(refused);
-    }
-    return refused == null;
+  /**
+   * Returns the same check for a stream, to run at its start and before each of its parts. It ends
+   * the stream if that has lost its permission or its credential, but not if its token has expired.
+   */
+  public BooleanSupplier checkOf(StreamCall call, Authority.AccessRule rule) {
+    CallIdentity identity = new CallIdentity(authority, call.credentials());
+    return () -> {
+      EtcdError refused = identity.check(rule);
+      if (refused != null) {
+        call.fail(refused);
+      }
+      return refused == null;
+    };
   }
 
   /**

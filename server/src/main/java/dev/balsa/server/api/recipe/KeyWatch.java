@@ -4,6 +4,7 @@ import dev.balsa.mvcc.Event;
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.server.member.WatchSession;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.watch.WatchMessage;
 import dev.balsa.watch.WatchRequest;
 import dev.balsa.watch.WatchSink;
@@ -15,16 +16,21 @@ import java.util.function.Function;
 /**
  * Waits for the first put or delete of a key, or of any key with a prefix. Thread-safe.
  *
- * <p>Completes with the event, or with null if the history to watch was compacted in the meantime:
- * the caller must then read the current state again.
+ * <p>Completes with the event, or with null if the history to watch was compacted in the meantime,
+ * or a wait for a put has lost its permission: the caller must then read the current state again.
  */
 final class KeyWatch implements WatchSink, AutoCloseable {
+
+  private static final String DENIED = EtcdError.PERMISSION_DENIED.printed();
 
   private final CompletableFuture<Event> first = new CompletableFuture<>();
   private final WatchSession session;
 
-  private KeyWatch(ReplicaCalls calls, WatchRequest request) {
-    this.session = calls.memberApi().watches().openWatch(this, this::overloaded);
+  /**
+   * @param identity whose permission the wait needs while it lasts; null for none
+   */
+  private KeyWatch(ReplicaCalls calls, CallIdentity identity, WatchRequest request) {
+    this.session = calls.memberApi().watches().openWatch(identity, this, this::interrupted);
     StatusRuntimeException refused = calls.refusal(KeyRange.of(request.key(), request.rangeEnd()));
     if (refused != null) {
       first.completeExceptionally(refused);
@@ -38,13 +44,15 @@ final class KeyWatch implements WatchSink, AutoCloseable {
   /** Waits for the deletion of the key. */
   static KeyWatch deletion(ReplicaCalls calls, byte[] key, long fromRevision) {
     return new KeyWatch(
-        calls, request(key, new byte[0], fromRevision, Set.of(WatchRequest.Filter.NO_PUT)));
+        calls, null, request(key, new byte[0], fromRevision, Set.of(WatchRequest.Filter.NO_PUT)));
   }
 
   /** Waits for a put of any key with the prefix, whose range ends before {@code end}. */
   static KeyWatch put(ReplicaCalls calls, byte[] prefix, byte[] end, long fromRevision) {
     return new KeyWatch(
-        calls, request(prefix, end, fromRevision, Set.of(WatchRequest.Filter.NO_DELETE)));
+        calls,
+        calls.identity(),
+        request(prefix, end, fromRevision, Set.of(WatchRequest.Filter.NO_DELETE)));
   }
 
   private static WatchRequest request(
@@ -70,6 +78,14 @@ final class KeyWatch implements WatchSink, AutoCloseable {
             });
   }
 
+  private void interrupted(EtcdError error) {
+    if (error == EtcdError.WATCH_USER_UNKNOWN) {
+      first.complete(null);
+    } else {
+      first.completeExceptionally(error.asException());
+    }
+  }
+
   private void overloaded() {
     first.completeExceptionally(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException());
   }
@@ -83,7 +99,7 @@ final class KeyWatch implements WatchSink, AutoCloseable {
   public void send(WatchMessage message) {
     if (!message.events().isEmpty()) {
       first.complete(message.events().get(0));
-    } else if (message.canceled() && message.compactRevision() != 0) {
+    } else if (message.compactRevision() != 0 || DENIED.equals(message.cancelReason())) {
       first.complete(null);
     } else if (message.canceled()) {
       EtcdError full = EtcdError.TOO_MANY_WATCHERS;

@@ -42,6 +42,7 @@ import io.grpc.ServerServiceDefinition;
 import io.prometheus.client.Histogram;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -141,9 +142,10 @@ final class KvService {
         request.getSerializable(),
         call,
         view -> {
-          if (context.authorizer().isPermitted(call, mayRead(request))) {
+          BooleanSupplier permitted = context.authorizer().checkOf(call, mayRead(request));
+          if (permitted.getAsBoolean()) {
             try {
-              RangePages pages = new RangePages(context, view, range, call);
+              RangePages pages = new RangePages(context, view, range, call, permitted);
               onReady.accept(pages::proceed);
               pages.start();
             } catch (MvccException e) {

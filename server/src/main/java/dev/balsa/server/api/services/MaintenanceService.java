@@ -42,6 +42,7 @@ import dev.balsa.server.state.apply.MemberInfo;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -84,8 +85,9 @@ final class MaintenanceService {
       throws IOException {
     boolean onlyCurrent =
         WireExtension.CURRENT_SNAPSHOT.varintIn(SnapshotRequest.parseFrom(bytes)).orElse(0L) != 0;
-    if (context.authorizer().isPermitted(call, CallAuthorizer.ROOT)) {
-      snapshots.add(call, onlyCurrent, onReady);
+    BooleanSupplier permitted = context.authorizer().checkOf(call, CallAuthorizer.ROOT);
+    if (permitted.getAsBoolean()) {
+      snapshots.add(call, permitted, onlyCurrent, onReady);
     }
   }
 

@@ -16,6 +16,7 @@ import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Streams one range in pages, read in the background at one revision, each when the client has
@@ -31,6 +32,7 @@ final class RangePages implements PiecewiseResponses.Holder {
 
   private final ApiContext context;
   private final StreamCall call;
+  private final BooleanSupplier permitted;
   private final long headerRevision;
   private final long revision;
 
@@ -52,9 +54,11 @@ final class RangePages implements PiecewiseResponses.Holder {
   /**
    * @throws dev.balsa.mvcc.MvccException if the revision cannot be read
    */
-  RangePages(ApiContext context, View view, Op.Range range, StreamCall call) {
+  RangePages(
+      ApiContext context, View view, Op.Range range, StreamCall call, BooleanSupplier permitted) {
     this.context = context;
     this.call = call;
+    this.permitted = permitted;
     try (ResultReader reader = view.read(range)) {
       this.cursor = reader.cursor(reader.outline(), context.memory().plan().readBufferBytes());
       this.headerRevision = reader.outline().revision();
@@ -86,7 +90,7 @@ final class RangePages implements PiecewiseResponses.Holder {
     do {
       seen = wanted.get();
       try {
-        while (call.isReady()) {
+        while (call.isReady() && permitted.getAsBoolean()) {
           sendPage();
         }
       } catch (RuntimeException e) {

@@ -9,6 +9,7 @@ import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Lets a limited number of clients save a snapshot at once; the others wait. Thread-safe. */
@@ -32,10 +33,10 @@ final class SnapshotQueue {
    * @param onlyCurrent whether the call fails if no quorum confirms that
    * @param onReady accepts the action to run each time that the client can take more
    */
-  void add(StreamCall call, boolean onlyCurrent, Consumer<Runnable> onReady) {
+  void add(StreamCall call, BooleanSupplier permitted, boolean onlyCurrent, Consumer<Runnable> onReady) {
     Runnable enqueue =
         () -> { // not on the thread of consensus
-          if (!context.background().execute(() -> enqueue(call, onReady))) {
+          if (!context.background().execute(() -> enqueue(call, permitted, onReady))) {
             call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
           }
         };
@@ -58,7 +59,7 @@ final class SnapshotQueue {
     }
   }
 
-  private void enqueue(StreamCall call, Consumer<Runnable> onReady) {
+  private void enqueue(StreamCall call, BooleanSupplier permitted, Consumer<Runnable> onReady) {
     FairSemaphore.Permit permit = running.permit(1);
     long sinceNanos = context.clock().nanoTime();
     // The others may never be read, and another member may have room.
@@ -81,13 +82,17 @@ final class SnapshotQueue {
         () -> {
           context.piecewise().remove(timeout);
           if (waiting.getAndSet(false)) {
-            start(call, onReady, permit);
+            start(call, permitted, onReady, permit);
           }
         });
   }
 
   /** A stream takes heap until it has closed, which can be long after its call has ended. */
-  private void start(StreamCall call, Consumer<Runnable> onReady, FairSemaphore.Permit permit) {
+  private void start(
+      StreamCall call,
+      BooleanSupplier permitted,
+      Consumer<Runnable> onReady,
+      FairSemaphore.Permit permit) {
     context.memory().addOverhead(SNAPSHOT_BYTES);
     Runnable release =
         () -> {
@@ -96,7 +101,7 @@ final class SnapshotQueue {
         };
     SnapshotStream stream = null;
     try {
-      stream = new SnapshotStream(context, call, release);
+      stream = new SnapshotStream(context, call, permitted, release);
       stream.start();
       onReady.accept(stream::proceed);
       stream.proceed(); // the transport may have become ready in between

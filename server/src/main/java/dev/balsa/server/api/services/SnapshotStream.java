@@ -12,6 +12,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +38,7 @@ final class SnapshotStream {
 
   private final ApiContext context;
   private final StreamCall call;
+  private final BooleanSupplier permitted;
   private final Runnable whenClosed;
   private final StateFile file;
   private final MessageDigest sha256;
@@ -72,9 +74,11 @@ final class SnapshotStream {
   /**
    * @param whenClosed runs once, when the call has ended and the pinned state is released
    */
-  SnapshotStream(ApiContext context, StreamCall call, Runnable whenClosed) {
+  SnapshotStream(
+      ApiContext context, StreamCall call, BooleanSupplier permitted, Runnable whenClosed) {
     this.context = context;
     this.call = call;
+    this.permitted = permitted;
     this.whenClosed = whenClosed;
     this.resumption = call.whileOpen(this::resume);
     this.streamStartNanos = context.clock().nanoTime();
@@ -135,7 +139,7 @@ final class SnapshotStream {
     boolean more = false;
     Status failure = FAILED;
     try {
-      more = !call.isEnded() && (measured ? sendBlobs() : measure());
+      more = !call.isEnded() && permitted.getAsBoolean() && (measured ? sendBlobs() : measure());
       failure = null;
     } catch (RuntimeException e) {
       failure = StatusMapper.of(e);

@@ -110,6 +110,7 @@ public final class AuthState {
     tokens.clear();
     storedTokens.clear();
     revocations.revokeAll(tables.users().keySet(), nextRevision());
+    tables.users().keySet().forEach(user -> lifetimes.began(user, nextRevision()));
     return changed();
   }
 
@@ -175,6 +176,7 @@ public final class AuthState {
     tokens.revoke(user);
     storedTokens.revoke(user);
     revocations.revoke(user, nextRevision());
+    lifetimes.began(user, nextRevision());
   }
 
   /** The auth revision of the change that is being applied. */
@@ -187,9 +189,9 @@ public final class AuthState {
     return revocations.isUnrevoked(caller);
   }
 
-  /** See {@link UserLifetimes#stillExists}. Any thread. */
-  boolean stillExists(Caller caller) {
-    return lifetimes.stillExists(caller);
+  /** See {@link UserLifetimes#hasSameCredential}. Any thread. */
+  boolean hasSameCredential(Caller caller) {
+    return lifetimes.hasSameCredential(caller);
   }
 
   /**
@@ -218,7 +220,7 @@ public final class AuthState {
             .setOptions(options)
             .build());
     revocations.revoke(r.getName(), nextRevision()); // those of an earlier user with this name
-    lifetimes.added(r.getName(), nextRevision());
+    lifetimes.began(r.getName(), nextRevision());
     return changed();
   }
 

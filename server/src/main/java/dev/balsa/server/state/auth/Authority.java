@@ -73,9 +73,9 @@ public final class Authority {
     return state.isUnrevoked(caller);
   }
 
-  /** See {@link UserLifetimes#stillExists}. */
-  boolean stillExists(Caller caller) {
-    return state.stillExists(caller);
+  /** See {@link UserLifetimes#hasSameCredential}. */
+  boolean hasSameCredential(Caller caller) {
+    return state.hasSameCredential(caller);
   }
 
   /** The current users and roles. */
