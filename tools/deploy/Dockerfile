@@ -41,9 +41,11 @@ ENV JAVA_HOME=/opt/balsa/java
 # The dot tells the server that the value is the image's, and not the operator's.
 ENV ETCD_DATA_DIR=/var/lib/./balsa
 ENV BALSA_DEFAULT_DATA_DIR=/var/lib/balsa
+# With this, a join secret or --balsa-insecure opens the client port to other machines. Without them, it stays on loopback.
+ENV BALSA_CONTAINER=true
 VOLUME /var/lib/balsa
 EXPOSE 2379 2380
 STOPSIGNAL SIGTERM
 
 # CMD instead of ENTRYPOINT, as in etcd's images: `docker run balsa:0.3.0 etcd --name m1 ...` runs the given command.
-CMD ["/usr/local/bin/balsa", "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://127.0.0.1:2379"]
+CMD ["/usr/local/bin/balsa"]

@@ -88,7 +88,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "balsa"
     app.kubernetes.io/instance: "balsa"
-  annotations: {pod-checksum: "b935226a49623f56702fd7d94161c69f02850c8a1298c4c6029ce562a6f09f06"}
+  annotations: {pod-checksum: "cce7d1acc9b368f050f0793c019fdb5d5577542932ba858c614e9c587724a8a9"}
 spec:
   serviceName: balsa-peers
   replicas: 3

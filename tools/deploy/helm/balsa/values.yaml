@@ -41,7 +41,8 @@ auth:
   # Certificates come from existingSecret, from cert-manager, or from an authority that the chart creates. Members use renewed
   # ones without a restart.
   client:
-    secureTransport: false
+    # auto means true, except in a cluster without rbac that is insecure, or whose join secret encrypts clients' traffic.
+    secureTransport: auto
     # Requires a certificate from every client.
     enableAuthentication: false
     existingSecret: ""

@@ -41,14 +41,22 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- ternary "https" "http" .secureTransport -}}
 {{- end -}}
 
+{{/* Not empty if a port has a certificate; takes (list $ "client") or (list $ "peer"). */}}
+{{- define "balsa.hasTls" -}}
+{{- $auth := (first .).Values.auth -}}
+{{- $tls := get $auth (last .) -}}
+{{- if kindIs "bool" $tls.secureTransport }}{{ if $tls.secureTransport }}true{{ end }}
+{{- else if or $auth.rbac.create $tls.enableAuthentication (and $auth.peer.secureTransport (not $auth.insecure)) }}true{{ end -}}
+{{- end -}}
+
 {{/* Not empty if the join secret protects the client port, because neither users nor certificates do. */}}
 {{- define "balsa.clientsNeedSecret" -}}
 {{- $auth := .Values.auth -}}
-{{- if and $auth.peer.joinSecret.enabled (not (or $auth.peer.secureTransport $auth.client.secureTransport $auth.rbac.create $auth.insecure)) }}true{{ end -}}
+{{- if and $auth.peer.joinSecret.enabled (not (or $auth.peer.secureTransport (include "balsa.hasTls" (list . "client")) $auth.rbac.create $auth.insecure)) }}true{{ end -}}
 {{- end -}}
 
 {{- define "balsa.clientScheme" -}}
-{{- if include "balsa.clientsNeedSecret" . }}https{{ else }}{{ include "balsa.scheme" .Values.auth.client }}{{ end -}}
+{{- if or (include "balsa.clientsNeedSecret" .) (include "balsa.hasTls" (list . "client")) }}https{{ else }}http{{ end -}}
 {{- end -}}
 
 {{/* The name of the Secret with the certificate; takes (list $ "client") or (list $ "peer"). */}}

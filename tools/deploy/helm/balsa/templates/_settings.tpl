@@ -7,13 +7,14 @@
 {{- $qualified := printf "%s.$(POD_NAMESPACE).svc.%s" (include "balsa.headless" .) $values.clusterDomain -}}
 {{- /* Certificates need the full name. Without them, peer URLs are those that the plain manifest has always had. */ -}}
 {{- $peers := ternary $qualified (include "balsa.headless" .) $peer.secureTransport -}}
-{{- $bySecret := include "balsa.clientsNeedSecret" . -}}
+{{- /* For commands inside the pod, unless it would bypass the check of clients' certificates. */ -}}
+{{- $plainOnLoopback := and (eq (include "balsa.clientScheme" .) "https") (not $client.enableAuthentication) -}}
 ETCD_NAME: $(POD_NAME)
 ETCD_DATA_DIR: /var/lib/balsa/data
 ETCD_BALSA_JOIN: {{ $peers | quote }}
 ETCD_BALSA_OBSERVER_TIMEOUT: {{ $values.observerTimeout | quote }}
 ETCD_INITIAL_CLUSTER_TOKEN: {{ $values.initialClusterToken | default (printf "$(POD_NAMESPACE)/%s" (include "balsa.name" .)) | quote }}
-ETCD_LISTEN_CLIENT_URLS: {{ include "balsa.clientScheme" . }}://0.0.0.0:2379{{ if $bySecret }},http://127.0.0.1:2379{{ end }}
+ETCD_LISTEN_CLIENT_URLS: {{ include "balsa.clientScheme" . }}://0.0.0.0:2379{{ if $plainOnLoopback }},http://127.0.0.1:2379{{ end }}
 ETCD_LISTEN_PEER_URLS: {{ include "balsa.scheme" $peer }}://0.0.0.0:2380
 ETCD_LISTEN_METRICS_URLS: http://0.0.0.0:2381
 ETCD_ADVERTISE_CLIENT_URLS: {{ include "balsa.clientScheme" . }}://$(POD_NAME).{{ $qualified }}:2379
@@ -36,7 +37,7 @@ ETCD_BALSA_INSECURE: "true"
 {{- if $values.auth.rbac.create }}
 ETCD_ROOT_PASSWORD_FILE: /etc/balsa/root/{{ $values.auth.rbac.existingSecretPasswordKey }}
 {{- end }}
-{{- if $client.secureTransport }}
+{{- if include "balsa.hasTls" (list . "client") }}
 ETCD_CERT_FILE: /etc/balsa/client/{{ $client.certFilename }}
 ETCD_KEY_FILE: /etc/balsa/client/{{ $client.certKeyFilename }}
 {{- end }}
@@ -119,7 +120,7 @@ ETCD_BALSA_AUDIT_METHODS: {{ $values.audit.methods | quote }}
 {{- if $auth.rbac.create }}
 root: {{ $auth.rbac.existingSecret | default $name | quote }}
 {{- end }}
-{{- if $auth.client.secureTransport }}
+{{- if include "balsa.hasTls" (list . "client") }}
 client: {{ include "balsa.tlsSecret" (list . "client") | quote }}
 {{- end }}
 {{- if $auth.peer.secureTransport }}

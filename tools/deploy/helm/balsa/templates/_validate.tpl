@@ -10,7 +10,7 @@
 {{- fail "backup.restore cannot read encrypted backups without backup.identitySecret" -}}
 {{- else if and $values.encryption.existingSecret $values.encryption.keyFilename (or $backup.url $backup.existingClaim) (not (or $backup.recipient $backup.unencrypted)) -}}
 {{- fail "backups of encrypted members need a choice: set backup.recipient to a public key of age for encrypted backups, or backup.unencrypted=true for plain backups" -}}
-{{- else if and $values.auth.client.enableAuthentication (not $values.auth.client.secureTransport) -}}
+{{- else if and $values.auth.client.enableAuthentication (not (include "balsa.hasTls" (list . "client"))) -}}
 {{- fail "auth.client.enableAuthentication needs auth.client.secureTransport" -}}
 {{- else if and $values.auth.rbac.create (not $values.auth.peer.secureTransport) (not $values.auth.peer.joinSecret.enabled) -}}
 {{- fail "a cluster with users admits no new member without auth.peer.secureTransport or auth.peer.joinSecret.enabled" -}}
@@ -26,6 +26,9 @@
 {{- end -}}
 {{- if ne (contains "https://0.0.0.0:2380" (toJson .spec.template)) $values.auth.peer.secureTransport -}}
 {{- fail "an upgrade cannot change auth.peer.secureTransport, because members with and without TLS cannot reach each other" -}}
+{{- end -}}
+{{- if and (contains "http://0.0.0.0:2379" (toJson .spec.template)) (eq (toString $values.auth.client.secureTransport) "auto") (include "balsa.hasTls" (list $ "client")) -}}
+{{- fail (printf "this upgrade would turn on TLS for clients, which now connect without it: set %sauth.client.secureTransport to true and move them to https, or to false" (include "balsa.valuesPrefix" $)) -}}
 {{- end -}}
 {{- include "balsa.validateImmutable" (list $ .spec) -}}
 {{- end -}}

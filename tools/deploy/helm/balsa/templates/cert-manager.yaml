@@ -2,7 +2,7 @@
 {{- $manager := .Values.auth.certManager -}}
 {{- range $kind := list "client" "peer" }}
 {{- $tls := get $.Values.auth $kind }}
-{{- if and $manager.enabled $tls.secureTransport (not $tls.existingSecret) }}
+{{- if and $manager.enabled (include "balsa.hasTls" (list $ $kind)) (not $tls.existingSecret) }}
 {{- $authority := printf "%s-%s-ca" $name $kind }}
 {{- if not $manager.issuerRef }}
 ---

@@ -28,7 +28,7 @@ data:
 {{- /* Clients and peers have separate authorities, so that no client's certificate makes a member. */ -}}
 {{- range $kind := list "client" "peer" }}
 {{- $tls := get $auth $kind }}
-{{- if and $tls.secureTransport (not $tls.existingSecret) (not $auth.certManager.enabled) }}
+{{- if and (include "balsa.hasTls" (list $ $kind)) (not $tls.existingSecret) (not $auth.certManager.enabled) }}
 {{- $authorityName := printf "%s-%s-ca" $name $kind }}
 {{- $secretName := include "balsa.tlsSecret" (list $ $kind) }}
 {{- $names := include "balsa.dnsNames" (list $ $kind) }}

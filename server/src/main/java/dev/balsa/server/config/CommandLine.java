@@ -51,6 +51,9 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
   private static final Map.Entry<String, String> IMAGE_DATA_DIR =
       Map.entry("ETCD_DATA_DIR", "/var/lib/./balsa");
 
+  /** The image sets this, because nothing outside a container can reach its loopback interface. */
+  private static final String CONTAINER = "BALSA_CONTAINER";
+
   public CommandLine {
     warnings = List.copyOf(warnings);
   }
@@ -59,8 +62,7 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
    * Parses arguments and variables.
    *
    * @param args the program's arguments
-   * @param variables the environment; only {@code ETCD_…} and {@code BALSA_DEFAULT_DATA_DIR} give
-   *     values
+   * @param variables the environment; only {@code ETCD_…} and the image's variables give values
    * @throws ConfigException if a flag is unknown, a value invalid, a setting is given both as flag
    *     and as variable, a setting that etcd does not have is misspelt or would have no effect, or
    *     the config file cannot be read
@@ -136,7 +138,14 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
             }
           });
       SettingsReader source = file.isEmpty() ? reader : fromFile(Path.of(file));
-      BalsaConfig config = file.isEmpty() ? source.buildFromFlags() : source.buildFromFile();
+      BalsaConfig config;
+      if (!file.isEmpty()) {
+        config = source.buildFromFile();
+      } else if (Boolean.parseBoolean(variables.get(CONTAINER))) {
+        config = source.buildInContainer();
+      } else {
+        config = source.buildFromFlags();
+      }
       OwnSettings.checkPrefixes(config, variables);
       return new CommandLine(Request.SERVE, config, source.warnings());
     }

@@ -187,6 +187,28 @@ final class SettingsReader {
     return config;
   }
 
+  /**
+   * Builds the configuration in the image. Unless its URLs are given or derived, the client port
+   * serves other machines only with the join secret or {@code --balsa-insecure}.
+   */
+  BalsaConfig buildInContainer() {
+    BalsaConfig config = build();
+    if (config.isGiven(MemberSettings.LISTEN_CLIENT_URLS) || JoinSettings.isOn(config)) {
+      return buildFromFile();
+    } else if (config.get(JoinSettings.INSECURE)) {
+      builder.parse(MemberSettings.LISTEN_CLIENT_URLS, "http://0.0.0.0:2379");
+    } else if (JoinSettings.securesClients(config)) {
+      builder.parse(
+          MemberSettings.LISTEN_CLIENT_URLS, "https://0.0.0.0:2379,http://127.0.0.1:2379");
+    } else {
+      warn(
+          "only programs in this container can reach the client port: set ETCD_BALSA_JOIN_SECRET to"
+              + " the output of openssl rand -hex 32, or ETCD_BALSA_INSECURE=true to serve anyone,"
+              + " or ETCD_LISTEN_CLIENT_URLS");
+    }
+    return build();
+  }
+
   private static boolean advertisesByDefault(BalsaConfig config) {
     return config.isGiven(MemberSettings.LISTEN_CLIENT_URLS)
         && !config.isGiven(ClusterSettings.ADVERTISE_CLIENT_URLS)

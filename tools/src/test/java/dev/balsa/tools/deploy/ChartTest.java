@@ -124,7 +124,7 @@ class ChartTest {
   }
 
   @Test
-  void byDefaultPeersNeedCertificatesAndClientsAPassword() throws Exception {
+  void byDefaultPeersNeedCertificatesAndClientsTlsAndAPassword() throws Exception {
     Manifest manifest = render("replicaCount=3");
     CommandLine line = manifest.commandLine("balsa-0");
     assertEquals(List.of(), line.warnings());
@@ -133,7 +133,48 @@ class ChartTest {
     assertTrue(manifest.variables("balsa-0").containsKey("ETCD_ROOT_PASSWORD_FILE"));
     List<String> secrets =
         manifest.ofKind("Secret").stream().map(each -> text(each, "metadata.name")).toList();
-    assertEquals(List.of("balsa", "balsa-peer-ca", "balsa-peer-tls"), secrets);
+    assertEquals(
+        List.of("balsa", "balsa-client-ca", "balsa-client-tls", "balsa-peer-ca", "balsa-peer-tls"),
+        secrets);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "replicaCount=3, https, true",
+    "auth.insecure=true, https, true",
+    "auth.rbac.create=false, https, true",
+    "auth.peer.secureTransport=false, https, true",
+    "'auth.peer.secureTransport=false,auth.rbac.create=false', https, false",
+    "'auth.rbac.create=false,auth.insecure=true', http, false",
+    "auth.client.secureTransport=false, http, false"
+  })
+  void clientsHaveTlsUnlessTheOperatorDeclinesIt(String values, String scheme, boolean certificate)
+      throws Exception {
+    Map<String, String> variables = render(values).variables("balsa-0");
+    assertEquals(
+        scheme + "://0.0.0.0:2379" + (scheme.equals("https") ? ",http://127.0.0.1:2379" : ""),
+        variables.get("ETCD_LISTEN_CLIENT_URLS"));
+    assertEquals(certificate, variables.containsKey("ETCD_CERT_FILE"));
+  }
+
+  @Test
+  void clientsThatNeedCertificatesHaveNoPlainPortOnLoopback() throws Exception {
+    assertEquals(
+        "https://0.0.0.0:2379",
+        render("auth.client.enableAuthentication=true")
+            .variables("balsa-0")
+            .get("ETCD_LISTEN_CLIENT_URLS"));
+  }
+
+  @Test
+  @Tag("extended")
+  void anUpgradeTurnsOnTlsForClientsOnlyIfItIsAskedTo() throws Exception {
+    Output refused = upgrade("http", "+++", "image.tag=next");
+    assertTrue(refused.err().contains("set auth.client.secureTransport"), refused.err());
+    for (String choice : List.of("true", "false")) {
+      Output chosen = upgrade("http", "+++", "auth.client.secureTransport=" + choice);
+      assertEquals(0, chosen.exit(), chosen.err());
+    }
   }
 
   @Test
@@ -196,7 +237,7 @@ class ChartTest {
   }
 
   /** Renders the chart and its notes against a cluster that has the chart's defaults installed. */
-  private Output upgrade(String ready, String values) throws Exception {
+  private Output upgrade(String clients, String ready, String values) throws Exception {
     String base = "pdb.create=false,networkPolicy.enabled=false,serviceAccount.create=false,";
     String checksum =
         text(
@@ -207,8 +248,8 @@ class ChartTest {
           "apps/v1",
           "StatefulSet",
           "balsa",
-          "'metadata':{'name':'balsa','annotations':{'pod-checksum':'%s'}},'spec':{'replicas':%d,'template':{'peers':'https://0.0.0.0:2380'},%s}"
-              .formatted(checksum, ready.length(), IMMUTABLE));
+          "'metadata':{'name':'balsa','annotations':{'pod-checksum':'%s'}},'spec':{'replicas':%d,'template':{'clients':'%s://0.0.0.0:2379','peers':'https://0.0.0.0:2380'},%s}"
+              .formatted(checksum, ready.length(), clients, IMMUTABLE));
       api.put("v1", "ConfigMap", "mine", "'metadata':{},'data':{'ETCD_DATA_DIR':'/elsewhere'}");
       for (int i = 0; i < ready.length(); i++) {
         api.put(
@@ -256,7 +297,7 @@ class ChartTest {
   })
   void anUpgradeIsRefusedOnlyWhereItWouldDoHarm(String ready, String values, String refusal)
       throws Exception {
-    Output output = upgrade(ready, values);
+    Output output = upgrade("https", ready, values);
     assertEquals(refusal.isEmpty(), output.exit() == 0, output.err());
     assertTrue(output.err().contains(refusal), output.err());
     assertEquals(
@@ -308,7 +349,7 @@ class ChartTest {
     "backup.url=/backups,backup",
     "backup.restore=true,needs backups",
     "'auth.rbac.create=false,auth.peer.secureTransport=false,auth.peer.joinSecret.enabled=false',auth.insecure",
-    "auth.client.enableAuthentication=true,needs auth.client.secureTransport"
+    "'auth.client.enableAuthentication=true,auth.client.secureTransport=false',needs auth.client.secureTransport"
   })
   void aMistakeIsRefused(String values, String expected) throws Exception {
     Output output = template(values);

@@ -9,10 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
-import dev.balsa.server.BalsaServer;
 import dev.balsa.server.bootstrap.Versions;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
@@ -193,13 +191,8 @@ class DeployFilesTest {
       words.add((String) word);
     }
     assertEquals("/usr/local/bin/balsa", words.remove(0));
-    Map<String, String> variables = new HashMap<>();
-    for (String each : lines) {
-      if (each.startsWith("ENV ")) {
-        String[] nameAndValue = each.substring("ENV ".length()).split("=", 2);
-        variables.put(nameAndValue[0], nameAndValue[1]);
-      }
-    }
+    assertEquals(List.of(), words, "a flag would conflict with the operator's variable");
+    Map<String, String> variables = variablesOfTheImage();
     assertEquals(Path.of("/var/lib/balsa"), CommandLine.parse(words, variables).config().dataDir());
     assertEquals(
         Path.of("/var/lib/balsa"),
@@ -213,22 +206,40 @@ class DeployFilesTest {
     assertEquals(Path.of("/var/lib/balsa"), CommandLine.parse(words, variables).config().dataDir());
     variables.put("ETCD_DATA_DIR", "/other");
     assertEquals(Path.of("/other"), CommandLine.parse(words, variables).config().dataDir());
-    assertServes(words);
     assertTrue(lines.stream().anyMatch(each -> each.startsWith("USER 10001")));
     String image = text(container(), "image");
     assertEquals(IMAGE, image);
     assertTrue(dockerfile.contains(" -t " + IMAGE + " "));
   }
 
-  /** Starts the container's command as written, except for the port number. */
-  private void assertServes(List<String> words) throws IOException {
-    List<String> anyPort = words.stream().map(word -> word.replace(":2379", ":0")).toList();
-    CommandLine line =
-        CommandLine.parse(anyPort, Map.of("ETCD_DATA_DIR", data.resolve("image").toString()));
-    try (BalsaServer server = BalsaServer.start(line.config());
-        BalsaClient client = BalsaClient.connect("127.0.0.1:" + server.clientPort())) {
-      assertEquals(2, client.kv().put("k", "v").await().revision());
+  private static Map<String, String> variablesOfTheImage() throws IOException {
+    Map<String, String> variables = new HashMap<>();
+    for (String each : Files.readAllLines(FILES.resolve("Dockerfile"))) {
+      if (each.startsWith("ENV ")) {
+        String[] nameAndValue = each.substring("ENV ".length()).split("=", 2);
+        variables.put(nameAndValue[0], nameAndValue[1]);
+      }
     }
+    return variables;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ETCD_NAME, m1, http://localhost:2379",
+    "ETCD_ROOT_PASSWORD, password, http://localhost:2379",
+    "ETCD_BALSA_JOIN_SECRET, '', http://localhost:2379",
+    "ETCD_BALSA_JOIN_SECRET_FILE, secret, 'https://0.0.0.0:2379, http://127.0.0.1:2379'",
+    "ETCD_BALSA_INSECURE, true, http://0.0.0.0:2379",
+    "ETCD_LISTEN_CLIENT_URLS, http://0.0.0.0:1, http://0.0.0.0:1"
+  })
+  void theImageServesOtherMachinesOnlyWithASecretOrIfItIsAskedTo(
+      String variable, String value, String urls) throws IOException {
+    Map<String, String> variables = variablesOfTheImage();
+    variables.put(variable, value);
+    CommandLine line = CommandLine.parse(List.of(), variables);
+    assertEquals("[" + urls + "]", line.config().listenClientUrls().toString());
+    assertEquals(
+        urls.contains("localhost"), line.warnings().toString().contains("ETCD_BALSA_INSECURE"));
   }
 
   @Test
