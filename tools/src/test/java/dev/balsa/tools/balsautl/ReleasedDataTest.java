@@ -51,6 +51,9 @@ class ReleasedDataTest extends OwnDirectory {
   /** What a restored cluster has of its own. */
   private static final Pattern IDENTITY = Pattern.compile("\"(cluster|member)_id\":\\d+");
 
+  /** As in etcd, the hash covers the record of a recovery's jump, but not after a restore. */
+  private boolean hashesJump;
+
   /** Each archive with each of its parts, except for whole clusters. */
   static List<Arguments> everything() throws IOException {
     List<Arguments> all = new ArrayList<>();
@@ -89,6 +92,7 @@ class ReleasedDataTest extends OwnDirectory {
   @MethodSource("everything")
   void dataOfEveryReleaseOpensCompletely(Path release, String part) throws IOException {
     unpack(release, part);
+    hashesJump = release.toString().endsWith("-restored.zip");
     Path written = directory.resolve(part);
     Path restored = directory.resolve("restored");
     switch (part) {
@@ -174,7 +178,9 @@ class ReleasedDataTest extends OwnDirectory {
     String recorded = Files.readString(directory.resolve("answers.txt"));
     for (String response : COMMAND.splitAsStream(recorded).toList()) {
       String command = response.lines().findFirst().orElse("");
-      if (command.isEmpty() || (otherMembers && command.startsWith("member "))) {
+      if (command.isEmpty()
+          || (otherMembers && command.startsWith("member "))
+          || (restored && hashesJump && command.startsWith("endpoint hashkv"))) {
         continue;
       }
       String actual = command + "\n" + send(endpoint, command);

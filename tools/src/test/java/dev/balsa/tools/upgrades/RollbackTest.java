@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.SharedCounter;
 import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Eventually;
@@ -21,10 +23,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -140,6 +148,65 @@ class RollbackTest {
     assertNothingIsLost();
   }
 
+  @Test
+  void aClusterUnderLoadUpgradesAndGoesBackWithoutAFailedWrite() throws Exception {
+    describe(3, true);
+    startAll(previous);
+    AtomicBoolean ended = new AtomicBoolean();
+    AtomicLong acknowledged = new AtomicLong();
+    try (BalsaClient client =
+            BalsaClient.builder()
+                .endpoints(cluster.endpoint(0), cluster.endpoint(1), cluster.endpoint(2))
+                .requestTimeout(Duration.ofMinutes(1))
+                .build();
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      SharedCounter counter = client.kv().counter("load");
+      Future<?> load =
+          threads.submit(
+              () -> {
+                while (!ended.get()) {
+                  assertEquals(acknowledged.incrementAndGet(), counter.incrementAndGet().await());
+                }
+              });
+      try {
+        for (Path release : List.of(CURRENT, previous)) {
+          for (int i = 0; i < members.size(); i++) {
+            members.get(i).terminate();
+            start(i, release);
+            long wanted = acknowledged.get() + 100;
+            await(() -> load.isDone() || acknowledged.get() > wanted, () -> "more writes");
+          }
+        }
+      } finally {
+        ended.set(true);
+      }
+      load.get();
+    }
+    for (int i = 0; i < members.size(); i++) {
+      assertEquals("load\n" + acknowledged + "\n", ok(i, "get", "load"));
+    }
+  }
+
+  @Test
+  void aRecoveredMemberCanGoBackAfterACrashAndAdmitsThePreviousRelease() throws Exception {
+    describe(3, true);
+    startAll(previous);
+    grantLease();
+    work();
+    members.forEach(ServerProcess::kill);
+    launch(0, CURRENT, "--force-new-cluster");
+    members.get(0).awaitReady();
+    cluster.wipe(1);
+    start(1, previous);
+    members.get(0).kill();
+    start(0, previous);
+    cluster.wipe(2);
+    start(2, CURRENT);
+    work();
+    assertNothingIsLost();
+    assertTrue(ok(1, "get", "any", "-w", "json").matches("(?s).*\"revision\":\\d{13,14},.*"));
+  }
+
   private void goBackAndForth() throws Exception {
     startAll(previous);
     grantLease();
@@ -243,7 +310,8 @@ class RollbackTest {
               .flags(i)
               .plus(List.of(more))
               .plus(List.of("--snapshot-count=10", "--snapshot-catchup-entries=2"))
-              .plus(List.of("--balsa-backup-dir=" + backups(i), "--balsa-backup-lag=1s"));
+              .plus(List.of("--balsa-backup-dir=" + backups(i), "--balsa-backup-lag=1s"))
+              .plus(List.of("--balsa-backup-unencrypted=true"));
       if (selfManaging) {
         flags = flags.without("--initial-cluster").with("--balsa-join", peers);
       }
@@ -274,11 +342,7 @@ class RollbackTest {
 
   private void launch(int member, Path release, String... flags) throws IOException {
     members.get(member).becomes(program(release));
-    List<String> all = new ArrayList<>(List.of(flags));
-    if (release.equals(CURRENT)) {
-      all.add("--balsa-backup-unencrypted=true");
-    }
-    members.get(member).launch(all.toArray(String[]::new));
+    members.get(member).launch(flags);
   }
 
   private void start(int member, Path release) throws Exception {
