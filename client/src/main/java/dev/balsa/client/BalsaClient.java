@@ -6,7 +6,9 @@ import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.EndpointWait;
 import dev.balsa.client.env.EnvironmentHolder;
+import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.StmScope;
 import io.grpc.ClientInterceptor;
@@ -65,11 +67,13 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     engine.endpoints().supervise(watchStreams);
     engine.endpoints().supervise(leaseRenewer);
     watches = new Watches(watchStreams, keys);
-    kv =
-        new Kv(calls, keys, watches, ClientEnvironment.shared(this, StmScope.class, StmScope::new));
+    StmScope stm = ClientEnvironment.shared(this, StmScope.class, StmScope::new);
+    kv = new Kv(calls, keys, watches, stm, KeyClaims.of(this));
     var form = new FollowerCore.Form<KeyValue>(stored -> stored, KeyValue::equals, true);
     RangeCopy.Factory copies = range -> kv.follower((KeyRange) range, form).start();
     var unused = ClientEnvironment.shared(this, RangeCopy.Factory.class, () -> copies);
+    EndpointWait wait = engine.endpoints()::awaitConnections;
+    var unusedToo = ClientEnvironment.shared(this, EndpointWait.class, () -> wait);
     leases = new Leases(calls, keys, kv, leaseRenewer);
     sessions = new SessionPool(engine, leases);
     queues = new QueueWatches(engine, kv, watches);
@@ -160,12 +164,14 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
 
   /**
    * Returns how often this client has found its cluster restored from a backup or replaced. When
-   * the number changes, revisions and fencing tokens from before cannot be compared with new ones.
+   * the number changes, writes that it has seen may be lost. Revisions and fencing tokens keep
+   * growing through Balsa's restores, unless {@code --bump-revision 0} was given; they start lower
+   * after etcd's, and may do so in a cluster that was replaced by an empty one.
    *
-   * <p>The client notices another cluster ID, a revision that went back, a change that it saw and
-   * the cluster does not have, and the return of a lock that it has released. It can miss a restore
-   * that keeps the cluster's ID and brings back no such lock, if the cluster is past the client's
-   * revision when it reconnects.
+   * <p>The client notices another cluster ID or, with several endpoints, another founding, a
+   * revision that went back, a change that it saw and the cluster does not have, and the return of
+   * a lock that it has released. It can miss a restore that keeps the cluster's ID and brings back
+   * no such lock, if the cluster is past the client's revision when it reconnects.
    */
   public long restoresDetected() {
     return engine.restores().epoch();
@@ -252,6 +258,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * Sets the servers: {@code http://host:port}, {@code https://host:port}, {@code host:port}, or
      * a Unix domain socket, {@code unix:///path} (with TLS {@code unixs:///path}; Linux only). One
      * string may contain several, separated by commas.
+     *
+     * <p>They must lead to one cluster. The client asks each for it when it connects. While two
+     * clusters with leaders answer, requests fail with an {@link UnavailableException} that names
+     * both. It cannot see two clusters behind a single address.
      */
     public Builder endpoints(String... servers) {
       endpoints = Arrays.asList(servers.clone());

@@ -2,19 +2,21 @@ package dev.balsa.client;
 
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A barrier that other clients wait at until it is lifted. Its holder keeps it closed with a lease,
- * so it opens by itself if the holder dies. Thread-safe.
+ * A barrier that other clients wait at until it is lifted. Only its holder lifts it. If that dies
+ * or loses its lease, its work may be half done, so {@link #pass} fails until another holder has
+ * closed and lifted the barrier. Thread-safe.
  *
  * <pre>{@code
  * Barrier ready = client.locks().barrier("schema/migrated");
- * try (HeldLock closed = ready.hold(Duration.ofSeconds(10)).await()) {
- *   migrate(closed.fence());
- * }
+ * HeldLock closed = ready.hold(Duration.ofSeconds(10)).await();
+ * migrate(closed.fence());
+ * closed.close();                                   // not reached if the migration throws
  * ready.pass().await();                             // in other clients: waits for the migration
  * }</pre>
  */
@@ -25,24 +27,84 @@ public final class Barrier {
   private final QueueWatches queues;
   private final NamedLock holding;
   private final String name;
+  private final BarrierMarks marks;
 
   Barrier(QueueWatches queues, NamedLock holding, String name) {
     this.queues = queues;
     this.holding = holding;
     this.name = name;
+    marks = new BarrierMarks(queues, name);
   }
 
   /**
    * Closes the barrier until the returned {@link HeldLock} is closed. Several clients may hold it;
    * it opens when the last one releases it.
    *
-   * @param ttl how long the barrier stays closed after its holder died
+   * @param ttl after how long the waiters learn that its holder has died
    */
   public Reply<HeldLock> hold(Duration ttl) {
-    return holding.acquire(ttl);
+    Reply<HeldLock> acquisition = holding.acquire(ttl);
+    acquisition.markAwaited();
+    Reply<HeldLock> held = new Reply<>();
+    held.completesIn(queues.engine);
+    held.cancelHasNoEffect();
+    held.onCancel(() -> acquisition.cancel(true));
+    Recovery.whenDone(
+        acquisition,
+        (holder, failure) -> {
+          if (failure == null) {
+            mark(holder, held);
+          } else {
+            held.completeExceptionally(failure);
+          }
+        },
+        thrown ->
+            giveUp(
+                acquisition.state() == Future.State.SUCCESS ? acquisition.join() : null,
+                held,
+                thrown));
+    return held;
   }
 
-  /** Waits until the barrier is open. */
+  private void mark(HeldLock holder, Reply<HeldLock> held) {
+    HeldLock lifting = holder.releasedAfter(() -> marks.remove(holder));
+    Recovery.whenDone(
+        marks.put(holder),
+        (abandoned, failure) -> {
+          if (failure != null) {
+            giveUp(lifting, held, Reply.reason(failure));
+            return;
+          }
+          // A hold that its caller never gets must not repair the barrier.
+          HeldLock unwanted = abandoned.isEmpty() ? lifting : holder;
+          Recovery.whenDone(
+              marks.takeOver(holder, abandoned),
+              (done, lost) -> {
+                if (lost != null) {
+                  giveUp(unwanted, held, Reply.reason(lost));
+                } else if (!held.complete(lifting)) {
+                  var unused = unwanted.unlock();
+                }
+              },
+              thrown -> giveUp(unwanted, held, thrown));
+        },
+        thrown -> giveUp(lifting, held, thrown));
+  }
+
+  /**
+   * @param holder null if the barrier was not closed
+   */
+  private static void giveUp(HeldLock holder, Reply<HeldLock> held, Throwable failure) {
+    held.completeExceptionally(Failures.toException(failure));
+    if (holder != null && held.isCompletedExceptionally()) {
+      var unused = holder.unlock();
+    }
+  }
+
+  /**
+   * Waits until the barrier is open. The reply fails with {@link LeaseLostException} if a holder
+   * has died or lost its lease, and no later one has lifted the barrier.
+   */
   public Reply<@Nullable Void> pass() {
     Reply<Void> open = new Reply<>();
     open.completesIn(queues.engine);
@@ -57,16 +119,63 @@ public final class Barrier {
       return;
     }
     long contactLosses = queues.watches.contactLosses();
-    Recovery.whenDone(
-        QueueKeys.first(queues.kv, Bytes.of(name + "/")),
-        (found, failure) -> {
-          if (failure != null) {
-            onFailure.accept(failure);
-          } else if (found.first().isEmpty()) {
+    Bytes prefix = Bytes.of(name + "/");
+    then(
+        QueueKeys.oldest(queues.kv, prefix),
+        open,
+        onFailure,
+        oldest -> {
+          if (oldest.kvs().isEmpty()) {
             open.complete(null);
+            return;
+          }
+          then(
+              QueueKeys.first(queues.kv, prefix, oldest),
+              open,
+              onFailure,
+              found -> {
+                if (found.first().isEmpty()) {
+                  checkMarks(found.revision(), open, onFailure);
+                } else {
+                  Watch holder =
+                      Watch.key(found.first().get().key()).fromRevision(found.revision() + 1);
+                  await(holder.whileInContact(contactLosses), open);
+                }
+              });
+        });
+  }
+
+  /**
+   * @param revision one at which the barrier had no holder
+   */
+  private void checkMarks(long revision, Reply<Void> open, Consumer<Throwable> onFailure) {
+    then(
+        queues.kv.get(marks.all()),
+        open,
+        onFailure,
+        found -> {
+          if (found.kvs().isEmpty()) {
+            open.complete(null);
+          } else if (found.kvs().stream().anyMatch(mark -> mark.createRevision() > revision)) {
+            checkAgain(open); // a new holder has come
           } else {
-            Watch holder = Watch.key(found.first().get().key()).fromRevision(found.revision() + 1);
-            await(holder.whileInContact(contactLosses), open);
+            open.completeExceptionally(marks.abandoned());
+          }
+        });
+  }
+
+  private static void then(
+      Reply<GetResult> reading,
+      Reply<Void> open,
+      Consumer<Throwable> onFailure,
+      Consumer<GetResult> next) {
+    Recovery.whenDone(
+        reading,
+        (found, failure) -> {
+          if (failure == null) {
+            next.accept(found);
+          } else {
+            onFailure.accept(failure);
           }
         },
         thrown -> open.completeExceptionally(Failures.toException(thrown)));

@@ -67,6 +67,23 @@ record Calls(
     return send(Request.of(method, message, safety, timeout), delivery(result).inline());
   }
 
+  /**
+   * Sends a write whose result is misleading if it was executed twice.
+   *
+   * @param inline as in {@link #unaryInline}
+   * @param onRepeat see {@link ReplyDelivery#onRepeat}
+   */
+  <Q, A, R> Reply<R> unaryNotingRepeats(
+      MethodDescriptor<Q, A> method,
+      Q message,
+      RetrySafety safety,
+      Function<A, R> result,
+      boolean inline,
+      Runnable onRepeat) {
+    ReplyDelivery<A, R> delivery = delivery(result).onRepeat(onRepeat);
+    return send(request(method, message, safety), inline ? delivery.inline() : delivery);
+  }
+
   /** Sends a read that fails if its response is larger than this; 0 for no limit. */
   <Q, A, R> Reply<R> readUpTo(
       int maxBytes, MethodDescriptor<Q, A> method, Q message, Function<A, R> result) {

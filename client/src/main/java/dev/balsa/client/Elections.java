@@ -44,13 +44,15 @@ public final class Elections {
   }
 
   private QueueTicket ticket(String election, Lease lease, Bytes proposal) {
+    queues.kv.claims.addRecipe("election", election, election + "/");
     return new QueueTicket(queues, election, lease, QueuePolicy.exclusive(), proposal, false);
   }
 
   /**
    * Campaigns for leadership and waits for other candidates for a limited time. If the election is
-   * not won by then, the result is empty and the client no longer takes part in it. To run a task
-   * whenever this client is the leader, see {@link dev.balsa.client.recipes.LeaderWork}.
+   * not won by then, the result is empty and the client no longer takes part in it. If its requests
+   * time out in an outage, the reply fails. To run a task whenever this client is the leader, see
+   * {@link dev.balsa.client.recipes.LeaderWork}.
    */
   public Reply<Optional<Leadership>> tryCampaign(
       String election, Lease lease, String proposal, Duration timeout) {

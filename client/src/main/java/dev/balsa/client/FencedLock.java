@@ -32,7 +32,8 @@ import java.util.function.Consumer;
  * with {@link #held} or {@link #fence}.
  *
  * <p>The methods that acquire the lock throw a {@link BalsaException} if the cluster does not
- * respond within the client's request timeout.
+ * respond within the client's request timeout, or if the lease is lost and no time is left to wait
+ * again. So {@code tryLock} returns false only if another owner was in the way.
  */
 public final class FencedLock implements Lock {
 
@@ -117,7 +118,7 @@ public final class FencedLock implements Lock {
     Hold hold = holds.get(owner());
     if (hold != null) {
       if (!hold.lock.isHeld()) {
-        throw lossOf(hold);
+        throw hold.lock.loss();
       }
       hold.count = Math.incrementExact(hold.count);
       return true;
@@ -125,13 +126,13 @@ public final class FencedLock implements Lock {
     if (nanos == FOREVER) {
       queue.refuseDeadlock();
     }
-    WaitLimit limit = new WaitLimit(environment.nanoTime(), nanos, false);
+    WaitLimit limit = new WaitLimit(environment.nanoTime(), nanos);
     while (true) {
       try {
         return acquireOnce(limit, interruptible);
       } catch (LeaseLostException lostItsPlace) {
         if (limit.leftNanos(environment.nanoTime()) <= 0) {
-          return false;
+          throw lostItsPlace;
         }
       }
     }
@@ -184,10 +185,9 @@ public final class FencedLock implements Lock {
       throw e;
     }
     if (hold.count == 0) {
-      boolean held = hold.lock.isHeld();
       Reply<Void> released = hold.lock.unlock(); // even if lost: the server may not know yet
-      if (!held) {
-        throw lossOf(hold);
+      if (hold.lock.wasLost()) {
+        throw hold.lock.loss();
       }
       var unused =
           released.exceptionally(
@@ -201,6 +201,9 @@ public final class FencedLock implements Lock {
       } catch (RejectedExecutionException poolAtLimit) { // it would look like a failed lock()
         System.getLogger(FencedLock.class.getName())
             .log(System.Logger.Level.DEBUG, "the release goes on without its caller", poolAtLimit);
+      }
+      if (hold.lock.wasLost()) { // the release has found its key gone
+        throw hold.lock.loss();
       }
     }
   }
@@ -278,13 +281,6 @@ public final class FencedLock implements Lock {
       throw new IllegalMonitorStateException("this thread does not hold the lock " + name);
     }
     return hold;
-  }
-
-  private LeaseLostException lossOf(Hold hold) {
-    Reply<LeaseLostException> lost = hold.lock.lost();
-    return new LeaseLostException(
-        "the lock " + name + " was lost, because its lease has ended or its key was deleted",
-        lost.isCompletedExceptionally() ? null : lost.getNow(null));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.balsa.client;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,11 +24,26 @@ public final class HeldLock implements AutoCloseable {
   /** Null if the lease is the caller's. */
   private final SessionUse session;
 
+  /** A request that has to end before the release; null for none. */
+  private final Supplier<Reply<?>> lastStep;
+
   private final Consumer<Throwable> releaseAgain = this::releaseAgain;
+  private volatile boolean unlocked;
+  private volatile boolean lostBeforeUnlock;
 
   HeldLock(QueueTicket ticket, SessionUse session) {
+    this(ticket, session, null);
+  }
+
+  private HeldLock(QueueTicket ticket, SessionUse session, Supplier<Reply<?>> lastStep) {
     this.ticket = ticket;
     this.session = session;
+    this.lastStep = lastStep;
+  }
+
+  /** Returns another handle, whose release begins when a request has ended in any way. */
+  HeldLock releasedAfter(Supplier<Reply<?>> step) {
+    return new HeldLock(ticket, session, step);
   }
 
   /** Returns the key that represents this owner in the lock's queue. */
@@ -82,8 +98,39 @@ public final class HeldLock implements AutoCloseable {
    * the lease is over.
    */
   public Reply<@Nullable Void> unlock() {
+    return unlockAfter(lastStep);
+  }
+
+  /**
+   * Like {@link #unlock}, and lets {@link #wasLost} tell of a loss that only the cluster knew of.
+   * Deleting the key shows that; revoking a lease that the owner has seen does not.
+   */
+  Reply<Void> unlockAndCheck() {
+    return unlockAfter(session != null && session.isDisclosed() ? ticket::readKey : null);
+  }
+
+  /** Whether the lock was lost before its owner began to release it. */
+  boolean wasLost() {
+    return lostBeforeUnlock || ticket.wasGone();
+  }
+
+  /** Returns the exception for an owner whose lock was lost. */
+  LeaseLostException loss() {
+    Reply<LeaseLostException> lost = ticket.lost();
+    return new LeaseLostException(
+        "the lock "
+            + ticket.name()
+            + " was lost, because its lease has ended or its key was deleted",
+        lost.isCompletedExceptionally() ? null : lost.getNow(null));
+  }
+
+  private Reply<Void> unlockAfter(Supplier<Reply<?>> step) {
     try {
-      return release();
+      if (!unlocked) {
+        unlocked = true;
+        lostBeforeUnlock = !ticket.isHeld();
+      }
+      return step == null || !ticket.isHeld() ? release() : releaseAfter(step.get());
     } catch (Throwable thrown) { // the caller is unlikely to try again
       Recovery.run(releaseAgain, thrown);
       throw thrown;
@@ -94,18 +141,51 @@ public final class HeldLock implements AutoCloseable {
     var unused = release();
   }
 
+  private Reply<Void> releaseAfter(Reply<?> step) {
+    Reply<Void> released = ticket.pendingWrite();
+    Consumer<Throwable> aborted =
+        thrown -> {
+          releaseAgain(thrown);
+          released.completeExceptionally(Failures.toException(thrown));
+        };
+    Recovery.whenDone(
+        step,
+        (result, failure) -> {
+          Reply<Void> releasing = release();
+          releasing.markAwaited();
+          Recovery.whenDone(releasing, released::settle, aborted);
+        },
+        aborted);
+    return released;
+  }
+
   private Reply<Void> release() {
     return session == null ? ticket.leave() : session.end(ticket);
   }
 
   /**
    * Releases the lock and waits up to a second for that. If the servers do not answer, the client
-   * keeps trying; otherwise the lock ends with its lease.
+   * keeps trying; otherwise the lock ends with its lease. Unlike {@link Locks#withLock}, this does
+   * not throw if the lock was lost; {@link #isHeld} and {@link #lost} tell that.
    */
   @Override
   public void close() {
+    awaitBriefly(unlock());
+  }
+
+  /**
+   * Like {@link #close}, for an owner whose work has succeeded only if it had the lock throughout.
+   */
+  void closeOrThrowIfLost() {
+    awaitBriefly(unlockAndCheck());
+    if (wasLost()) {
+      throw loss();
+    }
+  }
+
+  private static void awaitBriefly(Reply<Void> release) {
     try {
-      unlock().await(CLOSE_TIMEOUT);
+      release.await(CLOSE_TIMEOUT);
     } catch (BalsaException e) {
       System.getLogger(HeldLock.class.getName())
           .log(

@@ -7,6 +7,7 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.client.engine.call.RetrySafety;
 import dev.balsa.client.engine.threads.CallbackExecutor;
+import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.StmScope;
 import io.grpc.Status;
 import java.time.Duration;
@@ -27,9 +28,9 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>The client retries reads on other servers until one succeeds or the request times out. It does
- * the same with writes, which take effect exactly once. With etcd, and with a cluster whose upgrade
- * is unfinished, it retries a write only if the previous attempt certainly had no effect, or if the
- * write is marked {@code idempotent()}; otherwise a lost response leads to an {@link
+ * the same with writes, which take effect exactly once. With etcd, and with a cluster whose move
+ * from etcd is unfinished, it retries a write only if the previous attempt certainly had no effect,
+ * or if the write is marked {@code idempotent()}; otherwise a lost response leads to an {@link
  * OutcomeUnknownException}.
  *
  * <p>An embedded member answers a get of one key, or with a limit of up to 16, on the calling
@@ -47,13 +48,15 @@ public final class Kv {
   private final ExpiryLeasePool expiring;
   final Watches watches;
   final KeyWrites writes;
+  final KeyClaims claims;
 
   private record Creation(int keyHash, long nanos) {}
 
   /** Recent calls of {@code putIfAbsent}. This is only a hint, so it needs no monitor. */
   private final Creation[] recentCreations = new Creation[256];
 
-  Kv(Calls calls, KeyPrefix keys, Watches watches, StmScope stm) {
+  Kv(Calls calls, KeyPrefix keys, Watches watches, StmScope stm, KeyClaims claims) {
+    this.claims = claims;
     this.calls = calls;
     this.keys = keys;
     wire = new ProtoConverter(keys);
@@ -63,11 +66,32 @@ public final class Kv {
   }
 
   /**
-   * Returns the records under a prefix as a typed map. End the prefix with a separator, as in
-   * {@code "items/"}, so that it does not cover other keys.
+   * Returns the records under a prefix, such as {@code "items/"}, as a typed map. Every key with
+   * the prefix is a record, so the client refuses a lock, election, counter, job or group whose
+   * keys would have it. For that, it remembers its first 10,000 maps, and as many of the others.
+   *
+   * @throws IllegalArgumentException if the prefix ends in a letter or digit, or if this client has
+   *     a lock, election, counter, job or group whose keys have the prefix
    */
   public <V> SharedMap<V> map(String prefix, ValueCodec<V> codec) {
-    return new SharedMap<>(this, Bytes.of(prefix), codec, 0);
+    if (!prefix.isEmpty() && Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
+      throw new IllegalArgumentException(
+          ("the map \"%1$s\" would also count, read and clear keys such as \"%1$ss/1\": end its"
+                  + " prefix with a separator, as in \"%1$s/\", or keep records that are stored"
+                  + " already with kv().mapWithoutSeparator(\"%1$s\", codec)")
+              .formatted(prefix));
+    }
+    return mapWithoutSeparator(prefix, codec);
+  }
+
+  /**
+   * Like {@link #map(String, ValueCodec)}, for a prefix that may end in a letter or digit. The map
+   * {@code "user"} also has the key {@code users/1}, as the record {@code s/1}.
+   */
+  public <V> SharedMap<V> mapWithoutSeparator(String prefix, ValueCodec<V> codec) {
+    SharedMap<V> map = new SharedMap<>(this, Bytes.of(prefix), codec, 0);
+    claims.addMap(prefix);
+    return map;
   }
 
   /** Returns the current value of a key; empty if the key does not exist. */
@@ -283,7 +307,8 @@ public final class Kv {
   /**
    * Returns the counter with this name. It needs no setup and no closing.
    *
-   * @throws IllegalArgumentException if the name contains {@code #/}
+   * @throws IllegalArgumentException if the name contains {@code #/}, or lies inside a {@linkplain
+   *     #map(String, ValueCodec) map}
    */
   public SharedCounter counter(String name) {
     return new SharedCounter(this, name, 0);
@@ -298,7 +323,8 @@ public final class Kv {
    * name: {@code counter("calls/ada/" + minute, Duration.ofMinutes(2))}.
    *
    * @param ttl as in {@link Put#withTtl}
-   * @throws IllegalArgumentException if the name contains {@code #/}, or the time is not positive
+   * @throws IllegalArgumentException as for {@link #counter(String)}, or if the time is not
+   *     positive
    */
   public SharedCounter counter(String name, Duration ttl) {
     return new SharedCounter(this, name, ExpiryLeasePool.seconds(ttl));
@@ -337,6 +363,12 @@ public final class Kv {
   private Reply<TxnResult> commitAtOnce(Txn txn) {
     return calls.unary(
         KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, discarded -> {});
+  }
+
+  /** Like {@link #commit} without times to live; see {@link Calls#unaryNotingRepeats}. */
+  Reply<TxnResult> commit(Txn txn, boolean inline, Runnable onRepeat) {
+    return calls.unaryNotingRepeats(
+        KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, inline, onRepeat);
   }
 
   /** Like {@link #commit}; see {@link Calls#unaryInline}. */

@@ -54,9 +54,13 @@ final class LockScope<T> {
 
   private void release(HeldLock lock, T result, Throwable failure) {
     idle = lock;
-    Reply<Void> released = lock.unlock();
+    Reply<Void> released = lock.unlockAndCheck();
     released.markAwaited();
-    Recovery.whenDone(released, (done, keepsTrying) -> reply.settle(result, failure), onThrow);
+    Recovery.whenDone(
+        released,
+        (done, keepsTrying) ->
+            reply.settle(result, failure == null && lock.wasLost() ? lock.loss() : failure),
+        onThrow);
   }
 
   private void aborted(Throwable thrown) {

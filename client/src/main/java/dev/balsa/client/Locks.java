@@ -33,15 +33,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The timeout of {@code tryAcquire} limits the wait for other owners, not the requests, so
  * {@code Duration.ZERO} means "only if it is free". With less than 100 ms, the client first tries
- * without joining the queue, which costs a third write if it then waits. During an outage, the call
- * lasts until its requests time out, and its result is empty if the timeout has passed by then.
+ * without joining the queue, which costs a third write if it then waits. During an outage, the
+ * reply fails when its requests time out. An empty result always means that another owner was in
+ * the way.
  *
  * <h2>Keys and leases</h2>
  *
  * <p>Locks use the key layout of etcd's lock recipe, so etcd's clients can share them. The keys of
  * the lock {@code orders} are called {@code orders/} and a lease ID. It is independent of the lock
  * {@code orders/7} and of ordinary keys such as {@code orders/1}, but it has to read them, and
- * other clients of etcd wait for all of them. So give locks a prefix of their own.
+ * other clients of etcd wait for all of them. So give locks a prefix of their own. A name whose
+ * keys would lie inside a {@linkplain Kv#map(String, ValueCodec) map} of this client is refused
+ * with an {@link IllegalArgumentException}.
  *
  * <p>A lock takes one write to acquire and one to release; a waiter learns of its turn from a
  * watch. A holder that keeps the lock for more than half a second also reads and watches its own
@@ -65,11 +68,14 @@ public final class Locks {
 
   /**
    * Waits for a lock, runs a function on this thread, and releases the lock however the function
-   * ends. An interrupt ends the wait. Not reentrant. If the lock is lost, the function goes on and
-   * its result is returned, so protect its writes with {@link HeldLock#held()}.
+   * ends. An interrupt ends the wait. Not reentrant. If the lock is lost, the function goes on, and
+   * this method throws afterwards. So protect its writes with {@link HeldLock#held()}.
    *
    * @param ttl how long the lock stays held after its owner died
-   * @throws BalsaException if the lock could not be acquired; the function has not run then
+   * @throws LeaseLostException if the lease ended during the wait, or if the lock was lost before
+   *     the function returned; another owner may then have run at the same time
+   * @throws BalsaException of another kind if the lock could not be acquired; the function has not
+   *     run then
    * @throws IllegalStateException if this thread holds the lock, and would wait for itself
    */
   public <T extends @Nullable Object> T withLock(
@@ -79,8 +85,9 @@ public final class Locks {
 
   /**
    * Starts asynchronous work when a lock is acquired, and releases the lock when the work's stage
-   * completes in any way, or the function throws. The reply then has the work's outcome. Use this
-   * in coroutines and reactive code.
+   * completes in any way, or the function throws. The reply then has the work's outcome, or fails
+   * with {@link LeaseLostException} if the lock was lost before the work succeeded. Use this in
+   * coroutines and reactive code.
    *
    * <p>Cancelling or completing the reply, as a timeout does, ends the wait for the lock. It does
    * not cancel work that has begun, which keeps the lock until its stage completes.
@@ -121,16 +128,15 @@ public final class Locks {
    * empty.
    */
   public Reply<Optional<HeldLock>> tryAcquire(String name, Lease lease) {
-    return lock(name).tryAcquire(lease, new WaitLimit(queues.engine.nanoTime(), 0, false));
+    return lock(name).tryAcquire(lease, new WaitLimit(queues.engine.nanoTime(), 0));
   }
 
   /**
    * Acquires a lock, waiting at most for {@code timeout} for other owners. If that is not enough,
    * the result is empty and the client leaves the queue. A free lock is acquired even if the
-   * requests for that take longer. So during an outage the call lasts until its requests time out,
-   * which can be several times the client's request timeout. If {@code timeout} has passed by then,
-   * the result is empty although the lock may be free. Use {@link Reply#await(Duration)} to limit
-   * the whole wait.
+   * requests for that take longer. So during an outage the reply fails when its requests time out,
+   * which can take several times the client's request timeout. Use {@link Reply#await(Duration)} to
+   * limit the whole wait.
    *
    * @param ttl how long the lock stays held after its owner died
    */
@@ -141,10 +147,9 @@ public final class Locks {
   /**
    * Acquires a lock, waiting at most for {@code timeout} for other owners. If that is not enough,
    * the result is empty and the client leaves the queue. A free lock is acquired even if the
-   * requests for that take longer. So during an outage the call lasts until its requests time out,
-   * which can be several times the client's request timeout. If {@code timeout} has passed by then,
-   * the result is empty although the lock may be free. Use {@link Reply#await(Duration)} to limit
-   * the whole wait.
+   * requests for that take longer. So during an outage the reply fails when its requests time out,
+   * which can take several times the client's request timeout. Use {@link Reply#await(Duration)} to
+   * limit the whole wait.
    */
   public Reply<Optional<HeldLock>> tryAcquire(String name, Lease lease, Duration timeout) {
     return lock(name).tryAcquire(lease, timeout);
@@ -200,6 +205,8 @@ public final class Locks {
   }
 
   private NamedLock named(String name, QueuePolicy policy, Bytes value) {
-    return new NamedLock(queues, sessions, threads, name, policy, value);
+    NamedLock lock = new NamedLock(queues, sessions, threads, name, policy, value);
+    queues.kv.claims.addRecipe("lock", name, name + "/");
+    return lock;
   }
 }

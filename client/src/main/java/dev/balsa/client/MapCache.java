@@ -172,9 +172,9 @@ public final class MapCache<V> implements AutoCloseable {
   }
 
   /**
-   * Completes when the cache shows this revision or a later one. That takes a few seconds if the
-   * revision has changed no record of this map. Fails with {@link UnavailableException} after the
-   * client's request timeout.
+   * Completes when the cache shows this revision or a later one. If the revision has changed no
+   * record of this map, that takes until the watch is next checked, by default about 2 s. Fails
+   * with {@link UnavailableException} after the client's request timeout.
    */
   public Reply<@Nullable Void> awaitRevision(long wanted) {
     return await(context.epoch(), wanted);

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * and in order, or is told to start afresh. Another feed, on any instance, can resume after the
  * last revision that it has got. Thread-safe.
  *
- * <p>Each feed is a watch of its own, and keeps no records in memory. It outlasts failures of
- * connections and servers.
+ * <p>Each feed is a watch of its own, and keeps no copy of the map. While its listener is behind,
+ * it buffers about 8 MiB of changes. It outlasts failures of connections and servers.
  *
  * @param <V> the type of the values
  */

@@ -48,8 +48,17 @@ public final class NamedLock {
   public <T extends @Nullable Object> T withLock(
       Duration ttl, Function<? super HeldLock, ? extends T> work) {
     refuseDeadlock();
-    try (HeldLock lock = acquire(ttl).await()) {
-      return threads.run(name, policy, lock, work);
+    HeldLock lock = acquire(ttl).await();
+    boolean returned = false;
+    try {
+      T result = threads.run(name, policy, lock, work);
+      returned = true;
+      lock.closeOrThrowIfLost();
+      return result;
+    } finally {
+      if (!returned) {
+        lock.close();
+      }
     }
   }
 
@@ -110,10 +119,9 @@ public final class NamedLock {
   /**
    * Acquires the lock, waiting at most for {@code timeout} for other owners. If that is not enough,
    * the result is empty and the client leaves the queue. A free lock is acquired even if the
-   * requests for that take longer. So during an outage the call lasts until its requests time out,
-   * which can be several times the client's request timeout. If {@code timeout} has passed by then,
-   * the result is empty although the lock may be free. Use {@link Reply#await(Duration)} to limit
-   * the whole wait.
+   * requests for that take longer. So during an outage the reply fails when its requests time out,
+   * which can take several times the client's request timeout. Use {@link Reply#await(Duration)} to
+   * limit the whole wait.
    *
    * @param ttl how long the lock stays held after its owner died
    */
@@ -124,10 +132,9 @@ public final class NamedLock {
   /**
    * Acquires the lock, waiting at most for {@code timeout} for other owners. If that is not enough,
    * the result is empty and the client leaves the queue. A free lock is acquired even if the
-   * requests for that take longer. So during an outage the call lasts until its requests time out,
-   * which can be several times the client's request timeout. If {@code timeout} has passed by then,
-   * the result is empty although the lock may be free. Use {@link Reply#await(Duration)} to limit
-   * the whole wait.
+   * requests for that take longer. So during an outage the reply fails when its requests time out,
+   * which can take several times the client's request timeout. Use {@link Reply#await(Duration)} to
+   * limit the whole wait.
    */
   public Reply<Optional<HeldLock>> tryAcquire(Lease lease, Duration timeout) {
     return tryAcquire(lease, WaitLimit.of(timeout, queues.engine));

@@ -38,6 +38,10 @@ final class QueueEntry {
   private volatile boolean mayExist;
 
   private volatile boolean removalFailed;
+  private volatile boolean wasGone;
+
+  /** Whether a delete may have found the effect of an earlier attempt of its own. */
+  private volatile boolean deleteRepeated;
 
   // Guarded by this.
   private int slot = LeaseQueueKeys.NO_SLOT;
@@ -76,6 +80,35 @@ final class QueueEntry {
   /** Whether the key may exist after {@link #remove}. */
   boolean isInDoubt() {
     return mayAppear || mayExist || removalFailed;
+  }
+
+  /**
+   * Whether {@link #read} or {@link #remove} has found the key gone, although its lease cannot have
+   * expired since the call began.
+   */
+  boolean wasGone() {
+    return wasGone;
+  }
+
+  /** Reads the key, for {@link #wasGone}. */
+  Reply<?> read() {
+    Reply<TxnResult> reading = queues.kv.commit(Txn.when(exists()).then(Get.key(key).countOnly()));
+    reading.markAwaited();
+    return noteIfGone(reading);
+  }
+
+  private Reply<?> noteIfGone(Reply<TxnResult> check) {
+    long leaseEndNanos = queues.engine.nanoTime() + lease.remaining().toNanos();
+    return (Reply<?>)
+        check.thenAccept(
+            result -> {
+              boolean conclusive = !deleteRepeated && !removalFailed;
+              if (!result.succeeded()
+                  && conclusive
+                  && queues.engine.nanoTime() - leaseEndNanos < 0) {
+                wasGone = true;
+              }
+            });
   }
 
   /** A condition that is true while the key exists. */
@@ -327,7 +360,8 @@ final class QueueEntry {
 
   private Reply<?> delete() {
     if (createRevision > 0) {
-      return commit(Txn.when(exists()).then(Delete.key(key)).idempotent());
+      Txn delete = Txn.when(exists()).then(Delete.key(key)).idempotent();
+      return noteIfGone(queues.kv.commit(delete, inline, () -> deleteRepeated = true));
     }
     return mayAppear || mayExist ? queues.kv.delete(Delete.key(key).idempotent()) : Reply.of(null);
   }

@@ -58,13 +58,19 @@ final class QueueKeys {
 
   /** Reads the oldest key of a queue; the result begins with it, or is empty. */
   static Reply<GetResult> first(Kv kv, Bytes prefix) {
-    return (Reply<GetResult>)
-        kv.get(Get.prefix(prefix).ascending(SortBy.CREATE_REVISION).limit(1))
-            .thenCompose(
-                found ->
-                    found.kvs().stream().allMatch(each -> isOwn(each, prefix))
-                        ? Reply.of(found)
-                        : all(kv, prefix, null, true));
+    return (Reply<GetResult>) oldest(kv, prefix).thenCompose(found -> first(kv, prefix, found));
+  }
+
+  /** The same, after {@link #oldest}. */
+  static Reply<GetResult> first(Kv kv, Bytes prefix, GetResult oldest) {
+    return oldest.kvs().stream().allMatch(each -> isOwn(each, prefix))
+        ? Reply.of(oldest)
+        : all(kv, prefix, null, true);
+  }
+
+  /** Reads the oldest key with the prefix of a queue, which need not belong to it. */
+  static Reply<GetResult> oldest(Kv kv, Bytes prefix) {
+    return kv.get(Get.prefix(prefix).ascending(SortBy.CREATE_REVISION).limit(1));
   }
 
   /**

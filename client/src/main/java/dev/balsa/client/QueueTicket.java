@@ -23,6 +23,7 @@ final class QueueTicket implements QueueWatches.Monitored {
 
   private final ClientContext engine;
   private final QueueWatches queues;
+  private final String name;
   private final Bytes prefix;
   private final Lease lease;
   private final QueuePolicy policy;
@@ -63,11 +64,16 @@ final class QueueTicket implements QueueWatches.Monitored {
       boolean inline) {
     engine = queues.engine;
     this.queues = queues;
+    this.name = name;
     this.lease = lease;
     this.policy = policy;
     this.inline = inline;
     prefix = Bytes.of(name + "/");
     entry = new QueueEntry(queues, prefix, lease, policy, value, inline);
+  }
+
+  String name() {
+    return name;
   }
 
   Bytes key() {
@@ -98,6 +104,24 @@ final class QueueTicket implements QueueWatches.Monitored {
   /** Whether a ticket whose turn has come still has its place, as far as the client knows. */
   boolean isHeld() {
     return !over && lease.isAlive();
+  }
+
+  /** See {@link QueueEntry#wasGone}. */
+  boolean wasGone() {
+    return entry.wasGone();
+  }
+
+  /** Reads the key, for {@link #wasGone}. */
+  Reply<?> readKey() {
+    return entry.read();
+  }
+
+  /** Returns a reply for a departure of several requests, for which a closing client waits. */
+  Reply<Void> pendingWrite() {
+    Reply<Void> reply = new Reply<>();
+    reply.completesIn(engine);
+    queues.kv.calls.pendingWrites().add(reply);
+    return reply;
   }
 
   /** Completes when the key or the lease is lost; cancelled when the owner gives up either. */
@@ -138,7 +162,7 @@ final class QueueTicket implements QueueWatches.Monitored {
           if (granted == null) { // first, so that the caller's next attempt waits for the removal
             leaveQuietly();
           }
-          if (limit.reported(failure, engine.nanoTime()) != null) {
+          if (failure != null) {
             acquired.completeExceptionally(failure);
           } else if (!acquired.complete(result.apply(granted))) {
             leaveQuietly();

@@ -23,6 +23,7 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
 
   // Set before the request is sent.
   private Consumer<R> onDiscard = made -> {};
+  private Runnable onRepeat = () -> {};
   private boolean inline;
 
   /** Set before the reply is handed out. */
@@ -49,6 +50,17 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
   ReplyDelivery<A, R> onDiscard(Consumer<R> action) {
     onDiscard = action;
     return this;
+  }
+
+  /** Sets what to do before the reply completes if the write may have been executed twice. */
+  ReplyDelivery<A, R> onRepeat(Runnable action) {
+    onRepeat = action;
+    return this;
+  }
+
+  @Override
+  public void repeated() {
+    onRepeat.run();
   }
 
   /** Lets the thread that receives a successful response complete the reply. */

@@ -127,7 +127,7 @@ final class SessionAcquisition<T> {
 
   private void giveUp(Throwable failure) {
     release();
-    acquired.settle(result.apply(null), limit.reported(failure, engine.nanoTime()));
+    acquired.settle(result.apply(null), failure);
   }
 
   private void release() {

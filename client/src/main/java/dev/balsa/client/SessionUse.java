@@ -54,6 +54,10 @@ final class SessionUse {
     return disclosed ? lease : lease.endedStandIn();
   }
 
+  synchronized boolean isDisclosed() {
+    return disclosed;
+  }
+
   /** Gives up a session whose lease the server does not know, and tells its other users. */
   void leaseIsGone(Lease lease, Throwable cause) {
     pool.retire(session);

@@ -37,6 +37,7 @@ public final class SharedCounter {
     this.kv = kv;
     this.ttlSeconds = ttlSeconds;
     this.prefix = Bytes.of(name + SUFFIX);
+    kv.claims.addRecipe("counter", name, name + SUFFIX);
   }
 
   /** Returns the current value. */

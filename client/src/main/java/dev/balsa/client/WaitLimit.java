@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.api.ServerError;
 import dev.balsa.client.engine.ClientContext;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -8,28 +7,17 @@ import java.util.concurrent.TimeUnit;
 /**
  * How long an acquisition waits for other owners. It never cuts a request short, so a free lock is
  * granted however small the limit is.
- *
- * @param coversOutages whether an outage that outlasts the limit ends the wait without an exception
  */
-record WaitLimit(long startNanos, long nanos, boolean coversOutages) {
+record WaitLimit(long startNanos, long nanos) {
 
-  static final WaitLimit FOREVER = new WaitLimit(0, Long.MAX_VALUE, false);
+  static final WaitLimit FOREVER = new WaitLimit(0, Long.MAX_VALUE);
 
   /** Below this, a waiter may have to leave as soon as it has joined the queue. */
   private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   static WaitLimit of(Duration timeout, ClientContext engine) {
     long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
-    return new WaitLimit(engine.nanoTime(), nanos, true);
-  }
-
-  /** Returns the failure for the caller; null if there is none, or only the time has run out. */
-  Throwable reported(Throwable failure, long nowNanos) {
-    boolean outage =
-        failure instanceof UnavailableException
-            || failure instanceof OutcomeUnknownException
-            || (failure instanceof RetryLaterException && !ServerError.NO_SPACE.is(failure));
-    return coversOutages && outage && leftNanos(nowNanos) <= 0 ? null : failure;
+    return new WaitLimit(engine.nanoTime(), nanos);
   }
 
   boolean isForever() {

@@ -81,6 +81,8 @@ class ExactlyOnceTest {
 
   @Test
   void writesShareOneTicketKeepTheirOrderAndUseTheirSlotsAgain() {
+    cluster.time.pass(100);
+    cluster.requests.clear(); // the new connections were asked for their cluster
     for (int round = 0; round < 2; round++) {
       List<Reply<PutResult>> all =
           Stream.of("a", "b", "c").map(value -> client.kv().put("k", value)).toList();

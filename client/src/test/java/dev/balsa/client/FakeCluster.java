@@ -39,6 +39,7 @@ final class FakeCluster {
     private long lastRevision;
     Fault fault = Fault.NONE;
     String version = "3.6.0";
+    long clusterId;
 
     private Member(int id) {
       this.id = id;
@@ -62,7 +63,11 @@ final class FakeCluster {
     }
 
     ResponseHeader header() {
-      return ResponseHeader.newBuilder().setMemberId(id).setRevision(revision()).build();
+      return ResponseHeader.newBuilder()
+          .setClusterId(clusterId)
+          .setMemberId(id)
+          .setRevision(revision())
+          .build();
     }
   }
 

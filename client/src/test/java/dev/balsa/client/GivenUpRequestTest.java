@@ -13,6 +13,7 @@ import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.StmScope;
 import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
@@ -104,7 +105,11 @@ class GivenUpRequestTest {
   private static Kv kvOf(Engine engine) {
     KeyPrefix keys = new KeyPrefix(Bytes.EMPTY);
     return new Kv(
-        new Calls(engine), keys, new Watches(new WatchStreamPool(engine), keys), new StmScope());
+        new Calls(engine),
+        keys,
+        new Watches(new WatchStreamPool(engine), keys),
+        new StmScope(),
+        new KeyClaims());
   }
 
   @Test

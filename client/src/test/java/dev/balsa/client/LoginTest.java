@@ -108,7 +108,8 @@ class LoginTest {
       cluster.publishEvent();
       time.pass(50);
       assertEquals(1, events.size());
-      assertTrue(logins() <= 2, () -> logins() + " logins");
+      // Each member that refuses the token has to name its cluster with one of its own.
+      assertTrue(logins() <= 1 + FakeCluster.URLS.length, () -> logins() + " logins");
     }
   }
 

@@ -34,6 +34,7 @@ class RequestFailoverTest {
   private void connect(BalsaClient.Builder builder) {
     client = builder.build();
     time.pass(1_510);
+    cluster.requests.clear(); // the new connections were asked for their cluster
     client.kv().put("k", "learns that there are no tickets").cancel(false);
     time.pass(100);
   }

@@ -110,8 +110,9 @@ class WatchFailoverTest {
     FakeCall<?, ?> stream = cluster.call("Watch");
     time.pass(60_000);
     assertEquals(stream, cluster.call("Watch"));
-    assertEquals(0, cluster.count(MemberListRequest.class));
-    assertTrue(cluster.requests.size() <= 70, cluster.requests.size() + " requests");
+    assertEquals(URLS.length, cluster.count(MemberListRequest.class), "one for each connection");
+    assertTrue(
+        cluster.requests.size() <= 70 + 2 * URLS.length, cluster.requests.size() + " requests");
   }
 
   @ParameterizedTest
@@ -137,7 +138,7 @@ class WatchFailoverTest {
       time.pass(200);
       assertTrue(read.isDone());
     }
-    assertEquals(0, cluster.count(MemberListRequest.class));
+    assertEquals(URLS.length, cluster.count(MemberListRequest.class), "one for each connection");
   }
 
   @Test

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -84,9 +83,9 @@ class LostQuorumTest {
     Eventually.until("the loss is logged", () -> !linesWith(lossOf(1), log).isEmpty());
     try (BalsaClient client = survivor.clientBuilder().requestTimeout(TIMEOUT).build()) {
       // However long the outage has lasted, a request waits for its end.
-      assertEquals(
-          Optional.empty(),
-          client.locks().tryAcquire("job", Duration.ofSeconds(10), TIMEOUT.dividedBy(2)).await());
+      assertThrows(
+          BalsaException.class,
+          client.locks().tryAcquire("job", Duration.ofSeconds(10), TIMEOUT.dividedBy(2))::await);
       String written =
           assertThrows(BalsaException.class, client.kv().put("stock", "9")::await).getMessage();
       assertTrue(written.endsWith(lossOf(1)) && !written.contains(".balsa"), written);

@@ -137,6 +137,7 @@ public final class LeaderElection implements SmartLifecycle {
     if (isRunning()) {
       return;
     }
+    checkName();
     Candidacy fresh = new Candidacy();
     candidacy = fresh;
     Thread candidate =
@@ -151,6 +152,17 @@ public final class LeaderElection implements SmartLifecycle {
             "balsa-leader-election");
     candidate.setDaemon(true);
     candidate.start();
+  }
+
+  /** An election has the keys of a lock, and the campaign's thread could only log a refusal. */
+  private void checkName() {
+    try {
+      var unused = client.locks().lock(settings.election());
+    } catch (IllegalArgumentException refused) {
+      throw new IllegalArgumentException(
+          "cannot campaign in the election " + settings.election() + ": " + refused.getMessage(),
+          refused);
+    }
   }
 
   /** Like {@link #stop(Runnable)}, and waits up to 30 s for the resignation. */

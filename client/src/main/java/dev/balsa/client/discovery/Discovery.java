@@ -14,9 +14,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * Registers and resolves endpoints of services. Thread-safe.
  *
- * <p>As in etcd, all endpoints whose keys start with the service's name and a slash belong to it.
- * So do not use both {@code shop} and {@code shop/cart} as names of services: clients of {@code
- * shop} would also find the endpoints of {@code shop/cart}.
+ * <p>The services {@code shop} and {@code shop/cart} are independent here, although etcd's own
+ * clients find the endpoints of both under {@code shop}. For that, the name of an endpoint has no
+ * slash, unless it is its address.
  *
  * <pre>{@code
  * Discovery discovery = new Discovery(client);
@@ -43,9 +43,16 @@ public final class Discovery {
    * lost or the key is deleted, the endpoint is registered again.
    *
    * @param ttl how long the endpoint stays registered after its process died
+   * @throws IllegalArgumentException if the endpoint's name has a slash, and is not its address
    */
   public CompletionStage<Registration> register(
       String service, ServiceEndpoint endpoint, Duration ttl) {
+    if (!isOwn(endpoint)) {
+      throw new IllegalArgumentException(
+          ("the endpoint \"%s\" would look like one of another service below \"%s\": give it a name"
+                  + " without a slash, or its address as its name")
+              .formatted(endpoint.name(), service));
+    }
     return new Registration(client, prefix(service) + endpoint.name(), endpoint, ttl).begin();
   }
 
@@ -87,6 +94,14 @@ public final class Discovery {
 
   /** Returns the endpoint that a key holds; empty if it holds something else. */
   static Optional<ServiceEndpoint> endpoint(String prefix, KeyValue kv) {
-    return ServiceEndpoint.parse(kv.keyText().substring(prefix.length()), kv.valueText());
+    return ServiceEndpoint.parse(kv.keyText().substring(prefix.length()), kv.valueText())
+        .filter(Discovery::isOwn);
+  }
+
+  /**
+   * Whether an endpoint's name, which follows the service's in its key, leads to no other service.
+   */
+  private static boolean isOwn(ServiceEndpoint endpoint) {
+    return !endpoint.name().contains("/") || endpoint.name().equals(endpoint.address());
   }
 }

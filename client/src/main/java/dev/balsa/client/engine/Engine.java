@@ -53,11 +53,17 @@ public final class Engine implements ClientContext, AutoCloseable {
       // Any new connection may lead to a restored cluster, while the old ones still look sound.
       endpoints =
           new EndpointPool(
-              settings, timer, tokens::current, restores::contactLost, tokens::markSuspect);
+              settings,
+              timer,
+              tokens::current,
+              restores::contactLost,
+              tokens::markSuspect,
+              restores::answeredBy);
     } catch (RuntimeException e) { // such as for a missing certificate
       timer.close();
       throw e;
     }
+    tokens.onLogin(endpoints::identify);
     dispatcher = new Dispatcher(settings, timer, endpoints, tokens, restores);
   }
 

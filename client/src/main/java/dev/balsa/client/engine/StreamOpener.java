@@ -152,7 +152,8 @@ public abstract class StreamOpener implements WaitingWork {
   private void openNext() {
     opening = true;
     String token = token();
-    Connection issuer = tokenRefused ? engine.tokens().issuerOf(token) : null;
+    Connection issuer =
+        tokenRefused ? engine.endpoints().ifReady(engine.tokens().issuerOf(token)) : null;
     awaitsConnection = true; // first, so that no new connection is missed
     Connection connection = issuer != null ? issuer : select(failed);
     awaitsConnection = connection == null;

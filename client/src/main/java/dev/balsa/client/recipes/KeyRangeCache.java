@@ -112,8 +112,8 @@ public final class KeyRangeCache implements AutoCloseable {
   /**
    * Completes when the cache shows this revision or a later one, and listeners have been called for
    * its changes. Use it to read your own writes from the cache. If a revision changed nothing in
-   * the range, this may take up to the server's progress interval. Fails if the cache is no longer
-   * updated.
+   * the range, that takes until the watch is next checked, by default about 2 s. It waits through
+   * an outage, and fails if the cache is no longer updated.
    */
   public CompletionStage<@Nullable Void> awaitRevision(long wanted) {
     return copy.awaitRevision(wanted);

@@ -6,6 +6,7 @@ import dev.balsa.client.ClientClosedException;
 import dev.balsa.client.Leadership;
 import dev.balsa.client.Lease;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -105,6 +106,7 @@ public final class LeaderWork implements AutoCloseable {
   public static LeaderWork start(
       BalsaClient client, String election, String proposal, Duration ttl, Work work) {
     RecipeRules.checkTtl(ttl);
+    KeyClaims.of(client).addRecipe("election", election, election + "/");
     LeaderWork started = new LeaderWork(client, election, proposal, ttl, work);
     started.thread.start();
     return started;

@@ -1,6 +1,7 @@
 package dev.balsa.client.recipes;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.env.KeyClaims;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -148,6 +149,7 @@ public final class PartitionGroup implements AutoCloseable {
     }
 
     private PartitionGroup join(PartitionCalls.Target target) {
+      KeyClaims.of(client).addRecipe("group", name, name + GroupKeys.INFIX);
       GroupThread thread = new GroupThread(client, name);
       GroupKeys keys =
           new GroupKeys(

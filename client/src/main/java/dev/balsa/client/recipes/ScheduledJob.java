@@ -2,6 +2,7 @@ package dev.balsa.client.recipes;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.KeyClaims;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -141,10 +142,12 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     private ScheduledJob startWith(@Nullable Task task) {
+      JobKeys keys = new JobKeys(name);
+      KeyClaims.of(client).addRecipe("job", name, keys.prefix());
       ClientEnvironment environment = ClientEnvironment.of(client);
       JobSettings settings =
           new JobSettings(
-              new JobKeys(name),
+              keys,
               new JobTimes(schedule, JobHost.now(environment)),
               missed,
               instance == null ? environment.processName() : instance,

@@ -1,6 +1,7 @@
 package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
@@ -57,6 +58,22 @@ class DiscoveryTest extends OnEachServer {
         get(discovery.list("shop/cart")));
     registration.close();
     assertEquals(1, get(discovery.list("shop/cart")).size());
+  }
+
+  @Test
+  void aServiceDoesNotGetTheEndpointsOfOneBelowIt() throws Exception {
+    Discovery discovery = new Discovery(client);
+    ServiceEndpoint shop = ServiceEndpoint.at("http://10.0.0.7/shop");
+    ServiceEndpoint cart = ServiceEndpoint.at("10.0.0.8:80");
+    try (var _ = get(discovery.register("shop", shop, TTL));
+        var _ = get(discovery.register("shop/cart", cart, TTL));
+        var balancer = discovery.balance("shop")) {
+      assertEquals(List.of(shop), get(discovery.list("shop")));
+      assertEquals(List.of(shop), balancer.all());
+      assertEquals(List.of(cart), get(discovery.list("shop/cart")));
+    }
+    ServiceEndpoint ambiguous = new ServiceEndpoint("cart/1", "10.0.0.9:80", "null");
+    assertThrows(IllegalArgumentException.class, () -> discovery.register("shop", ambiguous, TTL));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.ServerError;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Locks;
 import dev.balsa.client.NotAllowedException;
@@ -48,7 +49,7 @@ class FailedAcquisitionsTest extends OnEachServer {
   }
 
   @Test
-  void anOutageThatOutlastsTheTimeoutGivesAnEmptyResult() {
+  void anOutageThatOutlastsTheTimeoutDoesNotLookLikeAnotherOwner() {
     Lease lease = client.leases().grant(TTL).await();
     try (BalsaClient cutOff =
         BalsaClient.builder()
@@ -66,7 +67,7 @@ class FailedAcquisitionsTest extends OnEachServer {
               cutOff.elections().tryCampaign("c", lease, "me", timeout));
       List<Reply<?>> others =
           List.of(locks.tryAcquire("d", lease, TTL), locks.tryAcquire("e", lease));
-      timed.forEach(each -> assertEquals(Optional.empty(), each.await()));
+      timed.forEach(each -> assertThrows(BalsaException.class, each::await));
       for (Reply<?> each : others) {
         assertTrue(each.handle((lock, failure) -> failure != null).join());
       }

@@ -129,7 +129,7 @@ class NamedLockTest {
   }
 
   @Test
-  void aBarrierOpensWhenItsLastHolderIsDoneOrLost(BalsaClient client) {
+  void aBarrierOpensWhenItsLastHolderIsDone(BalsaClient client) {
     Barrier barrier = client.locks().barrier("ready");
     barrier.pass().await(TIMEOUT);
     HeldLock one = barrier.hold(TTL).await();
@@ -138,7 +138,7 @@ class NamedLockTest {
     Reply<Void> passing = barrier.pass();
     one.close();
     isWaiting(passing);
-    lose(client, two);
+    two.close();
     passing.await(TIMEOUT);
     assertEquals(0, client.kv().get(Get.prefix("ready/")).await().count());
   }

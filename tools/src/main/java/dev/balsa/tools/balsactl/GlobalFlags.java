@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.env.EndpointWait;
 import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.server.config.RawArguments;
 import dev.balsa.tools.grammar.DurationConverter;
@@ -11,6 +12,7 @@ import io.grpc.stub.MetadataUtils;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,6 +42,9 @@ final class GlobalFlags {
   private static final String FORMAT = "simple";
   private static final int COMMAND_SECONDS = 5;
   private static final int DIAL_SECONDS = 2;
+
+  /** How long a command waits for silent endpoints, which may belong to another cluster. */
+  private static final Duration ENDPOINT_WAIT = Duration.ofSeconds(1);
 
   private static final String CLEAR = "http://";
   private static final Pattern HOST_PORT = Pattern.compile("[A-Za-z0-9_.-]+:[0-9]{1,5}");
@@ -283,7 +288,10 @@ final class GlobalFlags {
     login(terminal).ifPresent(login -> builder.user(login.name(), login.password()));
     try {
       connection.into(builder);
-      return builder.build();
+      BalsaClient client = builder.build();
+      EndpointWait.of(client)
+          .set(Collections.min(List.of(ENDPOINT_WAIT, dialTimeout(), requestTimeout.dividedBy(4))));
+      return client;
     } catch (IllegalArgumentException | UncheckedIOException unusableFlag) {
       throw new UserError(UserError.BAD_ARGS, FailureText.of(unusableFlag));
     }

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.client.HeldLock;
+import dev.balsa.client.RetryLaterException;
+import dev.balsa.client.UnavailableException;
 import dev.balsa.server.platform.env.UserEnvironment;
 import java.io.IOException;
 import java.time.Duration;
@@ -66,6 +68,18 @@ final class LockCommand extends CtlCommand {
     return 0;
   }
 
+  /** The cluster may know of a loss before the client does. */
+  private boolean isStillHeld(HeldLock lock) {
+    if (!lock.isHeld()) {
+      return false;
+    }
+    try {
+      return client().kv().get(lock.key()).await().isPresent();
+    } catch (UnavailableException | RetryLaterException outage) {
+      return true; // the lease has outlasted the command
+    }
+  }
+
   private int run(HeldLock lock, List<String> command) {
     ProcessBuilder builder = UserEnvironment.restore(new ProcessBuilder(command).inheritIO());
     builder.environment().put("ETCD_LOCK_KEY", lock.key().toString());
@@ -74,6 +88,12 @@ final class LockCommand extends CtlCommand {
       int exitCode = builder.start().waitFor();
       if (exitCode != 0) {
         throw new UserError(exitCode, "exit status " + exitCode);
+      }
+      if (!isStillHeld(lock)) {
+        throw new UserError(
+            UserError.FAILED,
+            "session expired: the lock was lost before the command ended, so another owner may"
+                + " have run at the same time");
       }
       return 0;
     } catch (IOException e) {

@@ -210,6 +210,21 @@ class BalsaCtlTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
+  void aCommandWhoseLockWasLostDoesNotSucceed(@TempDir Path directory) throws Exception {
+    Path running = directory.resolve("running");
+    String job = "touch \"$0\"; while [ -e \"$0\" ]; do sleep 0.05; done";
+    Running holder =
+        ctl.start(Map.of(), "", "lock", "lost", "--", "sh", "-c", job, running.toString());
+    Eventually.until("the command runs", () -> Files.exists(running));
+    ok("del", "lost/", "--prefix");
+    Files.delete(running);
+    Output ended = holder.end();
+    assertEquals(1, ended.exit());
+    assertTrue(ended.err().contains("the lock was lost"), ended.err());
+  }
+
+  @Test
   void aWaiterThatIsStoppedLeavesTheQueue() {
     Running holder = ctl.start(Map.of(), "", "lock", "gate");
     awaitPrinted(holder, "gate/");

@@ -5,6 +5,7 @@ import dev.balsa.client.engine.call.Effect.Ending;
 import dev.balsa.client.engine.call.Retries.Verdict;
 import dev.balsa.client.engine.connection.EndpointPool;
 import dev.balsa.client.engine.connection.FailoverPolicy;
+import dev.balsa.client.engine.failure.Failure;
 import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.env.ClientEnvironment;
 import java.util.concurrent.CompletableFuture;
@@ -341,6 +342,11 @@ final class DispatchCore {
     }
     if (closed || step.outage != null) {
       fail(call, Ending.FINAL, closed ? CallFailures.closed(call) : step.outage, step);
+      return false;
+    }
+    Failure conflict = call.request.target() == null ? endpoints.conflict() : null;
+    if (conflict != null) {
+      fail(call, Ending.FINAL, conflict, step);
       return false;
     }
     if (call.endNanos() - step.nowNanos > 0) {

@@ -212,6 +212,7 @@ public final class Dispatcher implements WaitingWork {
         || !call.limited
         || !call.request.isRead()
         || !(call.request.message() instanceof RangeRequest)
+        || endpoints.conflict() != null
         || endpoints.permanentOutage() != null) {
       return false;
     }
@@ -334,6 +335,10 @@ public final class Dispatcher implements WaitingWork {
   }
 
   private static <A> void deliver(Attempt<?, A> attempt, boolean immediate) {
+    CallAttempts attempts = attempt.call.attempts;
+    if (attempt.writeId == null && (attempts.hasUnanswered() || attempts.copies() > 1)) {
+      attempt.call.listener.repeated();
+    }
     attempt.call.listener.succeeded(attempt.response(), immediate);
   }
 
@@ -387,7 +392,10 @@ public final class Dispatcher implements WaitingWork {
       }
       ResponseFacts facts = ResponseFacts.of(attempt.call.request.message(), attempt.response());
       if (facts != null) {
-        restores.observe(attempt.before, facts);
+        if (attempt.call.request.target() == null
+            || !endpoints.isUnidentified(attempt.connection)) {
+          restores.observe(attempt.before, facts);
+        }
         health.answeredBy(facts.header());
         if (facts.linearizable()) {
           health.proven(attempt.sentAt);

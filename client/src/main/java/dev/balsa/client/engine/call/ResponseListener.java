@@ -18,6 +18,9 @@ public interface ResponseListener<A> {
     return true;
   }
 
+  /** Precedes {@link #succeeded} if another attempt may have been executed, too. */
+  default void repeated() {}
+
   /**
    * Receives the response.
    *

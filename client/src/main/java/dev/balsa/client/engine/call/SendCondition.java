@@ -60,7 +60,9 @@ final class SendCondition {
       return null; // for earlier writes to be sent
     }
     Connection connection =
-        call.tokenRefused && request.target() == null ? tokens.issuerOf(token) : null;
+        call.tokenRefused && request.target() == null
+            ? endpoints.ifReady(tokens.issuerOf(token))
+            : null;
     if (connection == null) {
       connection = connection(request, ordered && endpoints.size() == 1 ? null : call.failedOn);
     }

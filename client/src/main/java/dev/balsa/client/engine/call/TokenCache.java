@@ -34,6 +34,7 @@ public final class TokenCache {
   private final ClientSettings settings;
   private final Sender sender;
   private final Callbacks callbacks;
+  private volatile Runnable onLogin = () -> {};
   private volatile String token;
 
   @GuardedBy("this")
@@ -64,6 +65,11 @@ public final class TokenCache {
     this.settings = settings;
     this.sender = sender;
     this.callbacks = callbacks;
+  }
+
+  /** Sets what runs whenever there is a token again. */
+  public void onLogin(Runnable listener) {
+    onLogin = listener;
   }
 
   /** Whether a user is configured. */
@@ -244,6 +250,7 @@ public final class TokenCache {
       failures = 0;
     }
     fetched.complete(valid);
+    onLogin.run();
   }
 
   @SuppressWarnings("ReferenceEquality")

@@ -40,6 +40,7 @@ public final class Connection {
   private final CallOptions requestOptions;
   private final CallOptions streamOptions;
   private final MemberZone location = new MemberZone();
+  private final MemberCluster cluster = new MemberCluster();
   private final MemberVersion version;
   private final RequestLimit requestLimit;
   private final AtomicInteger requests = new AtomicInteger();
@@ -94,6 +95,10 @@ public final class Connection {
 
   public MemberZone location() {
     return location;
+  }
+
+  MemberCluster cluster() {
+    return cluster;
   }
 
   public MemberVersion version() {

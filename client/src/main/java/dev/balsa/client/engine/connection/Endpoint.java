@@ -54,6 +54,7 @@ public final class Endpoint {
 
   private volatile Connection current;
   private volatile ConnectionError connectionError = ConnectionError.NONE;
+  private volatile boolean reconnected;
   private volatile boolean closed;
 
   // Used only by the timer.
@@ -93,6 +94,11 @@ public final class Endpoint {
   /** The connection for new work, which may not be open. */
   public Connection connection() {
     return current;
+  }
+
+  /** Whether the first attempt to connect is under way. */
+  boolean isConnectingFirst() {
+    return !reconnected && current.phase() == Phase.CONNECTING;
   }
 
   /** Why the server is not connected, as far as known. */
@@ -173,6 +179,7 @@ public final class Endpoint {
   }
 
   private void reconnect() {
+    reconnected = true;
     Connection ended = current;
     boolean worked = ended.hasWorked();
     boolean routine = worked && ended.health().state() == Health.HEALTHY;

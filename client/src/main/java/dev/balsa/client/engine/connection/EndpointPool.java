@@ -10,6 +10,7 @@ import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.engine.transport.Address;
 import dev.balsa.client.engine.transport.ChannelBuilder;
 import dev.balsa.client.env.Recovery;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -34,6 +36,8 @@ public final class EndpointPool {
   private final ClientTimer timer;
   private final FailoverClock clock;
   private final Endpoint.Shared shared;
+  private final Supplier<String> token;
+  private final IdentityCheck identities;
   private final List<WaitingWork> work = new CopyOnWriteArrayList<>();
   private final Runnable onConnect;
   private final Runnable onReconnect;
@@ -44,7 +48,11 @@ public final class EndpointPool {
   /** Other members, while the one in this JVM runs but is not healthy. */
   private volatile List<Endpoint> standbys = List.of();
 
+  private volatile Connection[] open = {};
+
+  /** The open connections that the {@link IdentityCheck} lets take work. */
   private volatile Connection[] ready = {};
+
   private volatile Connection lastForWriting;
   private volatile List<Retired> retired = List.of();
   private volatile boolean closed;
@@ -60,13 +68,16 @@ public final class EndpointPool {
    * @param token see {@link Probes}
    * @param onConnect runs when a server is connected, before any request is sent to it
    * @param onReconnect likewise, but only after all connections were lost
+   * @param onCluster learns of the cluster behind several endpoints, before any work is sent there
    */
   public EndpointPool(
       ClientSettings settings,
       ClientTimer timer,
       Supplier<String> token,
       Runnable onConnect,
-      Runnable onReconnect) {
+      Runnable onReconnect,
+      Consumer<ClusterIdentity> onCluster) {
+    this.token = token;
     this.onConnect = onConnect;
     this.onReconnect = onReconnect;
     this.settings = settings;
@@ -75,6 +86,7 @@ public final class EndpointPool {
     channels = new ChannelBuilder(settings);
     clock = new FailoverClock(settings, timer, this::tick);
     Probes probes = new Probes(settings, clock, token);
+    identities = new IdentityCheck(probes, timer, onCluster, this::changed);
     shared = new Endpoint.Shared(settings, channels, timer, clock, probes, this::changed);
     try {
       replace(settings.endpoints());
@@ -118,6 +130,7 @@ public final class EndpointPool {
     }
     every.forEach(Endpoint::beginTick);
     work.forEach(WaitingWork::reportWaits);
+    identities.reportWaits(List.of(open));
     doubtUnproven();
     every.forEach(Endpoint::review);
     if (!standbys.isEmpty() && Arrays.stream(all).anyMatch(own -> own.connection().isHealthy())) {
@@ -139,7 +152,7 @@ public final class EndpointPool {
    * other silent members one after another.
    */
   private void doubtUnproven() {
-    Connection[] connections = ready;
+    Connection[] connections = open;
     for (Connection silent : connections) {
       if (silent.health().hasLateProbe()) {
         for (Connection other : connections) {
@@ -225,6 +238,9 @@ public final class EndpointPool {
 
   private Connection best(Connection avoid, boolean nearby) {
     Connection[] candidates = ready;
+    if (token.get() == null && Arrays.stream(candidates).noneMatch(Connection::isHealthy)) {
+      candidates = open; // for the login, without which the others do not name their cluster
+    }
     if (candidates.length == 1) {
       return candidates[0];
     }
@@ -245,7 +261,7 @@ public final class EndpointPool {
   }
 
   private boolean hasHealthy() {
-    return Arrays.stream(ready).anyMatch(Connection::isHealthy);
+    return Arrays.stream(open).anyMatch(Connection::isHealthy);
   }
 
   /** Whether there is a healthy server in the client's zone. */
@@ -256,6 +272,36 @@ public final class EndpointPool {
   /** The connections that take new work. */
   public List<Connection> ready() {
     return List.of(ready);
+  }
+
+  /** Returns a connection if it takes new work; otherwise null, also for null. */
+  public Connection ifReady(Connection connection) {
+    return connection != null && ready().contains(connection) ? connection : null;
+  }
+
+  /** Whether a connection is open, but not known to lead to the client's cluster. */
+  public boolean isUnidentified(Connection connection) {
+    return ready.length != open.length
+        && List.of(open).contains(connection)
+        && !ready().contains(connection);
+  }
+
+  /** Why requests for any server fail; null unless the endpoints lead to different clusters. */
+  public Failure conflict() {
+    return identities.conflict();
+  }
+
+  /** See {@link dev.balsa.client.env.EndpointWait}. */
+  public void awaitConnections(Duration limit) {
+    identities.awaitConnections(limit.toMillis());
+    boolean unused = updateReady();
+  }
+
+  /** Sends the queries of the {@link IdentityCheck} that are due, as after a login. */
+  public void identify() {
+    if (all.length > 1 && identities.hasQueries(List.of(open))) {
+      timer.execute(() -> identities.ask(List.of(open)));
+    }
   }
 
   /** Returns the server with this name, or null. */
@@ -270,7 +316,7 @@ public final class EndpointPool {
 
   /** Says why requests fail. */
   public Outages outages() {
-    return new Outages(settings.local(), List.of(all), ready());
+    return new Outages(settings.local(), List.of(all), List.of(open));
   }
 
   /** Null unless the member in this JVM is down for good and no other one can be used. */
@@ -285,9 +331,9 @@ public final class EndpointPool {
     return all.length;
   }
 
-  /** Whether some connection takes new work. */
+  /** Whether some connection is open. */
   public boolean isConnected() {
-    return ready.length > 0;
+    return open.length > 0;
   }
 
   private void changed() {
@@ -296,7 +342,7 @@ public final class EndpointPool {
     }
   }
 
-  /** Returns whether a connection was added. */
+  /** Returns whether waiting work has more connections now, or has to fail. */
   private synchronized boolean updateReady() {
     List<Connection> now = new ArrayList<>();
     for (Endpoint each : all) {
@@ -308,16 +354,26 @@ public final class EndpointPool {
       }
     }
     now.removeIf(each -> closed || each.phase() != Phase.OPEN);
-    boolean added = !ready().containsAll(now);
+    List<Connection> before = List.of(open);
+    boolean added = !before.containsAll(now);
     if (added) {
       onConnect.run();
-      if (wasConnected && Collections.disjoint(ready(), now)) {
+      if (wasConnected && Collections.disjoint(before, now)) {
         onReconnect.run();
       }
       wasConnected = true;
     }
-    ready = now.toArray(Connection[]::new);
-    return added;
+    List<Connection> usable = now;
+    if (all.length > 1) {
+      usable = identities.select(now, Arrays.stream(all).anyMatch(Endpoint::isConnectingFirst));
+    } else {
+      identities.reset();
+    }
+    added |= !ready().containsAll(usable);
+    open = now.toArray(Connection[]::new);
+    ready = usable.toArray(Connection[]::new);
+    identify();
+    return added || conflict() != null;
   }
 
   /** Lets the work that waits for a connection try again. */
@@ -386,7 +442,8 @@ public final class EndpointPool {
     synchronized (this) {
       closed = true;
       last = everyEndpoint();
-      ready = new Connection[0];
+      open = new Connection[0];
+      ready = open;
     }
     for (Endpoint each : last) {
       each.close();

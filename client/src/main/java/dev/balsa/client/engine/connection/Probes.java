@@ -36,32 +36,46 @@ record Probes(ClientSettings settings, FailoverClock clock, Supplier<String> tok
    * not route that, it reads a key; a member's refusal is an answer, too.
    */
   void probe(Connection connection) {
+    probe(connection, token.get(), (status, header) -> {});
+  }
+
+  /**
+   * @param then receives the status and the header, which is null after an error
+   */
+  void probe(Connection connection, String shown, BiConsumer<Status, ResponseHeader> then) {
     long sentAt = clock.now();
     connection.health().probeSent();
+    BiConsumer<Status, ResponseHeader> judge =
+        (status, header) -> {
+          judge(connection, sentAt, status, header);
+          then.accept(status, header);
+        };
     send(
         connection,
         ClusterGrpc.getMemberListMethod(),
         MemberListRequest.newBuilder().setLinearizable(true).build(),
-        probeHeaders(),
+        GrpcCalls.headers(shown, true),
+        timeoutNanos(),
         (status, response) -> {
-          if (!RetryDecision.isMissingRoute(status) || !probeWithKey(connection, sentAt)) {
-            judge(connection, sentAt, status, response == null ? null : response.getHeader());
+          if (!RetryDecision.isMissingRoute(status) || !probeWithKey(connection, shown, judge)) {
+            judge.accept(status, response == null ? null : response.getHeader());
           }
         });
   }
 
-  private boolean probeWithKey(Connection connection, long sentAt) {
+  private boolean probeWithKey(
+      Connection connection, String shown, BiConsumer<Status, ResponseHeader> judge) {
     return send(
         connection,
         KVGrpc.getRangeMethod(),
         RangeRequest.newBuilder().setKey(settings.anyKey()).setCountOnly(true).build(),
-        probeHeaders(),
-        (status, response) ->
-            judge(connection, sentAt, status, response == null ? null : response.getHeader()));
+        GrpcCalls.headers(shown, true),
+        timeoutNanos(),
+        (status, response) -> judge.accept(status, response == null ? null : response.getHeader()));
   }
 
-  private Metadata probeHeaders() {
-    return GrpcCalls.headers(token.get(), true);
+  private long timeoutNanos() {
+    return Math.max(settings.requestTimeout().toNanos(), settings.silenceLimit().toNanos());
   }
 
   /**
@@ -103,6 +117,7 @@ record Probes(ClientSettings settings, FailoverClock clock, Supplier<String> tok
         MaintenanceGrpc.getStatusMethod(),
         StatusRequest.getDefaultInstance(),
         new Metadata(),
+        timeoutNanos(),
         (status, response) -> then.accept(status));
   }
 
@@ -110,14 +125,14 @@ record Probes(ClientSettings settings, FailoverClock clock, Supplier<String> tok
    * @param then receives the status and the response, which is null after an error
    * @return false if sending has thrown, as the application's interceptors may
    */
-  private <Q, A> boolean send(
+  <Q, A> boolean send(
       Connection connection,
       MethodDescriptor<Q, A> method,
       Q request,
       Metadata headers,
+      long nanos,
       BiConsumer<Status, A> then) {
     try {
-      long nanos = Math.max(settings.requestTimeout().toNanos(), settings.silenceLimit().toNanos());
       ClientCall<Q, A> call =
           GrpcCalls.asProbe(
               () ->

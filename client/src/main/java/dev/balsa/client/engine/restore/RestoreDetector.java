@@ -6,6 +6,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.api.ResponseHeader;
+import dev.balsa.client.engine.connection.ClusterIdentity;
 import dev.balsa.client.engine.connection.Endpoint;
 import dev.balsa.client.engine.failure.Failure;
 import dev.balsa.client.engine.failure.Failure.Kind;
@@ -21,11 +22,14 @@ import java.util.function.Consumer;
 /**
  * Detects that the cluster was restored from a backup or replaced. Thread-safe.
  *
- * <p>Four things prove that, and a lagging member causes none of them: another cluster ID; a
+ * <p>Four things prove that, and a lagging member causes none of them: another identity; a
  * linearizable response with a lower revision than the client had seen before it sent the request;
  * a key whose state at some revision differs from what the client saw there; and the return of a
  * key that the client has deleted from a queue. The last two find a restored cluster that has
  * already passed the client's revision, and the last one also after a compaction.
+ *
+ * <p>They prove it only because the client uses one cluster at a time: its endpoints give no work
+ * to another one while that still answers.
  *
  * <p>Each detection starts a new epoch. Watches and leases belong to the epoch in which they began.
  */
@@ -49,6 +53,10 @@ public final class RestoreDetector {
    */
   @GuardedBy("this")
   private final List<KeyState> unconfirmed = new ArrayList<>();
+
+  /** Null unless the cluster has named it in this epoch. */
+  @GuardedBy("this")
+  private ClusterIdentity identity;
 
   /**
    * What the client has seen so far.
@@ -99,6 +107,14 @@ public final class RestoreDetector {
     if (!isKnown(before, facts)) {
       learn(before, facts);
     }
+  }
+
+  /** Takes note of the only cluster that answers the client's endpoints. */
+  public synchronized void answeredBy(ClusterIdentity cluster) {
+    if (identity != null && identity.differsFrom(cluster)) {
+      restored(identity + " no longer answers, and " + cluster + " does");
+    }
+    identity = cluster.completedBy(identity);
   }
 
   /** Whether a response shows nothing new, as for most reads, which then need no lock. */
@@ -257,6 +273,7 @@ public final class RestoreDetector {
           System.getLogger(RestoreDetector.class.getName()).log(System.Logger.Level.WARNING, text);
         };
     position = next;
+    identity = null;
     latest = null;
     unconfirmed.clear();
     Recovery.run(later, report);

@@ -46,7 +46,7 @@ class DispatchCoreTest {
   private final ClientSettings settings = fake.settings();
   private final ClientTimer timer = new ClientTimer(settings.environment());
   private final EndpointPool endpoints =
-      new EndpointPool(settings, timer, () -> "", () -> {}, () -> {});
+      new EndpointPool(settings, timer, () -> "", () -> {}, () -> {}, cluster -> {});
   private final TokenCache tokens =
       new TokenCache(settings, this::issueToken, new Callbacks(settings, timer, any -> false));
   private final WriteTickets tickets = new WriteTickets(0);

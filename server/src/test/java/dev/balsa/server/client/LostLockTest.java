@@ -1,0 +1,148 @@
+package dev.balsa.server.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Barrier;
+import dev.balsa.client.Delete;
+import dev.balsa.client.FencedLock;
+import dev.balsa.client.Get;
+import dev.balsa.client.HeldLock;
+import dev.balsa.client.KeyRange;
+import dev.balsa.client.LeaseLostException;
+import dev.balsa.client.Reply;
+import dev.balsa.programs.Eventually;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Work whose lock or barrier was lost does not look as if it had succeeded. */
+class LostLockTest extends OnEachServer {
+
+  private static final Duration TTL = Duration.ofMinutes(10);
+
+  private long leaseOf(HeldLock lock) {
+    return client.kv().get(lock.key()).await().orElseThrow().lease();
+  }
+
+  private List<Consumer<HeldLock>> losses() {
+    return List.of(
+        lock -> client.kv().delete(Delete.key(lock.key())).await(),
+        lock -> client.leases().revoke(leaseOf(lock)).await(),
+        lock -> client.leases().revoke(lock.lease().id()).await(),
+        lock -> lock.lease().detach());
+  }
+
+  private static Function<HeldLock, String> workThat(Consumer<HeldLock> step) {
+    return lock -> {
+      step.accept(lock);
+      return "done";
+    };
+  }
+
+  @Test
+  void withLockThrowsAlthoughOnlyTheClusterKnowsOfTheLoss() {
+    for (Consumer<HeldLock> loss : losses()) {
+      LeaseLostException thrown =
+          assertThrows(
+              LeaseLostException.class, () -> client.locks().withLock("job", TTL, workThat(loss)));
+      assertTrue(thrown.getMessage().contains("the lock job was lost"), thrown.getMessage());
+    }
+  }
+
+  @Test
+  void withLockAsyncFails() {
+    for (Consumer<HeldLock> loss : losses()) {
+      Reply<String> reply =
+          client
+              .locks()
+              .semaphore("job", 2)
+              .withLockAsync(TTL, workThat(loss).andThen(CompletableFuture::completedFuture));
+      assertThrows(LeaseLostException.class, reply::await);
+    }
+  }
+
+  @Test
+  void theExceptionOfTheWorkIsKept() {
+    IllegalStateException own = new IllegalStateException();
+    Consumer<HeldLock> failing =
+        losses()
+            .getFirst()
+            .andThen(
+                _ -> {
+                  throw own;
+                });
+    assertSame(
+        own,
+        assertThrows(
+            IllegalStateException.class,
+            () -> client.locks().withLock("job", TTL, workThat(failing))));
+  }
+
+  @Test
+  void workMayReleaseItsLockEarlyOrUseItsLease() {
+    assertEquals("done", client.locks().withLock("job", TTL, workThat(HeldLock::close)));
+    Consumer<HeldLock> attach = lock -> lock.lease().put("attached", "").await();
+    assertEquals("done", client.locks().withLock("job", TTL, workThat(attach)));
+    Eventually.equal(0L, () -> client.kv().get(Get.range(KeyRange.all())).await().count());
+  }
+
+  @Test
+  void aReleaseWhoseResponseIsLostIsNoLoss() {
+    RequestTap tap = new RequestTap();
+    try (BalsaClient mine =
+        BalsaClient.builder()
+            .endpoints(server.endpoints())
+            .requestTimeout(MAX_REQUEST)
+            .interceptors(tap)
+            .build()) {
+      assertEquals(
+          "done",
+          mine.locks().withLock("job", TTL, workThat(_ -> tap.loseNextTransactionResponse())));
+    }
+  }
+
+  @Test
+  void theLastUnlockThrowsAlthoughOnlyTheClusterKnowsOfTheLoss() {
+    FencedLock lock = client.locks().reentrant("job", TTL);
+    lock.lock();
+    client.kv().delete(Delete.range(KeyRange.prefix("job/"))).await();
+    assertThrows(LeaseLostException.class, lock::unlock);
+  }
+
+  @Test
+  void aBarrierWhoseHolderHasDiedFailsUntilAnotherHolderLiftsIt() {
+    Barrier barrier = client.locks().barrier("migrated");
+    HeldLock dying = barrier.hold(TTL).await();
+    Reply<Void> waiting = barrier.pass();
+
+    client.leases().revoke(leaseOf(dying)).await();
+    dying.close();
+
+    assertThrows(LeaseLostException.class, waiting::await);
+    assertThrows(LeaseLostException.class, () -> barrier.pass().await());
+    HeldLock next = barrier.hold(TTL).await();
+    Reply<Void> later = barrier.pass();
+    next.unlock().await();
+    later.await();
+    assertEquals(0, client.kv().get(Get.prefix("migrated/")).await().count());
+  }
+
+  @Test
+  void aHolderDoesNotLiftTheBarrierForOneThatHasDiedBesideIt() {
+    Barrier barrier = client.locks().barrier("migrated");
+    HeldLock dying = barrier.hold(TTL).await();
+    HeldLock other = barrier.hold(TTL).await();
+
+    client.leases().revoke(leaseOf(dying)).await();
+    other.unlock().await();
+
+    assertThrows(LeaseLostException.class, () -> barrier.pass().await());
+  }
+}
