@@ -138,7 +138,7 @@ class WithoutTmpTest {
   }
 
   private static String[] java(String options, String main, String... arguments) {
-    return ChildJvm.quick("-XX:+UseSerialGC", "-Xlog:disable")
+    return ChildJvm.quick("-XX:+UseSerialGC", "-Xlog:disable", "--enable-native-access=ALL-UNNAMED")
         .options(List.of(options.split(" ")))
         .classPath(classPath())
         .command(main, (Object[]) arguments)
