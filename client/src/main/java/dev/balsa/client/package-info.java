@@ -218,9 +218,9 @@
  *
  * <p>Balsa's artifacts pass the Maven enforcer's rules {@code dependencyConvergence} and {@code
  * requireUpperBoundDeps}. The second rule still reports versions that your own BOM lowers. Spring
- * Boot's BOM lowers Gson, JSpecify, OpenTelemetry or gRPC; Balsa works with those versions, so put
- * them into the rule's {@code excludes}. gRPC brings in Guava's Android flavour; declare {@code
- * guava} yourself to get the JRE flavour.
+ * Boot's BOM lowers Gson, JSpecify, protobuf or gRPC; Balsa works with those versions, so put them
+ * into the rule's {@code excludes}. gRPC brings in Guava's Android flavour; declare {@code guava}
+ * yourself to get the JRE flavour.
  */
 @NullMarked
 package dev.balsa.client;
