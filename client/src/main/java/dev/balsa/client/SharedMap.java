@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The records under a prefix, as objects. Thread-safe; it needs no setup and no closing.
  *
  * <pre>{@code
- * SharedMap<Item> items = client.kv().map("items/", ValueCodec.ofJson(Item::toJson, Item::parse));
+ * SharedMap<Item> items = client.kv().map("items/", Item.class);
  * items.put("sku-1", new Item("Bolt", 10)).await();
  * Item now = items.compute("sku-1", (id, old) -> old.restock(5)).await();
  * }</pre>
@@ -425,6 +425,27 @@ public final class SharedMap<V> {
           return change(
               next == null ? null : codec.merge(key, toKeep, codec.encode(key, next)), next);
         });
+  }
+
+  /**
+   * Migrates all records: stores what a function makes of each, as the class now writes it. That
+   * drops the fields that the class no longer has, and renames those with an alias. So unlike
+   * {@link #compute}, <b>it is for the time after the last old instance has gone</b>.
+   *
+   * <p>The map may be in use. The call works page by page, loses no concurrent update, and keeps
+   * each time to live. It may miss a record that is created meanwhile. The function runs on the
+   * client's executor, several times for some records if there are concurrent writes, and must not
+   * return null.
+   *
+   * <p>The call is not atomic. It stops at the first failure, such as an unreadable record, and
+   * earlier records then stay rewritten, whatever the exception. To repeat it, let the function
+   * leave a migrated value as it is.
+   *
+   * @return how many records were changed; one whose bytes stay the same is not written
+   */
+  public Reply<Long> rewriteAll(BiFunction<? super String, ? super V, ? extends V> function) {
+    writes.stm.requireOutside("tx.put(map, id, value)");
+    return new MapRewrite<>(this, Objects.requireNonNull(function, "function")).start();
   }
 
   /** Returns the change that stores these bytes, or removes the record for null. */

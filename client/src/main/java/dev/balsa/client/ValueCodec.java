@@ -3,12 +3,14 @@ package dev.balsa.client;
 import dev.balsa.api.RedactedException;
 import dev.balsa.api.UnusableValueException;
 import dev.balsa.api.WellFormedText;
+import dev.balsa.client.json.JsonCodec;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the values of a {@link SharedMap} to the bytes that are stored, and back. Thread-safe,
- * as its functions must be.
+ * as its functions must be. For JSON without a mapper of your own, {@link Kv#map(String, Class)}
+ * needs none.
  *
  * <pre>{@code
  * ValueCodec<Item> json =
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>If a function throws, the client reports the key, and the exception's type, stack trace and
- * position in the text. It leaves out the message, because parsers quote their input there.
+ * position in the text, and the field if Jackson or Gson names it. It leaves out the message,
+ * because parsers quote their input there.
  *
  * @param <V> the type of the values
  */
@@ -39,8 +42,8 @@ public final class ValueCodec<V> {
   private final Converter<V, Bytes> encoder;
   private final Converter<Bytes, V> decoder;
 
-  /** Reads JSON into the class and writes it again; null if updates keep nothing. */
-  private final @Nullable Converter<String, String> rewrite;
+  /** Null if updates keep nothing of the stored bytes. */
+  private final @Nullable JsonCodec<V> json;
 
   /**
    * The last result of an update that had nothing to keep. Waiting updates of a record pass it on
@@ -49,10 +52,8 @@ public final class ValueCodec<V> {
   private volatile @Nullable Bytes lastPlain;
 
   private ValueCodec(
-      Converter<V, Bytes> encoder,
-      Converter<Bytes, V> decoder,
-      @Nullable Converter<String, String> rewrite) {
-    this.rewrite = rewrite;
+      Converter<V, Bytes> encoder, Converter<Bytes, V> decoder, @Nullable JsonCodec<V> json) {
+    this.json = json;
     this.encoder = encoder;
     this.decoder = decoder;
   }
@@ -71,22 +72,50 @@ public final class ValueCodec<V> {
 
   /**
    * Returns a codec that stores values as JSON, with any library that ignores unknown fields. It
-   * lets old and new versions of a class update the same records.
+   * lets old and new versions of a class update the same records: a read gives what was stored, and
+   * an update stores exactly what its function changed, or the call fails and names the field.
    *
-   * <p>{@link SharedMap#compute}, {@link SharedMap#replace} and an {@code Stm} write only what the
-   * update has changed. They keep the fields that the class does not know, at any depth and with
-   * exact numbers. A {@code put} or {@code putOp} replaces the whole record.
+   * <p><b>Reads.</b> A stored value that the library reads as null, such as a new enum constant,
+   * makes the record unreadable. A name that differs only in letter case, underscores or dashes is
+   * read, or the read fails. To see that, each read also writes the value, and each write reads it
+   * back. If the library omits nulls, the codec also looks at the object's fields, so open their
+   * package to the module {@code balsa.client}.
    *
-   * <p>In a list, unknown fields stay with an element that is unchanged, wherever it moves, and
-   * with one that keeps its place and some of its values. If it is unclear which element has become
-   * which, or whether a new entry of a map is a removed one, the update fails with {@link
-   * IllegalArgumentException}.
+   * <p><b>Updates.</b> {@link SharedMap#compute}, {@link SharedMap#replace} and an {@code Stm}
+   * write only what the update has changed. They keep the fields that the class does not know, at
+   * any depth and with exact numbers. A {@code put} or {@code putOp} replaces the whole record.
+   *
+   * <p><b>Lists.</b> An element that stays equal keeps its unknown fields, wherever it moves. If
+   * none has moved and the length is the same, the others were edited in place. Otherwise they were
+   * removed or are new, and the update fails with {@link IllegalArgumentException} if a removed one
+   * with unknown fields shares a value with a new one, or has an equal one with other unknown
+   * fields. In a map or an object, unknown fields stay with the key.
+   *
+   * <p><b>Aliases.</b> An update of a renamed field goes under the name that is stored, so old
+   * instances see it. They cannot see a value that a new instance has first stored under the new
+   * name. If they then set the field, the record has two values for it, and is unreadable for new
+   * instances. Keeping the stored name avoids that.
    */
   public static <V> ValueCodec<V> ofJson(
       Converter<? super V, String> format, Converter<String, ? extends V> parse) {
-    ValueCodec<V> text = ofText(format, parse);
-    return new ValueCodec<>(
-        text.encoder, text.decoder, json -> format.convert(parse.convert(json)));
+    return of(
+        new JsonCodec<>(
+            new JsonCodec.Library<V>() {
+              @Override
+              public String write(V value) throws Exception {
+                return format.convert(value);
+              }
+
+              @Override
+              public V read(String text) throws Exception {
+                return parse.convert(text);
+              }
+            }));
+  }
+
+  static <V> ValueCodec<V> of(JsonCodec<V> json) {
+    ValueCodec<V> text = ofText(json::write, json::read);
+    return new ValueCodec<>(text.encoder, text.decoder, json);
   }
 
   /** Returns a codec that stores values in a binary format. */
@@ -128,7 +157,7 @@ public final class ValueCodec<V> {
    * Returns what an update writes for an encoded value. The stored one is null if there is none.
    */
   Bytes merge(Bytes key, @Nullable Bytes stored, Bytes encoded) {
-    if (rewrite == null) {
+    if (json == null) {
       return encoded;
     }
     if (stored != null) {
@@ -141,7 +170,7 @@ public final class ValueCodec<V> {
   /** Whether an update has nothing to keep of these bytes. It spares a merge their second parse. */
   boolean isPlain(Bytes stored, V decoded) {
     try {
-      return rewrite == null || stored.equals(lastPlain) || stored.equals(encoder.convert(decoded));
+      return json == null || stored.equals(lastPlain) || json.isPlain(stored.utf8(), decoded);
     } catch (Exception e) {
       return false; // the merge reports it, unless the update removes the record
     }
@@ -149,7 +178,7 @@ public final class ValueCodec<V> {
 
   private Bytes mergeJson(Bytes key, Bytes stored, Bytes encoded) {
     try {
-      return utf8(JsonMerge.merge(textOf(stored), encoded.utf8(), rewrite));
+      return utf8(json.merge(textOf(stored), encoded.utf8()));
     } catch (Exception e) {
       V unused = decode(key, stored); // an unreadable record fails as it does for any other call
       Exception cause = withoutValue(e);

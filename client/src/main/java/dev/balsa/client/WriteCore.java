@@ -31,7 +31,7 @@ final class WriteCore<W extends WriteCore.Write, T extends WriteCore.Part<T>> {
   static final int MAX_BYTES = 256 << 10;
 
   /** Below the servers' default of 128, against which nested operations count, too. */
-  private static final int MAX_OPS = 100;
+  static final int MAX_OPS = 100;
 
   /** With fewer, a handful of threads lose more time by waiting than they gain by sharing. */
   private static final int MAX_WITHOUT_WAITING = 8;

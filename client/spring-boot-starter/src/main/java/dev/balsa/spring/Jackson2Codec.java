@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -18,6 +19,7 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
@@ -69,7 +71,11 @@ final class Jackson2Codec {
     ObjectReader reader =
         (zones ? zoneReader : mapper.reader())
             .forType(root)
-            .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+            .withoutFeatures(
+                DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL,
+                DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+            .withHandler(new OtherSpelling());
     return stored.codec(
         mapper.getFactory().getFormatName(),
         value -> {
@@ -79,6 +85,21 @@ final class Jackson2Codec {
         sparse::writeValueAsBytes,
         reader::readValue,
         reader::readValue);
+  }
+
+  /** See {@link StoredType#constant}. */
+  private static final class OtherSpelling extends DeserializationProblemHandler {
+    @Override
+    public Object handleWeirdStringValue(
+        DeserializationContext context, Class<?> type, String text, String problem) {
+      return StoredType.constant(type, text).orElse(NOT_HANDLED);
+    }
+
+    @Override
+    public Object handleWeirdKey(
+        DeserializationContext context, Class<?> type, String text, String problem) {
+      return handleWeirdStringValue(context, type, text, problem);
+    }
   }
 
   private static ObjectWriter withZones(ObjectWriter writer) {

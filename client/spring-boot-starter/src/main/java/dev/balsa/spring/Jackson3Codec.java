@@ -10,6 +10,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.MapperFeature;
@@ -19,9 +20,13 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.bean.BeanDeserializer;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.std.ReferenceTypeSerializer;
@@ -40,11 +45,19 @@ final class Jackson3Codec {
   }
 
   static <V> ValueCodec<V> of(Object bean, Type type) {
-    // As in Jackson 2. Otherwise a final list with a getter is written, but not read.
+    MapperBuilder<?, ?> own = ((ObjectMapper) bean).rebuild();
+    // As in Jackson 2, which reads a final list with a getter, and finds geteTag and get_id.
+    own.enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS);
+    if (own.baseSettings().getAccessorNaming()
+            instanceof DefaultAccessorNamingStrategy.Provider naming
+        && naming.getClass() == DefaultAccessorNamingStrategy.Provider.class) {
+      own.accessorNaming(naming.withFirstCharAcceptance(true, true));
+    }
     ObjectMapper mapper =
-        ((ObjectMapper) bean)
-            .rebuild()
-            .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+        own.disable(
+                EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL,
+                EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+            .addHandler(new OtherSpelling())
             .build();
     return new Jackson3Codec(mapper, type).codec(type instanceof Class);
   }
@@ -77,6 +90,21 @@ final class Jackson3Codec {
         sparse::writeValueAsBytes,
         reader::readValue,
         reader::readValue);
+  }
+
+  /** See {@link StoredType#constant}. */
+  private static final class OtherSpelling extends DeserializationProblemHandler {
+    @Override
+    public Object handleWeirdStringValue(
+        DeserializationContext context, Class<?> type, String text, String problem) {
+      return StoredType.constant(type, text).orElse(NOT_HANDLED);
+    }
+
+    @Override
+    public Object handleWeirdKey(
+        DeserializationContext context, Class<?> type, String text, String problem) {
+      return handleWeirdStringValue(context, type, text, problem);
+    }
   }
 
   private static ObjectWriter withZones(ObjectWriter writer) {

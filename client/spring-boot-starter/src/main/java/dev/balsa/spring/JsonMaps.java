@@ -22,6 +22,9 @@ import org.springframework.core.ParameterizedTypeReference;
  * spring.http.converters.preferred-json-mapper} is {@code jackson2}. If that leaves no mapper or
  * several, each method throws an {@link IllegalStateException} that says so.
  *
+ * <p>Whatever the mapper's settings, an enum is read by its name and by its {@code toString}, and
+ * an unknown constant makes a record unreadable. So the records of Spring Boot 3 and 4 read alike.
+ *
  * <p>Updates keep the fields that the class does not know; see {@link ValueCodec#ofJson}. If the
  * mapper would lose a field of the class that is not {@code transient}, each method throws an
  * {@link IllegalArgumentException} that names it. So does the write of a subclass that would not

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -109,6 +110,19 @@ final class StoredType {
         || Arrays.stream(read.getDeclaredMethods())
             .anyMatch(it -> it.isAnnotationPresent(JsonCreator.class))
         || (generated && StoredBean.stateOf(read).equals(StoredBean.stateOf(actual)));
+  }
+
+  /**
+   * Returns the only constant of an enum with this name or {@code toString}. Jackson 2 writes the
+   * first by default and Jackson 3 the second, and neither reads the other.
+   */
+  static Optional<Object> constant(Class<?> type, String text) {
+    Object[] all = type.isEnum() ? type.getEnumConstants() : new Object[0];
+    List<Object> found =
+        Arrays.stream(all)
+            .filter(it -> ((Enum<?>) it).name().equals(text) || text.equals(it.toString()))
+            .toList();
+    return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
   }
 
   /** Limits what a mapper omits to null properties. An empty list would read back as null. */

@@ -22,15 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.session.MapSession;
-import org.springframework.session.MapSessionRepository;
 
-/** Two instances share their HTTP sessions: Spring Session keeps them in {@code asMap()}. */
+/** Two instances share their HTTP sessions with the recipe for Spring Session. */
 class SpringSessionTest {
 
   private LocalInstances instances;
   private BalsaClient client;
-  private MapSessionRepository first;
-  private MapSessionRepository second;
+  private Sessions first;
+  private Sessions second;
 
   @BeforeEach
   void startTwoInstances(@TempDir Path directory) throws IOException {
@@ -38,8 +37,8 @@ class SpringSessionTest {
     EmbeddedBalsa one = instances.startPeer(0);
     EmbeddedBalsa other = instances.startPeer(1);
     client = one.ready().join().client();
-    first = new Sessions().sessionRepository(client);
-    second = new Sessions().sessionRepository(other.ready().join().client());
+    first = new Sessions(client);
+    second = new Sessions(other.ready().join().client());
   }
 
   private List<String> storedKeys() {
@@ -81,6 +80,42 @@ class SpringSessionTest {
 
     assertNull(second.findById(idle.getId()));
     assertEquals(List.of(), storedKeys());
+  }
+
+  @Test
+  void aRequestInFlightRevivesNoSessionThatWasDeletedOrHasExpired() {
+    for (boolean changesId : List.of(false, true)) {
+      MapSession created = first.createSession();
+      first.save(created);
+      MapSession inFlight = second.findById(created.getId());
+      first.deleteById(created.getId());
+      String id = changesId ? inFlight.changeSessionId() : inFlight.getId();
+      second.save(inFlight);
+      first.save(created);
+      assertNull(first.findById(id));
+      assertEquals(List.of(), storedKeys());
+    }
+
+    MapSession idle = first.createSession();
+    MapSession inFlight = second.findById(idle.getId());
+    idle.setLastAccessedTime(Instant.now().minus(Duration.ofDays(1)));
+    first.save(idle);
+    second.save(inFlight);
+    assertNull(first.findById(idle.getId()));
+  }
+
+  @Test
+  void aSessionIsSavedTwiceAfterItsIdHasChangedAndTheOldIdStaysDead() {
+    String old = first.createSession().getId();
+    MapSession inFlight = second.findById(old);
+    MapSession login = first.findById(old);
+    String id = login.changeSessionId();
+    first.save(login);
+    login.setAttribute("user", "ada");
+    first.save(login);
+    second.save(inFlight);
+    assertEquals(List.of("sessions/" + id), storedKeys());
+    assertEquals("ada", second.findById(id).getAttribute("user"));
   }
 
   @Test

@@ -36,10 +36,8 @@ final class Accounts implements AutoCloseable {
   final MapIndex<String, User> byTenant;
 
   Accounts(BalsaClient client) {
-    ValueCodec<User> json =
-        ValueCodec.ofJson(gson::toJson, text -> gson.fromJson(text, User.class));
     stm = Stm.with(client);
-    users = client.kv().map("users/", json);
+    users = client.kv().map("users/", User.class);
     emails = client.kv().map("emails/", ValueCodec.text());
     keys = client.kv().map("keys/", ValueCodec.text()).expiringAfter(Duration.ofMinutes(30));
     cache = users.cache().await();

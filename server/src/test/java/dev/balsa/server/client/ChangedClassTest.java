@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -178,7 +179,7 @@ class ChangedClassTest {
   @Test
   void numbersStayExactAndASmallChangeOfALargeOneCounts() {
     assertEquals(
-        "{'x':[1e400,-0,1.50,null],'id':9007199254740993,'rate':0.10000000000000000001}",
+        "{'id':9007199254740993,'rate':0.10000000000000000001,'x':[1e400,-0,1.50,null]}",
         updated(
             "{'id':9007199254740992,'rate':0.10000000000000000001,'x':[1e400,-0,1.50,null]}",
             it -> it.id++));
@@ -203,8 +204,97 @@ class ChangedClassTest {
 
   @Test
   void theFormerNameOfAFieldDoesNotUndoAnUpdate() {
-    assertEquals("{'x':1}", updated("{'mail':'a','x':1}", it -> it.email = null));
-    assertEquals("{'email':'b','x':1}", updated("{'mail':'a','x':1}", it -> it.email = "b"));
+    assertEquals("{'x':1,'mail':null}", updated("{'mail':'a','x':1}", it -> it.email = null));
+    assertEquals("{'mail':'b','x':1}", updated("{'mail':'a','x':1}", it -> it.email = "b"));
+    assertEquals("{'mail':'a','id':1}", updated("{'mail':'a'}", it -> it.id = 1L));
+  }
+
+  @Test
+  void anUnknownFieldOfTheSameValueIsNotTakenForAFormerName() {
+    assertEquals("{'x':'a'}", updated("{'email':'a','x':'a'}", it -> it.email = null));
+    assertEquals("{'x':5,'id':0}", updated("{'id':5,'x':5}", it -> it.id = 0L));
+  }
+
+  @Test
+  void theOldestElementCanMakeRoomForANewOne() {
+    assertEquals(
+        "{'lines':[{'sku':'b','x':2},{'sku':'c'}]}",
+        updated(
+            "{'lines':[{'sku':'a','x':1},{'sku':'b','x':2}]}",
+            it -> it.lines = List.of(it.lines.get(1), new Line("c", null))));
+  }
+
+  @Test
+  void equalElementsKeepTheirOrderWhenTheyShift() {
+    assertEquals(
+        "{'lines':[{'sku':'c'},{'sku':'a','x':1},{'sku':'a','x':2}]}",
+        updated(
+            "{'lines':[{'sku':'a','x':1},{'sku':'a','x':2}]}",
+            it -> it.lines.addFirst(new Line("c", null))));
+  }
+
+  @Test
+  void halfOfASurrogatePairInAnUnknownFieldStaysEscaped() {
+    assertEquals("{'id':2,'x':'\\ud83d'}", updated("{'id':1,'x':'\\ud83d'}", it -> it.id++));
+  }
+
+  enum Role {
+    READER
+  }
+
+  static final class Account {
+    String theme = "dark";
+    Role status;
+    Set<Role> roles;
+    Map<String, Role> byTeam;
+    Map<Role, String> byRole;
+  }
+
+  @Test
+  void aNewConstantThatGsonReadsAsNullMakesTheRecordUnreadable() {
+    for (String field :
+        List.of("status:'NEW'", "roles:['NEW','NEWER']", "byTeam:{a:'NEW'}", "byRole:{NEW:'a'}")) {
+      Bytes stored = Bytes.of("{" + field + "}");
+      String message =
+          assertThrows(InvalidRequestException.class, () -> map(Account.class).decode("1", stored))
+              .getMessage();
+      assertTrue(message.contains("the field " + field.substring(0, field.indexOf(':'))), message);
+      assertFalse(message.contains("NEW"), message);
+    }
+  }
+
+  @Test
+  void aNullThatWouldReadBackAsTheInitialValueIsRefused() {
+    Account account = changed(new Account(), it -> it.theme = null);
+    String message =
+        assertThrows(IllegalArgumentException.class, () -> map(Account.class).put("1", account))
+            .getMessage();
+    assertTrue(message.contains("the field theme"), message);
+  }
+
+  record Titled(String name, String title) {
+    Titled {
+      title = title == null ? name : title;
+    }
+  }
+
+  @Test
+  void aDefaultThatDependsOnAChangedFieldIsStored() {
+    client.kv().put("orders/1", "{\"name\":\"a\"}").await();
+    map(Titled.class).compute("1", (_, it) -> new Titled("b", it.title())).await();
+    assertEquals(new Titled("b", "a"), map(Titled.class).asMap().get("1"));
+  }
+
+  @Test
+  void eachOfManyElementsWithUnknownFieldsCanChange() {
+    List<NewLine> lines =
+        IntStream.range(0, 8_000).mapToObj(i -> new NewLine("s" + i, i, BigDecimal.ONE)).toList();
+    Bytes stored = Bytes.of(GSON.toJson(Map.of("lines", lines)));
+    Old order = old.decode("1", stored);
+    order.lines.replaceAll(line -> new Line(line.sku(), -1));
+    assertEquals(
+        new NewLine("s7999", -1, BigDecimal.ONE),
+        map(Current.class).decode("1", old.encode("1", order, stored)).lines.getLast());
   }
 
   @Test

@@ -1,10 +1,8 @@
 package dev.balsa.server.client;
 
-import com.google.gson.Gson;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.MapCache;
 import dev.balsa.client.SharedMap;
-import dev.balsa.client.ValueCodec;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 
@@ -24,10 +22,7 @@ final class Inventory implements AutoCloseable {
   final MapCache<Item> cache;
 
   Inventory(BalsaClient client) {
-    Gson gson = new Gson();
-    ValueCodec<Item> json =
-        ValueCodec.ofJson(gson::toJson, text -> gson.fromJson(text, Item.class));
-    items = client.kv().map("items/", json);
+    items = client.kv().map("items/", Item.class);
     cache = items.cache().await();
   }
 

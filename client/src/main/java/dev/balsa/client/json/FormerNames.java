@@ -1,0 +1,85 @@
+package dev.balsa.client.json;
+
+import static dev.balsa.client.json.JsonTree.isNull;
+
+import dev.balsa.client.json.JsonTree.Fields;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Finds the stored names that a class reads as one of its fields, but does not write. An update of
+ * such a field goes under the stored name, where instances of either age see it.
+ *
+ * <p>A library does not tell its aliases. So each likely pair of names is tried, once for the whole
+ * record: it is an alias if the class reads both the old and the new value under the other name.
+ */
+final class FormerNames {
+
+  /** A name that no class reads. */
+  private static final String UNREAD = "\0";
+
+  private record Pair(String own, String stored) {}
+
+  /** An object in which a pair has occurred, before and after the update. */
+  private record Site(Fields before, Fields after) {}
+
+  private final Version before;
+  private final Version after;
+  private final Map<Pair, List<Site>> untried = new LinkedHashMap<>();
+  private final Map<Pair, Boolean> tried = new HashMap<>();
+
+  FormerNames(Version before, Version after) {
+    this.before = before;
+    this.after = after;
+  }
+
+  /** Returns those of the unknown names that are known to hold a field. Notes other likely ones. */
+  List<String> of(String name, List<String> unknown, Fields stored, Fields old, Fields updated) {
+    List<String> found = new ArrayList<>();
+    for (String other : unknown) {
+      Pair pair = new Pair(name, other);
+      boolean likely = mayHold(stored.get(other), stored.get(name), old.get(name));
+      if (likely && !tried.containsKey(pair)) {
+        untried.computeIfAbsent(pair, _ -> new ArrayList<>()).add(new Site(old, updated));
+      } else if (likely && tried.get(pair)) {
+        found.add(other);
+      }
+    }
+    return found;
+  }
+
+  private static boolean mayHold(JsonTree other, JsonTree own, JsonTree read) {
+    return isNull(own)
+        ? isNull(other) == isNull(read)
+        : other.equals(read) || (other.isContainer() && own.isContainer());
+  }
+
+  /** Tries the names that were noted, and returns whether one of them is an alias. */
+  boolean foundMore() {
+    untried.forEach(
+        (pair, sites) ->
+            tried.put(
+                pair, readsUnder(pair.stored, pair, sites) && !readsUnder(UNREAD, pair, sites)));
+    boolean found = untried.keySet().stream().anyMatch(tried::get);
+    untried.clear();
+    return found;
+  }
+
+  private boolean readsUnder(String name, Pair pair, List<Site> sites) {
+    Map<String, String> names = Map.of(pair.own, name);
+    return readsAlike(before, sites, Site::before, names)
+        && readsAlike(after, sites, Site::after, names);
+  }
+
+  private static boolean readsAlike(
+      Version version, List<Site> sites, Function<Site, Fields> side, Map<String, String> names) {
+    IdentityHashMap<Fields, Fields> renamed = new IdentityHashMap<>();
+    sites.stream().map(side).forEach(it -> renamed.put(it, it.renamed(names)));
+    return version.differenceTo(version.tree.text(renamed)) == null;
+  }
+}
