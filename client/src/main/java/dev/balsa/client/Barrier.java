@@ -48,7 +48,10 @@ public final class Barrier {
     Reply<HeldLock> held = new Reply<>();
     held.completesIn(queues.engine);
     held.cancelHasNoEffect();
-    held.onCancel(() -> acquisition.cancel(true));
+    held.onCancel(
+        () -> {
+          boolean unused = acquisition.cancel(true);
+        });
     Recovery.whenDone(
         acquisition,
         (holder, failure) -> {

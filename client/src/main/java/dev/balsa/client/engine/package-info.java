@@ -11,7 +11,8 @@
  *   engine       Engine connects the parts. Locks see it as ClientContext, without its connections
  *   call         unary requests: the queue, logins, write IDs, attempts and retries
  *   restore      notices that the cluster was restored from a backup
- *   connection   endpoints, their connections and their health; FailoverPolicy makes the decisions
+ *   connection   endpoints, their connections and their health; FailoverPolicy makes the decisions,
+ *                and IdentityCheck keeps the client in one cluster
  *   transport    gRPC's channels and event loops
  *   threads      the timer, and the threads for callbacks
  *   failure      what a gRPC status means: a Failure of some kind, and whether to retry

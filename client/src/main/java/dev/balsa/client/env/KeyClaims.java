@@ -13,7 +13,10 @@ import java.util.TreeMap;
  */
 public final class KeyClaims {
 
-  /** Names may be generated without end, as with a lock for each order. Later ones are checked. */
+  /**
+   * Names may be generated without end, as with a lock for each order. Later ones are checked, but
+   * not remembered.
+   */
   private static final int MAX_REMEMBERED = 10_000;
 
   private final Set<String> maps = new HashSet<>();

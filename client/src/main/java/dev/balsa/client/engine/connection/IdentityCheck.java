@@ -28,6 +28,12 @@ import java.util.stream.Collectors;
  */
 final class IdentityCheck {
 
+  /** A cluster that elects a leader usually answers again within this time. */
+  private static final long ELECTION_MILLIS = 5_000;
+
+  /** The log is for clients that only watch. A command has ended by then, with the same text. */
+  private static final long LOG_AFTER_MILLIS = 1_000;
+
   private final Probes probes;
   private final FailoverClock clock;
   private final Executor timer;
@@ -45,6 +51,9 @@ final class IdentityCheck {
 
   @GuardedBy("this")
   private long disputedAt = NEVER;
+
+  @GuardedBy("this")
+  private boolean logged;
 
   /** How long a new client also waits for the endpoints that are still connecting. */
   @GuardedBy("this")
@@ -77,9 +86,8 @@ final class IdentityCheck {
   /** Forgets everything, for a client with one endpoint. */
   synchronized void reset() {
     home = null;
-    conflict = null;
     firstAnswerAt = NEVER;
-    disputedAt = NEVER;
+    endDispute();
   }
 
   /**
@@ -120,7 +128,7 @@ final class IdentityCheck {
       MemberCluster known = each.cluster();
       if (disputedAt != NEVER
           && clock.since(Math.max(known.answeredAt, disputedAt))
-              > Math.max(5_000, 2 * clock.policy().silenceLimit())) {
+              > Math.max(ELECTION_MILLIS, 2 * clock.policy().silenceLimit())) {
         known.identity = null;
       }
       if (known.identity != null) {
@@ -170,9 +178,9 @@ final class IdentityCheck {
     long since = disputedAt - clock.policy().lateAfter();
     List<Connection> confirmed =
         named.stream().filter(each -> each.cluster().answeredAt >= since).toList();
-    Failure before = conflict;
     conflict = differ(confirmed) ? new Failure(Kind.UNAVAILABLE, describe(confirmed), null) : null;
-    if (before == null && conflict != null) {
+    if (conflict != null && !logged && clock.since(disputedAt) >= LOG_AFTER_MILLIS) {
+      logged = true;
       String text = conflict.getMessage();
       timer.execute(() -> System.getLogger(IdentityCheck.class.getName()).log(Level.ERROR, text));
     }
@@ -180,6 +188,7 @@ final class IdentityCheck {
 
   @GuardedBy("this")
   private void endDispute() {
+    logged = false;
     disputedAt = NEVER;
     conflict = null;
   }
