@@ -3,23 +3,28 @@
 
 # The member's name and data directory. The service can only write to /var/lib/balsa and /backups. For another directory, run
 # `systemctl edit balsa` and add it as ReadWritePaths= under [Service].
-name: m1
+# name: m1
 data-dir: /var/lib/balsa
+
+# As installed, the server is a cluster of one on the loopback interface. To form a cluster, set these two on every machine; the name
+# and the URLs then follow by themselves.
+# balsa-join: 10.0.0.1,10.0.0.2,10.0.0.3
+# balsa-join-secret-file: /etc/balsa/secret
 
 # The client URLs. To serve other machines, listen on https://0.0.0.0:2379,http://127.0.0.1:2379, advertise an https URL that they
 # can reach, and set balsa-join-secret-file or certificates.
-listen-client-urls: http://127.0.0.1:2379
-advertise-client-urls: http://127.0.0.1:2379
+# listen-client-urls: http://127.0.0.1:2379
+# advertise-client-urls: http://127.0.0.1:2379
 
 # The URLs for other members.
-listen-peer-urls: http://127.0.0.1:2380
-initial-advertise-peer-urls: http://127.0.0.1:2380
+# listen-peer-urls: http://127.0.0.1:2380
+# initial-advertise-peer-urls: http://127.0.0.1:2380
 
-# All members, read at the first start only:
+# Without balsa-join: all members, read at the first start only:
 #   m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380
 # Use "existing" instead of "new" for a member that joins a running cluster.
-initial-cluster: m1=http://127.0.0.1:2380
-initial-cluster-state: new
+# initial-cluster: m1=http://127.0.0.1:2380
+# initial-cluster-state: new
 initial-cluster-token: balsa
 
 # TLS, with https:// in the addresses above. peer-transport-security takes the same keys.

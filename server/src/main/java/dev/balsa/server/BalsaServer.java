@@ -276,6 +276,8 @@ public final class BalsaServer implements AutoCloseable {
       LOG.warn("stopping this member: it was removed from the cluster");
     } else if (cause instanceof MemberRemovedException) {
       logRemoval(cause);
+    } else if (cause instanceof RestartRequiredException) {
+      LOG.warn("stopping this member: " + cause.getMessage());
     } else if (DataDamagedException.in(cause).isPresent()) {
       LOG.error("stopping this member: its data are damaged", cause);
     } else if (Causes.isFullHeap(cause)) {

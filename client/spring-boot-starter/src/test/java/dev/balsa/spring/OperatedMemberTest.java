@@ -244,7 +244,8 @@ public class OperatedMemberTest {
       var app =
           instances.run(EXPOSED, WRITABLE, "--balsa.embedded.snapshot-directory=" + directory);
       peer.ready().get().close();
-      assertMatches("200 .*", post(app, "backup", "a.db"));
+      assertMatches("200 .*", post(app, "last-copy", "a.db"));
+      assertMatches("503 .*no quorum confirms.*", post(app, "backup", "b.db"));
       assertMatches("503 .*(may still take effect|no leader).*", post(app, "voters", "1"));
     }
   }

@@ -8,6 +8,7 @@ import dev.balsa.server.state.auth.Caller;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * An operator's mistake or a wrong value in a self-managing cluster, and the steps that all of them
@@ -68,6 +69,10 @@ final class Episode {
 
   void pass(long nanos) {
     run.pass(nanos);
+  }
+
+  void await(BooleanSupplier condition, String what) {
+    run.await(condition, timeoutNanos, what);
   }
 
   void converge(String what) {

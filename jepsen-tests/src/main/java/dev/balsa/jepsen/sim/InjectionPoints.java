@@ -6,6 +6,7 @@ import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.raft.Message;
 import dev.balsa.server.api.audit.AuditFilter;
 import dev.balsa.server.cluster.join.JoinRules;
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.membership.AutopilotPolicy;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.wal.disk.Disk;
@@ -65,6 +66,11 @@ class InjectionPoints {
 
   JoinRules joinRules() {
     return JoinRules.SAFE;
+  }
+
+  /** The ID by which a member knows its files in a backup directory. */
+  long founding(ClusterView cluster) {
+    return cluster.foundingId();
   }
 
   AutopilotPolicy policy(AutopilotPolicy real) {

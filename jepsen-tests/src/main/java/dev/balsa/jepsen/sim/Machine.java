@@ -13,6 +13,7 @@ import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.wal.WalDamagedException;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.SimulatedCrash;
@@ -53,6 +54,9 @@ class Machine {
 
   /** Changes the settings at each start. */
   UnaryOperator<MemberConfig> flags = config -> config;
+
+  /** The disk of a backup directory that other machines use, too; null for none. */
+  Disk sharedBackups;
 
   private NodeConfig node;
   private List<MemberInfo> firstMembers;
@@ -338,8 +342,10 @@ class Machine {
             MemberTasks::of);
     store = member.store();
     world.logFiles.started(this);
-    if (world.settings.has(SimFeature.BACKUPS)) {
-      SimBackups.start(environment, member.api());
+    if (sharedBackups != null) {
+      SimBackups.start(this, environment, sharedBackups);
+    } else if (world.settings.has(SimFeature.BACKUPS)) {
+      SimBackups.start(this, environment, ArchiveDirectory.disk(environment));
     }
   }
 

@@ -119,16 +119,16 @@ final class ManagedCluster {
 
   /** See {@link SimWorld#route}. A member that is dialled learns the caller's address. */
   int route(ManagedMachine from, long memberId) {
-    ManagedMachine to = holder(memberId);
-    if (to == null) {
-      return -1;
-    } else if (from.routes.dials(memberId, to.url())) {
-      return to.place;
-    } else if (to.hasMember()
-        && to.routes.dials(from.id(), from.url())
-        && !world.network.isCut(to.place, from.place)) {
-      from.routes.learn(memberId, List.of(to.url()));
-      return to.place;
+    for (ManagedMachine to : machines) { // twins have the same ID
+      if (to.id() == memberId && from.routes.dials(memberId, to.url())) {
+        return to.place;
+      } else if (to.id() == memberId
+          && to.hasMember()
+          && to.routes.dials(from.id(), from.url())
+          && !world.network.isCut(to.place, from.place)) {
+        from.routes.learn(memberId, List.of(to.url()));
+        return to.place;
+      }
     }
     return -1;
   }

@@ -15,6 +15,7 @@ import dev.balsa.server.member.NodeConfig;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.platform.errors.DataDamagedException;
+import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.directory.MemberFiles;
@@ -65,6 +66,13 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
 
   private boolean forcesNewCluster;
   private boolean keptDown;
+
+  /** The only member of the cluster that the next start runs without a join list; else null. */
+  private MemberInfo standalone;
+
+  /** Whether the data on this disk began without a join list. */
+  private boolean twin;
+
   private boolean mayRefuse;
   private long hashCheckNanos;
 
@@ -112,12 +120,13 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
 
   @Override
   boolean serves() {
-    return hasMember() && member().ready().isDone() && afterStop == null;
+    return hasMember() && lifecycle.mayServe().isDone() && afterStop == null;
   }
 
   @Override
   void wipe() {
     super.wipe();
+    twin = false;
     memberId = 0;
     clusterId = 0;
   }
@@ -125,6 +134,12 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
   /** Sets or clears {@code --force-new-cluster} for the next start. */
   void forceNewCluster(boolean forces) {
     forcesNewCluster = forces;
+  }
+
+  /** Lets the next starts run a cluster of one without {@code --balsa-join}; null for with it. */
+  void runAlone(MemberInfo self) {
+    standalone = self;
+    twin |= self != null;
   }
 
   /** Sets {@code --corrupt-check-time} for the next start. */
@@ -154,13 +169,23 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
     routes.clear();
     afterStop = null;
     joiner = null;
-    lifecycle = new Lifecycle(files(), new StartPolicy.Flags(true, forcesNewCluster, false));
+    lifecycle =
+        new Lifecycle(files(), new StartPolicy.Flags(standalone == null, forcesNewCluster, false));
     if (lifecycle.prepare(Optional.empty()) == StartPolicy.Action.FOUND) {
-      world.managed.checks.startsEmpty(this);
+      if (twin && memberId != 0) {
+        Twins.givesUpData(this);
+        twin = false;
+      } else {
+        world.managed.checks.startsEmpty(this);
+      }
       discardStore(); // a real store is in the directory that was set aside
       memberId = 0;
       clusterId = 0;
       logs++;
+    }
+    if (standalone != null) {
+      start(new Identity(standalone.id(), List.of(standalone), 0, false, Optional.empty(), false));
+      return;
     }
     try {
       joiner =
@@ -280,7 +305,8 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
     ManagedSettings settings = world.settings.managed;
     MemberConfig plain = config(WAL);
     AutopilotConfig autopilot =
-        new AutopilotConfig(true, settings.voters(), settings.voterTimeoutNanos(), ephemeral)
+        new AutopilotConfig(
+                standalone == null, settings.voters(), settings.voterTimeoutNanos(), ephemeral)
             .withPolicy(world.injectionPoints::policy);
     return new MemberConfig(
         plain.name(),
@@ -342,6 +368,15 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
 
   @Override
   void memberFailed(Throwable cause) {
+    if (twin && cause instanceof RestartRequiredException && lifecycle.startsOver()) {
+      startOver();
+      return;
+    } else if (twin && cause instanceof StartException) {
+      world.count("twins that stopped with their data");
+      note("exits: " + cause.getMessage());
+      super.stop();
+      return;
+    }
     boolean damaged = DataDamagedException.in(cause).isPresent();
     if (damaged) {
       world.managed.onDamage.accept(this);
@@ -432,7 +467,7 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
   /** The state for the report of a violation. */
   String describe() {
     String waiting =
-        hasMember() ? api().membership().waitingFor() : isUp() ? joiner.waitingFor() : "";
+        hasMember() ? api().membership().waitingFor() : joiner() != null ? joiner.waitingFor() : "";
     return "%x at %s%s".formatted(memberId, url, waiting.isEmpty() ? "" : " waits: " + waiting);
   }
 }

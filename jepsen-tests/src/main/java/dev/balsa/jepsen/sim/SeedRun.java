@@ -155,6 +155,9 @@ final class SeedRun {
     } else if (world.managed != null && !world.settings.managed.onlyDnsFaults()) {
       new Episode(this, world, timeoutNanos()).play();
     }
+    if (world.managed != null && SimRandom.of(world.seed, "twins").oneIn(3)) {
+      new Twins(new Episode(this, world, timeoutNanos())).play();
+    }
   }
 
   private void liveness() {

@@ -13,12 +13,14 @@ import dev.balsa.server.storage.archive.ArchiveSource;
 import dev.balsa.server.storage.archive.BackupCoordination;
 import dev.balsa.server.storage.archive.BackupMount;
 import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.DirectoryStore;
 import dev.balsa.server.storage.archive.LogSegmentName;
 import dev.balsa.server.storage.archive.Recipients;
 import dev.balsa.server.storage.backup.BackupAgent;
 import dev.balsa.server.storage.backup.BackupConfig;
+import dev.balsa.server.storage.backup.BackupDirectory;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import java.io.IOException;
@@ -31,11 +33,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The scheduled backups and the log archive of a member, on the disk of its machine. */
+/**
+ * The scheduled backups and the log archive of a member, on the disk of its machine or a shared
+ * one.
+ */
 final class SimBackups {
 
-  private static final Path DIRECTORY = Path.of("/backups");
-  private static final long INTERVAL_NANOS = 10_000_000_000L;
+  static final Path DIRECTORY = Path.of("/backups");
+  static final long INTERVAL_NANOS = 10_000_000_000L;
   private static final long LAG_NANOS = 2_000_000_000L;
   private static final int RETENTION = 2;
   private static final int SHA_256_BYTES = 32;
@@ -43,9 +48,12 @@ final class SimBackups {
   private SimBackups() {}
 
   /** Starts the agents, which end with the process. */
-  static void start(Environment environment, MemberApi memberApi) {
+  static void start(Machine machine, Environment environment, Disk disk) {
+    MemberApi memberApi = machine.api();
+    BackupStore store = new DirectoryStore(disk, DIRECTORY);
     Metrics metrics = new Metrics();
-    BackupCoordination coordination = new BackupCoordination(memberApi.cluster()::foundingId);
+    BackupCoordination coordination =
+        new BackupCoordination(() -> machine.world.injectionPoints.founding(memberApi.cluster()));
     BackupConfig config =
         new BackupConfig(
             DIRECTORY, INTERVAL_NANOS, RETENTION, "3.7.0", Recipients.NONE, BackupMount.NONE);
@@ -54,14 +62,19 @@ final class SimBackups {
             DIRECTORY, Machine.WAL, LAG_NANOS, Recipients.NONE, BackupMount.NONE, 8 << 20);
     ArchiveAgent archive =
         new ArchiveAgent(
-            archiveConfig, environment, metrics.archive, new Source(memberApi), coordination);
+            archiveConfig,
+            store,
+            environment,
+            metrics.archive,
+            new Source(memberApi),
+            coordination);
     AgentHandle backups =
         environment.start(
             new BackupAgent(
                 config,
+                new BackupDirectory(store, memberApi.cluster().memberId(), ""),
                 environment,
                 metrics.backup,
-                memberApi.cluster().memberId(),
                 memberApi.reads()::catchUp,
                 memberApi.maintenance()::pin,
                 () -> memberApi.reads().view().revision(),
@@ -72,7 +85,7 @@ final class SimBackups {
         environment.start(
             new ArchiveHousekeeper(
                 archiveConfig,
-                new DirectoryStore(ArchiveDirectory.disk(environment), DIRECTORY),
+                store,
                 metrics.backup,
                 memberApi.cluster().memberId(),
                 coordination));

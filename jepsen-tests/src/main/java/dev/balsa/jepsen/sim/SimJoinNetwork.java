@@ -29,13 +29,13 @@ record SimJoinNetwork(ManagedMachine machine) implements JoinNetwork {
       Consumer<String> onFailure) {
     SimNetwork network = machine.world.network;
     ManagedMachine target = machine.world.managed.at(url);
-    if (target != null && !target.isUp() && !network.isCut(machine.place, target.place)) {
+    if (target != null && target.joiner() == null && !network.isCut(machine.place, target.place)) {
       long roundTrip = 2 * network.requestNanos(machine.place, target.place);
       machine.after(roundTrip, Kind.MESSAGE, () -> onFailure.accept("connection refused"));
       return;
     }
     Call call = new Call(machine, onReply, onFailure, timeoutMillis);
-    if (target != null && target.isUp() && !network.drops(machine.place, target.place)) {
+    if (target != null && target.joiner() != null && !network.drops(machine.place, target.place)) {
       target.after(
           network.requestNanos(machine.place, target.place),
           Kind.MESSAGE,

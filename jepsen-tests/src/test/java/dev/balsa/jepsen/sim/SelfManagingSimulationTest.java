@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.balsa.server.cluster.join.JoinProto.Report;
 import dev.balsa.server.cluster.join.JoinRules;
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.membership.AutopilotPolicy;
 import dev.balsa.server.member.membership.Step;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -56,6 +58,9 @@ class SelfManagingSimulationTest {
             "mistake forgotten-flag",
             "mistake copied-directory",
             "mistake two-recoveries",
+            "mistake shared-backups",
+            "twins that joined another",
+            "twins that stopped with their data",
             "ties of hashes decided by an operator",
             "snapshots refused during a tie",
             "majorities lost")) {
@@ -125,6 +130,33 @@ class SelfManagingSimulationTest {
                     .findFirst()
                     .<Step>map(voter -> new Step.Demote(voter.id(), "it is unreachable"))
                     .orElseGet(() -> real.next(cluster));
+          }
+        });
+  }
+
+  @Test
+  @Tag("extended")
+  void membersThatCompareOnlyTheClusterIdAreFound() {
+    assertFound(
+        "twins",
+        with(
+            new JoinRules() {
+              @Override
+              public boolean areTwins(Report one, Report other) {
+                return false; // equal cluster IDs pass for one cluster
+              }
+            }));
+  }
+
+  @Test
+  @Tag("extended")
+  void backupsThatNameOnlyTheClusterIdAreFound() {
+    assertFound(
+        "shared-backups",
+        new InjectionPoints() {
+          @Override
+          long founding(ClusterView cluster) {
+            return cluster.clusterId();
           }
         });
   }

@@ -20,6 +20,7 @@ import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.restore.NewestState;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
+import dev.balsa.server.storage.restore.UnrelatedClustersException;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.net.URI;
@@ -115,7 +116,9 @@ final class FoundingBackups implements Backups, AutoCloseable {
       Path scratch = config.dataDir().toAbsolutePath();
       newest = NewestState.find(store, identities, own, foreign, restorer(), scratch, now());
     } catch (IOException e) {
-      return waitFor(found + " that cannot be restored (" + e.getMessage() + ")", startEmpty, "");
+      Finding wait =
+          waitFor(found + " that cannot be restored (" + e.getMessage() + ")", startEmpty, "");
+      return e instanceof UnrelatedClustersException ? Finding.disputed(wait.reason()) : wait;
     }
     files = present;
     return restorable();
@@ -124,7 +127,8 @@ final class FoundingBackups implements Backups, AutoCloseable {
   /** Members with directories of their own compare descent first, and only then their clocks. */
   private Finding restorable() {
     return Finding.restorable(
-        ((long) newest.generation() << MILLIS_BITS) + newest.time().toEpochMilli());
+        ((long) newest.generation() << MILLIS_BITS) + newest.time().toEpochMilli(),
+        newest.foundings());
   }
 
   private NewestState.Restorer restorer() {

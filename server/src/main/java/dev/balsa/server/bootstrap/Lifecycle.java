@@ -38,6 +38,7 @@ import java.util.function.Supplier;
  *   prepare        lets StartPolicy decide, and finishes the moves that the last life has ordered
  *   findIdentity   with --balsa-join: asks the others who this member is, or if it may be rebuilt
  *   run            takes the member that the driver has started, or else startFailed the reason
+ *   mayServe       completes when the member may get clients
  *   stop           hands over to the other members, unless the member has failed
  *   close          before the member is closed; recordFailure after it
  *   startsOver     whether a new life follows at once
@@ -169,6 +170,11 @@ public final class Lifecycle implements AutoCloseable {
             .damage()
             .unwritable()
             .thenAccept(failed -> record(lossOfDirectory().orElse(failed)));
+  }
+
+  /** Completes when the member is ready, and with {@code --balsa-join} has looked for twins. */
+  public CompletableFuture<Void> mayServe() {
+    return joiner == null ? member.ready() : joiner.mayServe();
   }
 
   /**
@@ -333,6 +339,9 @@ public final class Lifecycle implements AutoCloseable {
 
   /** Whether the member has stopped, and its next start finds out if it may join again. */
   public boolean startsOver() {
-    return flags.join() && (wasRemoved() || DataDamagedException.in(failure()).isPresent());
+    return flags.join()
+        && (wasRemoved()
+            || failure() instanceof RestartRequiredException
+            || DataDamagedException.in(failure()).isPresent());
   }
 }

@@ -220,7 +220,11 @@ final class MemberSetup {
       openOptionalPeerPort();
     }
     StartupMonitor startup =
-        new StartupMonitor(member, new AddressCheck(config, member.api().cluster()), cancelled);
+        new StartupMonitor(
+            member,
+            lifecycle.mayServe(),
+            new AddressCheck(config, member.api().cluster()),
+            cancelled);
     if (joins()) {
       join.started(startup::reason);
     }

@@ -1,5 +1,7 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.cluster.join.RestartRequiredException;
+import dev.balsa.server.cluster.join.TwinGuard;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.Member;
@@ -31,18 +33,24 @@ final class StartupMonitor {
   private static final Log LOG = Log.of(StartupMonitor.class);
   private static final long LOG_INTERVAL_SECONDS = 5;
 
-  /** The alarms that say why this member cannot catch up. */
+  /** The alarms that say why this member cannot catch up or may not serve. */
   private static final List<String> OBSTACLES =
-      List.of(DirectoryMonitor.NO_ROOM, SnapshotGate.ALARM);
+      List.of(DirectoryMonitor.NO_ROOM, SnapshotGate.ALARM, TwinGuard.NOTICE);
 
   private final Member member;
+  private final CompletableFuture<?> mayServe;
   private final AddressCheck addresses;
   private final CompletableFuture<?> cancelled;
 
   /**
    * @param cancelled completes when the start is cancelled
    */
-  StartupMonitor(Member member, AddressCheck addresses, CompletableFuture<?> cancelled) {
+  StartupMonitor(
+      Member member,
+      CompletableFuture<?> mayServe,
+      AddressCheck addresses,
+      CompletableFuture<?> cancelled) {
+    this.mayServe = mayServe;
     this.addresses = addresses;
     this.member = member;
     this.cancelled = cancelled;
@@ -77,10 +85,12 @@ final class StartupMonitor {
       Throwable cause = member.failure().join();
       if (cause instanceof MemberRemovedException removed) {
         throw removed;
+      } else if (cause instanceof RestartRequiredException restart) {
+        throw restart;
       }
       throw new StartException("cannot start: " + cause.getMessage(), cause);
     }
-    if (!member.ready().isDone()) {
+    if (!mayServe.isDone()) {
       throw JoinSettings.isOn(addresses.config())
           ? new StartException("the start was cancelled: " + reason())
           : new StartException("the start was cancelled", new StartException(reason()));
@@ -122,7 +132,7 @@ final class StartupMonitor {
 
   private boolean awaitOutcome() throws InterruptedException, ExecutionException {
     try {
-      CompletableFuture.anyOf(member.ready(), member.failure(), cancelled)
+      CompletableFuture.anyOf(mayServe, member.failure(), cancelled)
           .get(LOG_INTERVAL_SECONDS, TimeUnit.SECONDS);
       return true;
     } catch (TimeoutException waiting) {

@@ -399,6 +399,11 @@ public final class Member implements AutoCloseable {
     fail(new MemberRemovedException());
   }
 
+  /** Stops this member, because it must not serve. */
+  public void stop(IOException reason) {
+    fail(reason);
+  }
+
   /** Takes the evidence of a second process with a member's ID. */
   public DuplicateGuard duplicates() {
     return duplicates;

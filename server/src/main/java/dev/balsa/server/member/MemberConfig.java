@@ -80,6 +80,8 @@ public record MemberConfig(
    * @param autopilot settings for a cluster that manages its own membership
    * @param foundingVoters the number of voters that the first log of a self-managing cluster
    *     stores; 0 for any other first log
+   * @param beginsRaised whether this member founds a cluster that raises its revision before it
+   *     serves
    */
   public record Membership(
       boolean strict,
@@ -90,7 +92,8 @@ public record MemberConfig(
       OriginCheck originCheck,
       boolean observer,
       AutopilotConfig autopilot,
-      int foundingVoters) {
+      int foundingVoters,
+      boolean beginsRaised) {
 
     /** etcd's defaults. */
     public static final Membership DEFAULT = new Membership(true, 1, false, List.of());
@@ -112,7 +115,8 @@ public record MemberConfig(
           OriginCheck.NONE,
           false,
           AutopilotConfig.OFF,
-          0);
+          0,
+          false);
     }
 
     /** Returns a copy for a member that joins a running cluster. */
@@ -136,7 +140,8 @@ public record MemberConfig(
           originCheck,
           observer,
           wanted,
-          foundingVoters);
+          foundingVoters,
+          beginsRaised);
     }
 
     private Membership with(Optional<JoinedCluster> cluster, OriginCheck check, boolean observing) {
@@ -149,7 +154,8 @@ public record MemberConfig(
           check,
           observing,
           autopilot,
-          foundingVoters);
+          foundingVoters,
+          beginsRaised);
     }
 
     Membership withoutForce() {
@@ -162,10 +168,11 @@ public record MemberConfig(
           originCheck,
           observer,
           autopilot,
-          foundingVoters);
+          foundingVoters,
+          beginsRaised);
     }
 
-    private Membership founding(int voters) {
+    private Membership founding(int voters, boolean raised) {
       return new Membership(
           strict,
           maxLearners,
@@ -175,7 +182,8 @@ public record MemberConfig(
           originCheck,
           observer,
           autopilot,
-          voters);
+          voters,
+          raised);
     }
   }
 
@@ -197,9 +205,10 @@ public record MemberConfig(
    * Returns a copy for a founder of a self-managing cluster.
    *
    * @param voters the number of voters that the founders agreed on
+   * @param raised whether the cluster raises its revision before it serves
    */
-  public MemberConfig founding(long id, List<MemberInfo> founders, int voters) {
-    return with(id, founders, membership.founding(voters));
+  public MemberConfig founding(long id, List<MemberInfo> founders, int voters, boolean raised) {
+    return with(id, founders, membership.founding(voters, raised));
   }
 
   /**

@@ -7,8 +7,9 @@ import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.RevisionRaise;
 
 /**
- * Proposes the {@link RevisionRaise} of a cluster whose members were restored separately. It runs
- * on the leader, and no member serves a client until it has applied the command.
+ * Proposes the {@link RevisionRaise} of a cluster whose members were restored separately, or that
+ * begins on temporary storage. It runs on the leader, and no member serves a client until it has
+ * applied the command.
  */
 public final class RestoredRevision implements PeriodicTask {
 
@@ -21,10 +22,13 @@ public final class RestoredRevision implements PeriodicTask {
     this.cluster = cluster;
     this.writes = writes;
     this.clock = clock;
-    this.due = RevisionRaise.Due.in(cluster.state().store());
+    this.due =
+        cluster.config().membership().beginsRaised()
+            ? new RevisionRaise.Due(1, 0)
+            : RevisionRaise.Due.in(cluster.state().store());
   }
 
-  /** Whether the revision is still that of the restore. Members of etcd would skip the command. */
+  /** Whether the revision is still the first one. Members of etcd would skip the command. */
   public boolean isPending() {
     return cluster.state().store().view().revision() == due.at() && !cluster.etcdMode().isOn();
   }

@@ -18,6 +18,7 @@ import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.HistorySettings;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.UrlList;
 import dev.balsa.server.storage.directory.StartPolicy;
 import java.io.IOException;
@@ -279,8 +280,16 @@ class DeployFilesTest {
     assertTrue(unit.contains("SuccessExitStatus=143\n"));
     CommandLine line =
         CommandLine.parse(List.of("--config-file=" + FILES.resolve("balsa.yaml")), Map.of());
-    assertEquals("m1", line.config().name());
+    assertEquals(Path.of("/var/lib/balsa"), line.config().dataDir());
     assertEquals(1, line.warnings().size(), line.warnings().toString());
+  }
+
+  @Test
+  void thePackageFixesNothingThatAJoinListDerives() throws IOException {
+    BalsaConfig config = installations().get("Debian package");
+    assertFalse(config.isGiven(MemberSettings.NAME));
+    assertFalse(config.isGiven(ClusterSettings.INITIAL_CLUSTER));
+    assertFalse(config.isGiven(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS));
   }
 
   /** The server notifies systemd when it is ready, so the unit must declare that. */

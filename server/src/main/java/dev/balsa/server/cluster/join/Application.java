@@ -131,9 +131,12 @@ final class Application {
         || RemovalPolicy.isMajority(member.getMembersList(), member, all);
   }
 
-  private static boolean isSplit(List<Answer> answers) {
+  private boolean isSplit(List<Answer> answers) {
     Report first = answers.get(0).report();
-    return answers.stream().anyMatch(each -> new Lineage(first, each.report()).isSplit());
+    return answers.stream()
+        .skip(1)
+        .map(Answer::report)
+        .anyMatch(each -> new Lineage(first, each).isSplit() || rules.areTwins(first, each));
   }
 
   private void ask(Report self, Answer contact) {

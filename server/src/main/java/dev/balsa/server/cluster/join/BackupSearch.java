@@ -117,11 +117,15 @@ final class BackupSearch {
     if (finding == null) {
       report.setBackups(BackupState.UNCHECKED);
     } else if (finding.restorable()) {
-      report.setBackups(BackupState.RESTORABLE).setBackupFreshness(finding.freshness());
+      report
+          .setBackups(BackupState.RESTORABLE)
+          .setBackupFreshness(finding.freshness())
+          .addAllBackupFoundings(finding.foundings());
     } else {
       report
           .setBackups(finding.reason().isEmpty() ? BackupState.ABSENT : BackupState.BLOCKING)
-          .setBackupReason(finding.reason());
+          .setBackupReason(finding.reason())
+          .setBackupsDisputed(finding.disputed());
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.server.cluster.join;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The backups of this cluster's name, which keep an empty cluster from taking the place of a lost
@@ -30,20 +31,28 @@ public interface Backups {
    * @param reason why no empty cluster may be founded, and what the operator can do; or empty
    * @param restorable whether this member can and may restore a backup
    * @param freshness of all members that can, the one with the highest value restores
+   * @param foundings that of the restorable backup, then those that it has replaced; 0 if unknown
+   * @param disputed whether there are backups of unrelated clusters, so that no member may restore
    */
-  record Finding(String reason, boolean restorable, long freshness) {
+  record Finding(
+      String reason, boolean restorable, long freshness, List<Long> foundings, boolean disputed) {
 
     /** There are no backups. */
-    public static final Finding NONE = new Finding("", false, 0);
+    public static final Finding NONE = waitFor("");
 
     /** There are backups that this member may not restore, or it cannot tell. */
     public static Finding waitFor(String reason) {
-      return new Finding(reason, false, 0);
+      return new Finding(reason, false, 0, List.of(), false);
+    }
+
+    /** There are backups of several clusters, any of which may have the newest state. */
+    public static Finding disputed(String reason) {
+      return new Finding(reason, false, 0, List.of(), true);
     }
 
     /** There is a backup that this member may restore. */
-    public static Finding restorable(long freshness) {
-      return new Finding("", true, freshness);
+    public static Finding restorable(long freshness, List<Long> foundings) {
+      return new Finding("", true, freshness, foundings, false);
     }
   }
 

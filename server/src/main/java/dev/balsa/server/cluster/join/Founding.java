@@ -64,13 +64,35 @@ final class Founding {
     if (!unchecked.isEmpty()) {
       return Optional.of("the search for backups has not finished on " + unchecked);
     }
-    if (restorer().isPresent()) {
-      return Optional.empty();
+    Optional<Report> disputed = all.stream().filter(Report::getBackupsDisputed).findFirst();
+    if (disputed.isPresent()) {
+      return disputed.map(this::backupReason);
+    } else if (restorer().isPresent()) {
+      return unrelatedBackups(restorer().get());
     }
     return all.stream()
         .filter(report -> report.getBackups() != BackupState.ABSENT)
         .min(Comparator.comparing(report -> !report.equals(self)))
         .map(this::backupReason);
+  }
+
+  /** Members with directories of their own may have the backups of different clusters. */
+  private Optional<String> unrelatedBackups(Report restorer) {
+    List<Long> known = restorer.getBackupFoundingsList();
+    String others =
+        names(
+            report ->
+                report.getBackupFoundingsCount() > 0
+                    && report.getBackupFoundings(0) != 0
+                    && !known.isEmpty()
+                    && known.getFirst() != 0
+                    && !known.contains(report.getBackupFoundings(0)));
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            ("several clusters of this name may each have writes that the others lack: the backups"
+                    + " of %s are of another founding than those of %s. Move away those that you give up")
+                .formatted(others, Reports.describe(restorer.getSelf())));
   }
 
   private String backupReason(Report report) {
@@ -90,12 +112,11 @@ final class Founding {
     return Reports.describe(report.getSelf()) + " says: " + reason + advice;
   }
 
-  private Optional<Peer> restorer() {
+  private Optional<Report> restorer() {
     return all.stream()
         .filter(report -> report.getBackups() == BackupState.RESTORABLE)
         .filter(report -> report.getSelf().getMayFound())
-        .max(Comparator.comparingLong(Report::getBackupFreshness))
-        .map(Report::getSelf);
+        .max(Comparator.comparingLong(Report::getBackupFreshness));
   }
 
   private Step vote() {
@@ -117,7 +138,7 @@ final class Founding {
   }
 
   private Proposal proposal(long round) {
-    Optional<Peer> restorer = restorer();
+    Optional<Peer> restorer = restorer().map(Report::getSelf);
     return Proposal.newBuilder()
         .setRound(round)
         .setVoters(self.getVoters())

@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.join;
 
+import dev.balsa.server.cluster.join.JoinProto.Peer;
 import dev.balsa.server.cluster.join.JoinProto.Proposal;
 import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.member.JoinedCluster;
@@ -13,6 +14,7 @@ import java.util.Optional;
  *
  * @param founders the first members, if this is one of them; else empty
  * @param voters the number of voters that the founders agreed on
+ * @param raised whether the new cluster raises its revision before it serves
  * @param joined the running cluster that has admitted it
  * @param forces whether {@code --force-new-cluster} may act
  */
@@ -20,6 +22,7 @@ public record Identity(
     long memberId,
     List<MemberInfo> founders,
     int voters,
+    boolean raised,
     Optional<JoinedCluster> joined,
     boolean forces) {
 
@@ -32,6 +35,7 @@ public record Identity(
         memberId,
         Reports.members(proposal.getFoundersList()),
         proposal.getVoters(),
+        beginsRaised(proposal),
         Optional.empty(),
         false);
   }
@@ -43,12 +47,23 @@ public record Identity(
         stored.getFounderId(),
         Reports.members(founding.getFoundersList()),
         founding.getVoters(),
+        beginsRaised(founding),
         Optional.empty(),
         forces);
   }
 
   static Identity admitted(long memberId, JoinedCluster cluster) {
-    return new Identity(memberId, List.of(), 0, Optional.of(cluster), false);
+    return new Identity(memberId, List.of(), 0, false, Optional.of(cluster), false);
+  }
+
+  /**
+   * A cluster on temporary storage may follow one that has ended with its instances, and whose
+   * fencing tokens other systems still remember.
+   */
+  static boolean beginsRaised(Proposal founding) {
+    return founding.getFoundersCount() > 0
+        && founding.getFoundersList().stream().allMatch(Peer::getEphemeral)
+        && founding.getParticipantsList().stream().allMatch(Peer::getRaisesRevision);
   }
 
   /** Returns the configuration with this identity. */
@@ -56,6 +71,6 @@ public record Identity(
     MemberConfig config = forces ? given : given.withoutForce();
     return joined.isPresent()
         ? config.joining(memberId, joined.get())
-        : config.founding(memberId, founders, voters);
+        : config.founding(memberId, founders, voters, raised);
   }
 }

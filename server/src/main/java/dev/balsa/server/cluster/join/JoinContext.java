@@ -48,6 +48,9 @@ record JoinContext(
     /** Begins the next survey without the usual pause. */
     void surveySoon();
 
+    /** The same, and abandons the survey that is under way. */
+    void surveyAnew();
+
     /** Publishes why the member cannot start yet. */
     void waitFor(String reason);
 
@@ -106,6 +109,7 @@ record JoinContext(
                 .setZone(config.zone())
                 .setMayFound(config.mayFound())
                 .setEphemeral(config.ephemeral())
+                .setRaisesRevision(true)
                 .setSpeaksTls(config.secret().isSet()));
   }
 

@@ -4,8 +4,8 @@ import dev.balsa.server.state.apply.MemberInfo;
 import java.util.List;
 
 /**
- * The two rules on which safety rests. The simulator replaces them with wrong ones, to show that
- * its checkers notice.
+ * The rules on which safety rests. The simulator replaces them with wrong ones, to show that its
+ * checkers notice.
  */
 public interface JoinRules {
 
@@ -26,5 +26,10 @@ public interface JoinRules {
    */
   default long applicantId(long drawn, String name, List<MemberInfo> members) {
     return drawn;
+  }
+
+  /** Whether two running members have one cluster ID, but separate logs. */
+  default boolean areTwins(JoinProto.Report one, JoinProto.Report other) {
+    return TwinPolicy.areTwins(one, other);
   }
 }

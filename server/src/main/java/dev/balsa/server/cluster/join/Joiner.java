@@ -49,10 +49,12 @@ public final class Joiner implements AutoCloseable {
   private static final int MAX_REQUEST_BYTES = 1 << 20;
 
   private final CompletableFuture<Identity> outcome = new CompletableFuture<>();
+  private final CompletableFuture<Void> mayServe = new CompletableFuture<>();
   private final Queue<JoinContext.Task> inbox = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queuedRequests = new AtomicInteger();
   private final Loop loop = new Loop();
   private final JoinContext context;
+  private final JoinRules rules;
   private final CallTimeouts timeouts;
   private final long startNanos;
   private volatile AgentHandle handle;
@@ -62,7 +64,13 @@ public final class Joiner implements AutoCloseable {
 
   private volatile String waitingFor = "looking for the other members";
 
-  private Joiner(JoinConfig config, Environment environment, JoinNetwork network, JoinFile file) {
+  private Joiner(
+      JoinConfig config,
+      Environment environment,
+      JoinNetwork network,
+      JoinFile file,
+      JoinRules rules) {
+    this.rules = rules;
     long process = environment.secrets("join-process").nextLong();
     this.context = new JoinContext(config, environment, network, file, process, loop);
     this.timeouts = new CallTimeouts(config);
@@ -79,7 +87,7 @@ public final class Joiner implements AutoCloseable {
       throws IOException {
     boolean hasLog = Wal.exists(environment.disk(), config.walDir());
     JoinFile file = JoinFile.open(environment.disk(), config.walDir(), hasLog);
-    Joiner joiner = new Joiner(config, environment, network, file);
+    Joiner joiner = new Joiner(config, environment, network, file, rules);
     if (!hasLog) {
       ReturningPhase.disarmFlag(joiner.context);
     }
@@ -107,7 +115,7 @@ public final class Joiner implements AutoCloseable {
       JoinConfig config, Environment environment, JoinNetwork network, DataDamagedException damage)
       throws IOException {
     JoinFile file = JoinFile.openDamaged(environment.disk(), config.walDir());
-    Joiner joiner = new Joiner(config, environment, network, file);
+    Joiner joiner = new Joiner(config, environment, network, file, JoinRules.SAFE);
     joiner.loop.enter(new DamagedPhase(joiner.context, damage.getMessage()));
     joiner.handle = environment.start(joiner.loop);
     joiner.handle.wake();
@@ -121,6 +129,11 @@ public final class Joiner implements AutoCloseable {
    */
   public CompletableFuture<Identity> outcome() {
     return outcome;
+  }
+
+  /** Completes when the attached member is ready, and no twin keeps it from serving clients. */
+  public CompletableFuture<Void> mayServe() {
+    return mayServe;
   }
 
   /** Why there is no outcome yet, for the operator; empty once there is one. */
@@ -159,7 +172,9 @@ public final class Joiner implements AutoCloseable {
   private void run(Member member) throws IOException {
     ClusterView cluster = member.api().cluster();
     attached = member;
-    loop.enter(new RunningPhase(context, member));
+    RunningPhase running = new RunningPhase(context, member, rules, mayServe);
+    loop.enter(running);
+    var unused = member.ready().thenRun(() -> loop.post(running::onReady));
     Stored stored = context.file().content();
     boolean hasSecret = context.config().secret().isSet();
     context
@@ -328,16 +343,16 @@ public final class Joiner implements AutoCloseable {
         surveyedNanos = nowNanos;
         phase.onSurvey(result);
       }
-      if (ticks) {
-        phase.tick();
-        logWait(nowNanos);
-      }
       long pause = phase.pauseNanos();
       if (survey == null
           && pause != Long.MAX_VALUE
           && (surveyDue || nowNanos - surveyedNanos >= pause)) {
         surveyDue = false;
         survey = new Survey(context, phase, timeouts, lastSurvey);
+      }
+      if (ticks) { // last, because it fails on a full disk
+        phase.tick();
+        logWait(nowNanos);
       }
     }
 
@@ -381,6 +396,12 @@ public final class Joiner implements AutoCloseable {
 
     @Override
     public void surveySoon() {
+      surveyDue = true;
+    }
+
+    @Override
+    public void surveyAnew() {
+      survey = null;
       surveyDue = true;
     }
 

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -42,6 +43,8 @@ final class RunningPhase implements Phase {
   private final AddressBook addresses;
   private final OtherClusterAlarm alarm;
   private final DamagedPeers damaged;
+  private final JoinRules rules;
+  private final TwinGuard twins;
 
   /** URLs at which other members have found members that this one cannot reach. */
   private final Set<String> hints = new TreeSet<>();
@@ -54,8 +57,11 @@ final class RunningPhase implements Phase {
 
   private boolean votersCompared;
 
-  RunningPhase(JoinContext context, Member member) {
+  RunningPhase(
+      JoinContext context, Member member, JoinRules rules, CompletableFuture<Void> mayServe) {
     this.context = context;
+    this.rules = rules;
+    this.twins = new TwinGuard(context, member, mayServe);
     this.member = member;
     this.cluster = member.api().cluster();
     this.admission = new Admission(context, member.api());
@@ -85,17 +91,22 @@ final class RunningPhase implements Phase {
         cluster.status().hasLeader()
             && !member.failure().isDone()
             && !Lineage.isRecovering(report));
+    twins.describe(report);
     if (stored.getDecided() && Reports.clusterId(stored.getAccepted()) == cluster.clusterId()) {
       report.setFounding(stored.getAccepted());
     }
     return report.build();
   }
 
+  void onReady() throws IOException {
+    twins.onReady(report());
+  }
+
   @Override
   public long pauseNanos() {
     if (cluster.etcdMode().isOn()) {
       return Long.MAX_VALUE;
-    } else if (!cluster.status().hasLeader()) {
+    } else if (!cluster.status().hasLeader() || twins.isPending()) {
       return LEADERLESS_PAUSE_NANOS;
     }
     return member.unreachable().isEmpty() ? HEALTHY_PAUSE_NANOS : DEGRADED_PAUSE_NANOS;
@@ -110,12 +121,17 @@ final class RunningPhase implements Phase {
   }
 
   @Override
-  public void onSurvey(Survey.Result result) {
+  public void onSurvey(Survey.Result result) throws IOException {
+    Report self = report();
+    List<Report> ofTwins = new ArrayList<>();
     List<Long> unreachable = member.unreachable().stream().map(MemberInfo::id).toList();
     List<Report> claimants = new ArrayList<>();
     List<Report> others = new ArrayList<>();
     for (Answer answer : result.answers()) {
-      if (context.trusts(answer.proof())) {
+      if (context.trusts(answer.proof()) && rules.areTwins(self, answer.report())) {
+        ofTwins.add(answer.report());
+        noteTwin(self, answer.report());
+      } else if (context.trusts(answer.proof())) {
         note(answer.report(), answer.proof());
         (saysRemoved(answer) ? claimants : others).add(answer.report());
         answer.report().getMembersList().stream()
@@ -126,6 +142,7 @@ final class RunningPhase implements Phase {
     if (!claimants.isEmpty()) {
       weigh(claimants, others);
     }
+    twins.onSurvey(self, ofTwins, result);
   }
 
   private void weigh(List<Report> claimants, List<Report> others) {
@@ -151,12 +168,23 @@ final class RunningPhase implements Phase {
 
   @Override
   public void onRequest(Request request, Proof proof, Consumer<Reply.Builder> reply) {
-    if (request.getAdmit() != 0) {
+    Report self = report();
+    Report caller = request.getFrom();
+    if (request.getAdmit() != 0 && !twins.mayServe()) {
+      reply.accept(
+          Reply.newBuilder().setVerdict(Verdict.TRY_AGAIN).setReason("it does not serve yet"));
+      return;
+    } else if (request.getAdmit() != 0) {
       admission.decide(request, proof, reply);
       return;
-    }
-    Report caller = request.getFrom();
-    if (context.trusts(proof)) {
+    } else if (context.trusts(proof) && rules.areTwins(self, caller)) {
+      noteTwin(self, caller);
+      if (self.getHasLeader() && TwinPolicy.yields(self, caller)) {
+        context.driver().surveySoon(); // only an address in the join list counts
+      }
+      reply.accept(Reply.newBuilder());
+      return;
+    } else if (context.trusts(proof)) {
       note(caller, proof);
     }
     Verdict standing = standing(caller);
@@ -184,7 +212,7 @@ final class RunningPhase implements Phase {
     }
     if (report.getClusterId() == 0) {
       if (id == cluster.memberId()) {
-        noteTwin(report); // it is still starting
+        noteDuplicate(report); // it is still starting
       }
       return;
     }
@@ -192,9 +220,12 @@ final class RunningPhase implements Phase {
     if (lineage.needsOperator()) {
       alarm.raise(lineage);
     } else if (id == cluster.memberId()) {
-      noteTwin(report);
+      noteDuplicate(report);
     } else if (!lineage.isSplit()) {
-      addresses.found(report.getSelf());
+      // One that leads itself alone is not the member that this one knows under its ID.
+      if (!report.getHasLeader() || report.getMembersCount() > 1) {
+        addresses.found(report.getSelf());
+      }
       if (proof == Proof.VALID) {
         proven.add(id);
         proven.retainAll(cluster.members().stream().map(MemberInfo::id).toList());
@@ -204,13 +235,22 @@ final class RunningPhase implements Phase {
     }
   }
 
+  /** Nothing that a twin says is about this cluster. One that is about to join needs no alarm. */
+  private void noteTwin(Report self, Report twin) {
+    if (self.getHasLeader()
+        && !TwinPolicy.yields(self, twin)
+        && (twin.getHasLeader() || (twin.getPending() && !TwinPolicy.isDisposable(twin)))) {
+      alarm.raise(new Lineage(self, twin));
+    }
+  }
+
   /** Of two processes with one ID, the one that the cluster works with continues. */
-  private void noteTwin(Report twin) {
-    member.duplicates().report(cluster.memberId(), String.join(" ", twin.getSelf().getUrlsList()));
-    if (twin.getHasLeader() && leaderlessNanos() >= RemovalPolicy.SETTLE_NANOS) {
+  private void noteDuplicate(Report other) {
+    member.duplicates().report(cluster.memberId(), String.join(" ", other.getSelf().getUrlsList()));
+    if (other.getHasLeader() && leaderlessNanos() >= RemovalPolicy.SETTLE_NANOS) {
       member
           .duplicates()
-          .stop(Reports.describe(twin.getSelf()) + " has a leader, and this has none");
+          .stop(Reports.describe(other.getSelf()) + " has a leader, and this has none");
     }
   }
 

@@ -39,6 +39,9 @@ public final class DataMoves {
   /** Takes the place of a member ID for damaged data, of which one copy is kept. */
   private static final String DAMAGED = "damaged";
 
+  /** Takes the place of a member ID for a cluster of one to which no client has written. */
+  private static final String UNUSED = "unused";
+
   private static final int COPY_BYTES = 1 << 20;
 
   private final MemberFiles own;
@@ -100,6 +103,11 @@ public final class DataMoves {
     Directories.createDurably(disk, order(Long.toHexString(memberId)));
   }
 
+  /** Orders that a cluster of one be set aside, to which no client has written. */
+  public void orderSetAsideUnused() throws IOException {
+    Directories.createDurably(disk, order(UNUSED));
+  }
+
   /** Deletes the previous damaged copy, so that a bad disk does not fill up. */
   public void orderSetAsideDamaged() throws IOException {
     for (Path copy : own.setAside()) {
@@ -149,7 +157,9 @@ public final class DataMoves {
       disk.rename(order, unused(dataDir.resolve(SET_ASIDE.with(id))));
     }
     disk.syncDirectory(dataDir);
-    if (!id.equals(EMPTY)) {
+    if (id.equals(UNUSED)) {
+      LOG.info("set aside an unused cluster of one", "path", MemberFiles.text(copiesOf(id)));
+    } else if (!id.equals(EMPTY)) {
       LOG.warnUnless(
           ephemeral && !id.equals(DAMAGED),
           id.equals(DAMAGED)

@@ -21,7 +21,7 @@ public enum DirectoryEntry {
   SET_ASIDE(
       Place.DATA,
       "removed-ID",
-      "(damaged|[0-9a-f]{1,16})\\+*",
+      "(damaged|unused|[0-9a-f]{1,16})\\+*",
       "former data; of `removed-damaged`, only the latest is kept"),
   SET_ASIDE_ORDER(Place.DATA, ".removing-ID", ".+", "tells the next start to set the data aside"),
   BEFORE_RECOVERY(

@@ -32,7 +32,7 @@ record Descent(
     if (left.size() == 1) {
       return left.get(0);
     }
-    throw new IOException(
+    throw new UnrelatedClustersException(
         "several clusters of this name may each have writes that the others lack: "
             + (left.isEmpty() ? clusters : left)
                 .stream().map(this::describe).collect(Collectors.joining("; "))

@@ -11,7 +11,6 @@ import dev.balsa.server.storage.archive.Archive.RestorePath;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchiveReplay;
 import dev.balsa.server.storage.archive.ArchivedCluster;
-import dev.balsa.server.storage.archive.BackupClaim;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.Identities;
@@ -25,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * The newest state that the backups and the archived log of a cluster hold. It is restored without
@@ -184,11 +184,11 @@ public final class NewestState {
     return Instant.ofEpochMilli(paths.get(0).lastMillis());
   }
 
-  /** The foundings of this state and of the clusters that it has replaced, where they are known. */
-  private List<Long> foundings() {
-    return descent.clusters().stream()
+  /** The founding of this state, then those of the clusters that it has replaced; 0 if unknown. */
+  public List<Long> foundings() {
+    return Stream.concat(Stream.of(source), descent.clusters().stream())
         .map(ClusterSpan::founding)
-        .filter(each -> each != BackupClaim.UNKNOWN)
+        .distinct()
         .toList();
   }
 

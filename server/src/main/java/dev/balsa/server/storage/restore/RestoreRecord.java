@@ -18,7 +18,7 @@ import java.util.List;
  * @param joinList its {@code --balsa-join}
  * @param sourceUrls the peer URLs of the cluster whose backup it restored
  * @param ancestors the clusters that it replaced, as far as they reached then
- * @param foundings of those clusters, where they were known; earlier releases record none
+ * @param foundings of those clusters; earlier releases record none
  */
 record RestoreRecord(
     long clusterId,

@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.join;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -67,6 +68,18 @@ class FoundingTest {
   }
 
   @Test
+  void aClusterBeginsRaisedIfAllFoundersAreEphemeralAndNoParticipantWouldStopAtTheCommand() {
+    List.of(a, b, c)
+        .forEach(each -> each.getSelfBuilder().setEphemeral(true).setRaisesRevision(true));
+    assertTrue(Identity.beginsRaised(accept(a, b, c)));
+    Report.Builder older = empty("d", 4);
+    older.getSelfBuilder().setEphemeral(true);
+    assertFalse(Identity.beginsRaised(accept(a, b, c, older)));
+    c.getSelfBuilder().setEphemeral(false);
+    assertFalse(Identity.beginsRaised(accept(a, b, c)));
+  }
+
+  @Test
   void membersThatMayNotFoundDoNotCount() {
     c.getSelfBuilder().setMayFound(false);
     assertWaits("takes 3 members, and the join list leads to 2", next(a, b, c));
@@ -83,6 +96,20 @@ class FoundingTest {
     Report.Builder d = empty("d", 4);
     d.getSelfBuilder().setZone("east");
     assertEquals(List.of("a", "d", "b"), founders(accept(a, b, c, d)));
+  }
+
+  @Test
+  void membersDoNotChooseBetweenTheBackupsOfUnrelatedClusters() {
+    a.setBackups(BackupState.RESTORABLE).setBackupFreshness(2).addBackupFoundings(0xf2);
+    b.setBackups(BackupState.RESTORABLE).setBackupFreshness(1).addBackupFoundings(0xf1);
+    assertWaits(
+        "the backups of b at http://b are of another founding than those of a", next(c, a, b));
+
+    a.addBackupFoundings(0xf1); // by the record of a restore
+    assertEquals(List.of("a"), founders(accept(c, a, b)));
+
+    b.setBackups(BackupState.BLOCKING).setBackupReason("several").setBackupsDisputed(true);
+    assertWaits("b at http://b says: several", next(a, b, c));
   }
 
   @Test

@@ -1,0 +1,159 @@
+package dev.balsa.jepsen.sim;
+
+import dev.balsa.server.state.apply.MemberInfo;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * New machines each run a cluster of one with the same flags, and so with the same IDs. They share
+ * a backup directory, and clients write to some. Then they get {@code --balsa-join}. Two foundings
+ * must never serve while they reach each other, and none may give up data ({@code twins}).
+ */
+final class Twins {
+  private static final long STEP_NANOS = 50_000_000L;
+  private static final MemberInfo PACKAGED =
+      new MemberInfo(0x7e1, "default", List.of("http://localhost:2380"), List.of(), false);
+
+  private final Episode episode;
+  private final SimWorld world;
+  private final SimRandom random;
+  private final List<ManagedMachine> machines = new ArrayList<>();
+
+  Twins(Episode episode) {
+    this.episode = episode;
+    this.world = episode.world;
+    this.random = SimRandom.of(world.seed, "the steps of twins");
+  }
+
+  void play() {
+    int count = Math.max(3, world.settings.managed.founders());
+    if (world.machines.size() + count > ManagedCluster.CAPACITY) {
+      return;
+    }
+    world.count("mistake twins");
+    List.copyOf(world.managed.machines()).forEach(world.managed::takeAway);
+    episode.expectOtherHistory();
+    world.network.heal();
+    while (machines.size() < count) {
+      machines.add(world.managed.addMachine());
+    }
+    runAlone();
+    join();
+    keepOne();
+  }
+
+  private void runAlone() {
+    SharedBackups backups = new SharedBackups();
+    boolean shares = random.oneIn(2);
+    for (ManagedMachine machine : machines) {
+      machine.runAlone(PACKAGED);
+      machine.sharedBackups = shares ? backups.mountOn(machine) : null;
+      machine.boot();
+      episode.await(machine::serves, "a cluster of one serves");
+      for (int i = random.oneIn(2) ? 0 : (int) random.between(1, 5); i > 0; i--) {
+        episode.write(machine);
+      }
+      episode.pass(random.logBetween(1, SimBackups.INTERVAL_NANOS / 4));
+    }
+    if (shares) {
+      world.count("mistake shared-backups");
+      for (int round = 0; round < 4; round++) {
+        ManagedMachine victim = random.pick(machines);
+        if (victim.isUp()) {
+          victim.kill();
+        } else {
+          victim.boot();
+        }
+        episode.pass(random.between(1, 2 * SimBackups.INTERVAL_NANOS));
+        backups.check(Instant.ofEpochMilli(victim.clock.wallMillis()));
+      }
+    }
+  }
+
+  /** The machines restart in any order, some more than once, and one may be cut off meanwhile. */
+  private void join() {
+    boolean cutOff = random.oneIn(3);
+    if (cutOff) {
+      episode.isolate(List.of(random.pick(machines)));
+    }
+    List<ManagedMachine> order = new ArrayList<>(machines);
+    order.add(random.pick(machines));
+    order.add(random.pick(machines));
+    for (ManagedMachine machine : order) {
+      if (machine.isUp()) {
+        machine.kill();
+      }
+      machine.runAlone(null);
+      machine.sharedBackups = null;
+      machine.boot();
+      watch(random.oneIn(2) ? 0 : random.logBetween(1, Episode.SURVEY_NANOS / 4), !cutOff);
+    }
+    world.network.heal();
+    watch(Episode.SURVEY_NANOS, !cutOff);
+    machines.forEach(Machine::boot); // as a supervisor does
+    watch(Episode.SURVEY_NANOS / 4, true);
+  }
+
+  private void watch(long nanos, boolean reachEachOther) {
+    for (long passed = 0; passed < nanos; passed += STEP_NANOS) {
+      episode.pass(STEP_NANOS);
+      if (reachEachOther && servingFoundings().size() > 1) {
+        throw BrokenPromiseException.safety("twins", "two foundings serve: " + world.statuses());
+      }
+    }
+  }
+
+  private Set<Long> servingFoundings() {
+    Set<Long> foundings = new TreeSet<>();
+    for (ManagedMachine machine : machines) {
+      if (machine.joiner() != null && machine.serves()) {
+        foundings.add(machine.api().cluster().foundingId());
+      }
+    }
+    return foundings;
+  }
+
+  /** The operator wipes the machines that have stopped or wait with data, except for one. */
+  private void keepOne() {
+    List<ManagedMachine> stuck = new ArrayList<>();
+    for (ManagedMachine machine : machines) {
+      if (machine.id() == PACKAGED.id() && !machine.serves()) {
+        if (machine.isUp()) {
+          machine.kill();
+        }
+        stuck.add(machine);
+      }
+    }
+    if (servingFoundings().isEmpty() && !stuck.isEmpty()) {
+      stuck.remove(random.pick(stuck));
+    }
+    for (ManagedMachine machine : stuck) {
+      if (!machine.hasStoredData()) {
+        throw BrokenPromiseException.safety(
+            "twins", machine.name() + " is unused, but has not joined");
+      }
+      machine.wipe();
+    }
+    machines.forEach(Machine::boot);
+    episode.await(this::areOneCluster, "the twins are one cluster");
+    episode.write(random.pick(machines));
+  }
+
+  private boolean areOneCluster() {
+    return machines.stream()
+            .allMatch(
+                each -> each.serves() && each.api().cluster().members().size() == machines.size())
+        && servingFoundings().size() == 1;
+  }
+
+  /** Checks a machine that has set aside the data with which it began alone. */
+  static void givesUpData(ManagedMachine machine) {
+    if (machine.hasStoredData()) {
+      throw BrokenPromiseException.safety("twins", machine.name() + " has given up written data");
+    }
+    machine.world.count("twins that joined another");
+  }
+}
