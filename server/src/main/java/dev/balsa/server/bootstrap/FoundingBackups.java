@@ -178,10 +178,12 @@ final class FoundingBackups implements Backups, AutoCloseable {
 
   private String identityFlag() {
     String file = config.get(BackupSettings.IDENTITY);
-    if (!file.isEmpty()) {
-      return " --identity '" + file + "'";
+    if (file.isEmpty() && config.get(BackupSettings.RECIPIENT).isEmpty()) {
+      return "";
     }
-    return config.get(BackupSettings.RECIPIENT).isEmpty() ? "" : " --identity YOUR-AGE-KEY-FILE";
+    return " --identity "
+        + (file.isEmpty() ? "YOUR-AGE-KEY-FILE" : "'" + file + "'")
+        + (keyFlag().isEmpty() ? " --unencrypted" : "");
   }
 
   @Override

@@ -65,6 +65,11 @@ final class ClusterFlags {
 
   @Mixin private EncryptionFlags encryption;
 
+  /** Whether the new member is encrypted. */
+  boolean hasKey() {
+    return !encryption.arguments().isEmpty();
+  }
+
   private BalsaConfig config() {
     BalsaConfig.Builder builder = BalsaConfig.builder();
     set(builder, MemberSettings.NAME, name);

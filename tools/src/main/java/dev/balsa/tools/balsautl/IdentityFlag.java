@@ -17,6 +17,10 @@ final class IdentityFlag {
               + " current directory.")
   private Path file;
 
+  boolean isGiven() {
+    return file != null;
+  }
+
   Identities identities() throws IOException {
     return file == null ? Identities.NONE : Identities.read(file);
   }

@@ -12,6 +12,7 @@ import dev.balsa.server.storage.restore.RevisionPolicy;
 import dev.balsa.tools.output.Program;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -53,6 +54,11 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
   @Mixin private MomentFlags moment;
   @Mixin private IdentityFlag identity;
   @Mixin private ClusterFlags cluster;
+
+  @Option(
+      names = "--unencrypted",
+      description = "Restore an encrypted backup into a data directory that is not encrypted.")
+  private boolean unencrypted;
 
   @Option(
       names = "--skip-hash-check",
@@ -101,12 +107,28 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
     if (conflict != null) {
       throw output.usageError(conflict);
     }
+    checkEncryption();
     RestoreConfig config = cluster.restoredMemberConfig();
     PrintWriter err = output.err();
     RestoredMemberWriter.Result result =
         file == null ? fromArchive(config, err) : fromFile(config, err);
     report(result, output);
     return 0;
+  }
+
+  /** A backup does not say whether its member was encrypted, so the operator has to. */
+  private void checkEncryption() throws IOException {
+    if (unencrypted && cluster.hasKey()) {
+      throw output.usageError("--unencrypted contradicts the encryption key: remove one of them");
+    }
+    if (identity.isGiven()
+        && !unencrypted
+        && !cluster.hasKey()
+        && (file == null || (Files.isRegularFile(file) && BackupFile.isSealed(file)))) {
+      throw new UtlException(
+          "this would write an encrypted backup to disk in plain text: add the member's"
+              + " --balsa-encryption-key-file or --balsa-encryption-command, or else --unencrypted");
+    }
   }
 
   private RestoredMemberWriter.Result fromArchive(RestoreConfig config, PrintWriter err)

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -380,7 +381,7 @@ class ArchiveRestoreTest extends OwnDirectory {
       }
     }
     assertTrue(refused().contains("--identity FILE"), refused());
-    assertEquals("[secret=hello]", greeting("--identity", key));
+    assertEquals("[secret=hello]", greeting("--identity", key, "--unencrypted"));
     String blind = UtlRun.ok("snapshot verify --backup-dir", backups);
     assertTrue(blind.contains(".db.age, whole, encrypted"), blind);
     assertFalse(blind.contains("ok"), blind);
@@ -390,6 +391,21 @@ class ArchiveRestoreTest extends OwnDirectory {
     Path backup =
         backups.resolve(
             all.stream().filter(name -> name.endsWith(".db.age")).findAny().orElseThrow());
+    for (List<?> source : List.of(List.of(backup), List.of("--backup-dir", backups))) {
+      Path target = directory.resolve("encrypted-" + source.size());
+      List<Object> words =
+          new ArrayList<>(List.of("snapshot restore --identity", key, "--data-dir", target));
+      words.addAll(source);
+      assertTrue(UtlRun.refused(words.toArray()).contains("in plain text"));
+      assertFalse(Files.exists(target));
+      Path dataKey =
+          Files.writeString(
+              directory.resolve("data-key"),
+              Base64.getEncoder()
+                  .encodeToString("a key of exactly thirty-two byte".getBytes(ISO_8859_1)));
+      words.addAll(List.of("--balsa-encryption-key-file", dataKey));
+      UtlRun.ok(words.toArray());
+    }
     for (List<String> command : List.of(List.of("snapshot", "status"), List.of("hashkv"))) {
       List<Object> words = new ArrayList<>(command);
       words.add(backup);

@@ -105,6 +105,9 @@ class RecoveredHistoryTest extends OwnDirectory {
     assertFalse(Files.exists(directory.resolve("data/before-recovery-3.db")));
     assertFalse(Files.readString(backup, ISO_8859_1).contains("swordfish"));
     assertTheDeletedKeyIsIn(
-        backup, "--identity", Files.writeString(directory.resolve("identity"), IDENTITY));
+        backup,
+        "--unencrypted",
+        "--identity",
+        Files.writeString(directory.resolve("identity"), IDENTITY));
   }
 }

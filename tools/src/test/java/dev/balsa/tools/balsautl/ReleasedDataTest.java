@@ -106,7 +106,7 @@ class ReleasedDataTest extends OwnDirectory {
             new ArrayList<>(List.of("snapshot restore --bump-revision=0 --backup-dir", written));
         command.addAll(List.of("--data-dir", restored));
         if (Files.exists(directory.resolve("identity.txt"))) {
-          command.addAll(List.of("--identity", directory.resolve("identity.txt")));
+          command.addAll(List.of("--identity", directory.resolve("identity.txt"), "--unencrypted"));
         }
         UtlRun.ok(command.toArray());
         assertSameAnswers(restored, true);
