@@ -83,11 +83,13 @@
  *       read its whole range. It gets no event from after that change. The Java client's caches
  *       then throw {@code NotAllowedException}. etcd's Go client closes the watch's channel, and
  *       reports the error when you watch again.
- *   <li>If a member cannot tell who the user of a watch is, it ends the stream with {@code
- *       UNAVAILABLE}, like a lost connection. That can happen after {@code auth enable}, or when
- *       the member catches up by a snapshot. Clients then log in and resume their watches. The
- *       exception is etcdctl 3.4, which never logs in if it was started while authentication was
- *       off.
+ *   <li>A range stream or a snapshot is checked before each part, and a lease's keep-alive stream
+ *       at each renewal.
+ *   <li>If a watch's token is revoked, as by a new password, or a member cannot tell who its user
+ *       is, the member ends the stream with {@code UNAVAILABLE}, like a lost connection. That can
+ *       happen after {@code auth enable}, or when the member catches up by a snapshot. Clients then
+ *       log in and resume their watches. The exception is etcdctl 3.4, which never logs in if it
+ *       was started while authentication was off.
  * </ul>
  *
  * <h2>The password cache</h2>
