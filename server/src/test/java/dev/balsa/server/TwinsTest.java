@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Eventually;
+import dev.balsa.programs.cluster.Relay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +91,22 @@ class TwinsTest extends ServerCluster {
     String why = failureOf("b").getMessage();
     assertTrue(why.contains(REMEDY + directory.resolve("b")), why);
     assertEquals("of a", get("a"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aTwinThatIsSlowToAnswerIsNotTakenForAbsent() throws Exception {
+    installAndStop("a", 0, "of a");
+    installAndStop("b", 1, "of b");
+    start("a", 0, joinList(0));
+    server("a");
+    try (Relay relay = new Relay(peerPort(0))) {
+      relay.delayOpening(Duration.ofSeconds(3));
+
+      start("b", 1, joinList(1) + ",127.0.0.1:" + relay.port());
+
+      assertTrue(failureOf("b").getMessage().contains(REMEDY));
+    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.balsa.jepsen.sim;
 
+import dev.balsa.jepsen.history.StateReading;
+import dev.balsa.mvcc.View;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.ArrayList;
@@ -55,6 +57,7 @@ final class MembershipChecks {
 
   private long newestIndex;
   private boolean overridden;
+  private boolean raiseRecorded;
   private String joinerFailure;
 
   MembershipChecks(SimWorld world) {
@@ -154,6 +157,10 @@ final class MembershipChecks {
     }
     world.count(clusterId == 0 ? "clusters founded" : "foundings that started over");
     world.invariants.forgetCluster();
+    if (raiseRecorded && !overridden) {
+      raiseRecorded = false;
+      world.recorder.initialState(null);
+    }
     clusterId = machine.clusterId();
     newest = null;
     newestIndex = 0;
@@ -177,6 +184,7 @@ final class MembershipChecks {
     if (!machine.hasMember() || machine.store().appliedIndex() <= newestIndex) {
       return;
     }
+    recordRaise(machine);
     ClusterSnapshot now = world.network.host(machine.place).cluster();
     if (!now.autopilot().enabled()) {
       return; // the founders are still being applied
@@ -187,6 +195,24 @@ final class MembershipChecks {
     if (before != null && !overridden && !before.members().equals(now.members())) {
       checkNumberOfVoters(before, now);
       before.members().forEach(member -> checkRole(member, now));
+    }
+  }
+
+  /** A cluster on temporary storage raises its revision before any client can write. */
+  private void recordRaise(ManagedMachine machine) {
+    if (!raiseRecorded && !overridden && machine.member().lastRaise().from() == 1) {
+      raiseRecorded = true;
+      world.count("clusters that began raised");
+      View view = machine.store().view();
+      world.recorder.initialState(
+          new StateReading(
+              machine.name(),
+              0,
+              view.revision(),
+              view.compactRevision(),
+              Integer.toUnsignedLong(view.hashKv(0).hash()),
+              List.of(),
+              List.of()));
     }
   }
 

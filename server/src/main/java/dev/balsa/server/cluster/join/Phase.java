@@ -28,6 +28,11 @@ interface Phase {
     return false;
   }
 
+  /** Whether a survey lasts until each call has ended, however long that takes. */
+  default boolean awaitsEveryCall() {
+    return false;
+  }
+
   /** Acts on a survey that began in this phase. */
   default void onSurvey(Survey.Result result) throws IOException {}
 

@@ -112,8 +112,17 @@ final class RunningPhase implements Phase {
     return member.unreachable().isEmpty() ? HEALTHY_PAUSE_NANOS : DEGRADED_PAUSE_NANOS;
   }
 
+  /** The first call of a process can take seconds. A recovery has waited for the others already. */
+  @Override
+  public boolean awaitsEveryCall() {
+    return twins.isPending() && !context.config().forceNewCluster();
+  }
+
   @Override
   public Set<String> otherUrls() {
+    if (twins.isPending()) {
+      return Set.of(); // a lost observer must not delay the start
+    }
     Set<String> urls = new TreeSet<>(hints);
     hints.clear();
     addresses.members().forEach(each -> urls.addAll(each.getUrlsList()));

@@ -33,6 +33,7 @@ final class Survey {
   private final Report self;
   private final CallTimeouts timeouts;
   private final boolean patient;
+  private final boolean awaitsEveryCall;
 
   /** The calls under way, with the time until which this survey waits for each. */
   private final Map<String, Long> pending = new TreeMap<>();
@@ -60,6 +61,7 @@ final class Survey {
     this.self = phase.report();
     this.timeouts = timeouts;
     this.patient = phase.isPatient();
+    this.awaitsEveryCall = phase.awaitsEveryCall();
     this.resolveUntilNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(RESOLVE_MILLIS);
     phase.otherUrls().forEach(this::ask);
     if (previous != null && previous.late != null && context.now() - previous.lateUntilNanos < 0) {
@@ -84,7 +86,7 @@ final class Survey {
       return;
     }
     long askedNanos = context.now();
-    long waitMillis = timeouts.waitMillis(url, patient);
+    long waitMillis = awaitsEveryCall ? timeouts.callMillis() : timeouts.waitMillis(url, patient);
     pending.put(url, askedNanos + TimeUnit.MILLISECONDS.toNanos(waitMillis));
     context.call(
         url,
