@@ -1,5 +1,7 @@
 package dev.balsa.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
@@ -8,7 +10,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.HexFormat;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.session.MapSession;
 import org.springframework.session.SessionRepository;
@@ -38,22 +43,21 @@ class Sessions implements SessionRepository<MapSession> {
   public MapSession createSession() {
     MapSession session = new MapSession();
     session.setMaxInactiveInterval(TIMEOUT);
-    sessions.put(session.getId(), session).await();
+    String id = hash(session.getId());
+    sessions.put(id, withId(session, id)).await();
     return session;
   }
 
   /** Only replaces a live session, so that a request in flight cannot undo a log-out. */
   @Override
   public void save(MapSession session) {
+    String id = hash(session.getId());
     stm.run(
         tx -> {
-          String id =
-              tx.get(sessions, session.getId()).isPresent()
-                  ? session.getId()
-                  : session.getOriginalId();
-          if (tx.get(sessions, id).filter(stored -> !stored.isExpired()).isPresent()) {
-            tx.delete(sessions, id);
-            tx.put(sessions, session.getId(), session);
+          String old = tx.get(sessions, id).isPresent() ? id : hash(session.getOriginalId());
+          if (tx.get(sessions, old).filter(stored -> !stored.isExpired()).isPresent()) {
+            tx.delete(sessions, old);
+            tx.put(sessions, id, withId(session, id));
           }
           return null;
         });
@@ -61,17 +65,33 @@ class Sessions implements SessionRepository<MapSession> {
 
   @Override
   public MapSession findById(String id) {
-    MapSession stored = sessions.get(id).await().orElse(null);
+    MapSession stored = sessions.get(hash(id)).await().orElse(null);
     if (stored != null && stored.isExpired()) {
       deleteById(id);
       return null;
     }
-    return stored == null ? null : new MapSession(stored);
+    return stored == null ? null : withId(stored, id);
   }
 
   @Override
   public void deleteById(String id) {
-    sessions.remove(id).await();
+    sessions.remove(hash(id)).await();
+  }
+
+  /** A session's ID is a credential, so the store gets only its hash. */
+  static String hash(String id) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(id.getBytes(UTF_8));
+      return HexFormat.of().formatHex(digest);
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static MapSession withId(MapSession session, String id) {
+    MapSession copy = new MapSession(session);
+    copy.setId(id);
+    return new MapSession(copy); // which forgets the original ID
   }
 
   static MapSession read(byte[] bytes) throws IOException, ClassNotFoundException {

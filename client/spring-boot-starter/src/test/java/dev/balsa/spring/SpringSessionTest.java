@@ -1,6 +1,7 @@
 package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,7 +77,7 @@ class SpringSessionTest {
     MapSession idle = first.createSession();
     idle.setLastAccessedTime(Instant.now().minus(Duration.ofDays(1)));
     first.save(idle);
-    assertEquals(List.of("sessions/" + idle.getId()), storedKeys());
+    assertEquals(List.of("sessions/" + Sessions.hash(idle.getId())), storedKeys());
 
     assertNull(second.findById(idle.getId()));
     assertEquals(List.of(), storedKeys());
@@ -114,15 +115,29 @@ class SpringSessionTest {
     login.setAttribute("user", "ada");
     first.save(login);
     second.save(inFlight);
-    assertEquals(List.of("sessions/" + id), storedKeys());
+    assertEquals(List.of("sessions/" + Sessions.hash(id)), storedKeys());
     assertEquals("ada", second.findById(id).getAttribute("user"));
+  }
+
+  @Test
+  void theStoreHasNoSessionsId() {
+    MapSession session = first.createSession();
+    String old = session.getId();
+    String id = session.changeSessionId();
+    first.save(session);
+    var stored = client.kv().get(Get.prefix("sessions/")).await().kvs().getFirst();
+    String bytes = stored.key().utf8() + stored.value().utf8();
+    assertFalse(bytes.contains(id) || bytes.contains(old), bytes);
+    assertEquals(id, second.findById(id).getOriginalId());
+    assertNull(second.findById(Sessions.hash(id)));
   }
 
   @Test
   void aSessionThatIsNeverUsedAgainExpiresInTheStore() {
     MapSession session = first.createSession();
     first.save(session);
-    long lease = client.kv().get("sessions/" + session.getId()).await().orElseThrow().lease();
+    long lease =
+        client.kv().get("sessions/" + Sessions.hash(session.getId())).await().orElseThrow().lease();
     assertEquals(30, client.leases().info(lease).await().grantedSeconds() / 60);
   }
 
