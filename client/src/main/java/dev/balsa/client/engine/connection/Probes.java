@@ -122,8 +122,9 @@ record Probes(ClientSettings settings, FailoverClock clock, Supplier<String> tok
   }
 
   /**
+   * Returns false if sending has thrown, as the application's interceptors may.
+   *
    * @param then receives the status and the response, which is null after an error
-   * @return false if sending has thrown, as the application's interceptors may
    */
   <Q, A> boolean send(
       Connection connection,
