@@ -210,9 +210,7 @@ public final class BackupSetup implements AutoCloseable {
   static RecoveryBackup beforeRecovery(BalsaConfig config, Environment environment) {
     Recipients recipients = recipients(config);
     if (recipients.isEmpty() && BackupSettings.requiresEncryption(config)) {
-      return _ -> {
-        throw new IOException("--force-new-cluster saves the history in a backup, and " + CHOICE);
-      };
+      return RecoveryBackup.refused(CHOICE);
     }
     return RecoveryBackup.in(
         new DirectoryStore(ArchiveDirectory.disk(environment), config.dataDir()),

@@ -16,6 +16,7 @@ import dev.balsa.server.state.apply.FirstEntries;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberRegistry;
+import dev.balsa.server.storage.backup.RecoveryBackup;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.directory.StartFacts;
@@ -108,7 +109,8 @@ record Bootstrap(
    * @param firstMembers the first configuration, with {@code memberId} in it; ignored when a log
    *     exists, and when the member joins a running cluster
    */
-  Start open(StoreLocation location, long memberId, List<MemberInfo> firstMembers)
+  Start open(
+      StoreLocation location, long memberId, List<MemberInfo> firstMembers, RecoveryBackup backup)
       throws IOException {
     if (!membership.forceNewCluster()) {
       forceUsed().setNumber(0);
@@ -119,6 +121,8 @@ record Bootstrap(
               + walDirectory);
       return new Bootstrap(disk, walDirectory, walConfig, membership.withoutForce(), clock)
           .openFiles(location, memberId, firstMembers);
+    } else if (Wal.exists(disk, walDirectory)) {
+      backup.requireAllowed();
     }
     return openFiles(location, memberId, firstMembers);
   }

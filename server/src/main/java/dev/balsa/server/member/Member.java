@@ -124,7 +124,7 @@ public final class Member implements AutoCloseable {
                 config.wal(),
                 config.membership(),
                 environment.clock())
-            .open(location, config.memberId(), config.firstMembers());
+            .open(location, config.memberId(), config.firstMembers(), backup);
     Member member = null;
     try {
 

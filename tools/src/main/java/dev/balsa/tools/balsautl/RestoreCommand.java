@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.server.state.apply.RevisionClock;
 import dev.balsa.server.state.history.Moment;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.BackupName;
@@ -71,9 +72,8 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
       names = "--bump-revision",
       paramLabel = "N",
       description =
-          "Increase the revision by at least this amount; requires --mark-compacted. It always goes"
-              + " beyond all revisions issued so far, except with 0, which keeps the revision and"
-              + " the history.")
+          "Increase the revision by at least this amount, and at least as far as by default;"
+              + " requires --mark-compacted. 0 keeps the revision and the history.")
   private Long bumpBy;
 
   @Option(
@@ -113,7 +113,17 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
     RestoredMemberWriter.Result result =
         file == null ? fromArchive(config, err) : fromFile(config, err);
     report(result, output);
+    if ((bumpBy == null || bumpBy > 0) && RevisionClock.isAhead(result.revision(), nowMicros())) {
+      err.println(
+          "this revision is ahead of the clock, which orders restores and passes a billion in 2.8"
+              + " hours; until it has caught up, give another restore a --bump-revision that leads"
+              + " beyond this one");
+    }
     return 0;
+  }
+
+  private static long nowMicros() {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
   }
 
   /** A backup does not say whether its member was encrypted, so the operator has to. */
@@ -169,8 +179,7 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
 
   /** Gives a revision that no client has seen. */
   static RevisionPolicy raise(RestoreConfig config, long issued, long minGain) {
-    long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-    return RevisionPolicy.raise(config.size(), nowMicros, issued, minGain);
+    return RevisionPolicy.raise(config.size(), nowMicros(), issued, minGain);
   }
 
   static void report(RestoredMemberWriter.Result result, OutputFlags output) {

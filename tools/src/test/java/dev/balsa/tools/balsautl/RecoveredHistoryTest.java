@@ -74,6 +74,20 @@ class RecoveredHistoryTest extends OwnDirectory {
   }
 
   @Test
+  void aRestoreSaysSoIfItsBumpLeadsAheadOfTheClock() throws IOException {
+    deleteByMistake(member());
+    member().set(UnsafeSettings.FORCE_NEW_CLUSTER, true).start().close();
+    Path backup = directory.resolve("data/before-recovery-3.db");
+
+    for (long bump : new long[] {1_000_000_000, 99_000_000_000_000L}) {
+      String command = "snapshot restore --mark-compacted --bump-revision=" + bump;
+      UtlRun run = UtlRun.of(command, backup, "--data-dir", directory.resolve("copy" + bump));
+      assertEquals(0, run.exit(), run.err());
+      assertEquals(bump > 1_000_000_000, run.err().contains("ahead of the clock"), run.err());
+    }
+  }
+
+  @Test
   void aBackupThatCannotBeWrittenPostponesTheRecovery() throws IOException {
     deleteByMistake(member());
     Path backup = directory.resolve("data/before-recovery-3.db");
@@ -99,6 +113,10 @@ class RecoveredHistoryTest extends OwnDirectory {
     SingleServer forced = member.set(UnsafeSettings.FORCE_NEW_CLUSTER, true);
     String why = assertThrows(IOException.class, forced::start).getMessage();
     assertTrue(why.contains("--balsa-backup-recipient"), why);
+    try (BalsaServer server = member().set(EncryptionSettings.KEY_FILE, key.toString()).start();
+        HeldState state = new HeldState(server.clientPort())) {
+      assertEquals(3, state.revision(), "the refusal has changed nothing");
+    }
     forced.set(BackupSettings.RECIPIENT, RECIPIENT).start().close();
 
     Path backup = directory.resolve("data/before-recovery-3.db.age");

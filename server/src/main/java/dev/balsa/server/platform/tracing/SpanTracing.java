@@ -98,6 +98,7 @@ public final class SpanTracing implements Tracing {
     INSTANCE;
 
     @Override
+    @SuppressWarnings("deprecation") // an application may have a version that requires it
     public Iterable<String> keys(Metadata headers) {
       return headers.keys();
     }

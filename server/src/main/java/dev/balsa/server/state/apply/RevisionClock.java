@@ -42,12 +42,25 @@ public final class RevisionClock {
    * @throws ArithmeticException if the sum is too large for a revision
    */
   public static long target(long revision, long minGain, long wallMicros) {
-    long ticks = (wallMicros - EPOCH_MICROS) / MICROS_PER_TICK;
-    long now = revision < LIMIT ? ticks : wallMicros;
-    if (ticks < MIN_TICKS || ticks > MAX_TICKS || now <= revision) {
+    long now = now(revision, wallMicros);
+    if (now <= revision) {
       return Math.addExact(revision, Math.max(minGain, MARGIN));
     }
     return Math.max(now, Math.addExact(revision + (now - revision) / 2, minGain));
+  }
+
+  /** Whether a restore at this time would not pass the revision by the clock alone. */
+  public static boolean isAhead(long revision, long wallMicros) {
+    return revision > now(revision, wallMicros);
+  }
+
+  /** The time on the scale of a revision; 0 if the clock is wrong. */
+  private static long now(long revision, long wallMicros) {
+    long ticks = (wallMicros - EPOCH_MICROS) / MICROS_PER_TICK;
+    if (ticks < MIN_TICKS || ticks > MAX_TICKS) {
+      return 0;
+    }
+    return revision < LIMIT ? ticks : wallMicros;
   }
 
   /**

@@ -25,6 +25,24 @@ public interface RecoveryBackup {
    */
   void save(Store store) throws IOException;
 
+  /** Throws if the settings rule out a backup. Called before the recovery changes the log. */
+  default void requireAllowed() throws IOException {}
+
+  /** Refuses every recovery. */
+  static RecoveryBackup refused(String reason) {
+    return new RecoveryBackup() {
+      @Override
+      public void requireAllowed() throws IOException {
+        throw new IOException("--force-new-cluster saves the history in a backup, and " + reason);
+      }
+
+      @Override
+      public void save(Store store) throws IOException {
+        requireAllowed();
+      }
+    };
+  }
+
   /**
    * Writes into a member's data directory.
    *
@@ -47,7 +65,7 @@ public interface RecoveryBackup {
       Log.of(RecoveryBackup.class)
           .warn(
               "saved the history, which the recovery compacts; to read or undo it, use balsautl"
-                  + " snapshot restore --bump-revision 0 and balsactl undo --from-server; delete"
+                  + " snapshot restore --bump-revision 0 and balsactl undo --from-server --to REVISION; delete"
                   + " the file when you no longer need it",
               "backup",
               directory.path(name));
