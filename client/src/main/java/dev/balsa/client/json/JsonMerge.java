@@ -1,6 +1,6 @@
 package dev.balsa.client.json;
 
-import static dev.balsa.client.json.JsonTree.NULL;
+import static dev.balsa.client.json.JsonTree.Literal.NULL;
 import static dev.balsa.client.json.JsonTree.isNull;
 
 import dev.balsa.client.json.JsonTree.Elements;

@@ -18,7 +18,9 @@ import java.util.SequencedMap;
 sealed interface JsonTree {
 
   /** A number as it was written, a boolean or null. */
-  record Literal(String value) implements JsonTree {}
+  record Literal(String value) implements JsonTree {
+    static final JsonTree NULL = new Literal("null");
+  }
 
   record Text(String value) implements JsonTree {}
 
@@ -37,9 +39,9 @@ sealed interface JsonTree {
 
   record Elements(List<JsonTree> all) implements JsonTree {}
 
-  JsonTree NULL = new Literal("null");
-
   /**
+   * Returns the tree of a text.
+   *
    * @param lenient whether to accept what only some libraries read, and {@link #text} would change
    */
   @SuppressWarnings("deprecation") // an application may have a Gson without setStrictness
@@ -77,7 +79,7 @@ sealed interface JsonTree {
       }
       case NULL -> {
         in.nextNull();
-        yield NULL;
+        yield Literal.NULL;
       }
       case BOOLEAN -> new Literal(String.valueOf(in.nextBoolean()));
       case NUMBER -> new Literal(in.nextString());
@@ -87,7 +89,7 @@ sealed interface JsonTree {
 
   /** Whether a field is absent or null. */
   static boolean isNull(JsonTree field) {
-    return field == null || field.equals(NULL);
+    return field == null || field.equals(Literal.NULL);
   }
 
   /** Whether this is a string, or a literal other than those of a field that was never set. */
@@ -108,6 +110,8 @@ sealed interface JsonTree {
   }
 
   /**
+   * Returns the JSON of this tree.
+   *
    * @param replaced objects to write in place of others, which it must tell apart by identity
    */
   default String text(Map<Fields, Fields> replaced) {
