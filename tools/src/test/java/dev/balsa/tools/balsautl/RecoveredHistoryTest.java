@@ -79,7 +79,7 @@ class RecoveredHistoryTest extends OwnDirectory {
     member().set(UnsafeSettings.FORCE_NEW_CLUSTER, true).start().close();
     Path backup = directory.resolve("data/before-recovery-3.db");
 
-    for (long bump : new long[] {1_000_000_000, 99_000_000_000_000L}) {
+    for (long bump : new long[] {1_000_000_000, 10_000_000_000_000L}) {
       String command = "snapshot restore --mark-compacted --bump-revision=" + bump;
       UtlRun run = UtlRun.of(command, backup, "--data-dir", directory.resolve("copy" + bump));
       assertEquals(0, run.exit(), run.err());
