@@ -238,7 +238,8 @@ public class OperatedMemberTest {
 
   @Test
   @Tag("extended")
-  void withoutAQuorumABackupSucceedsAndTheOutcomeOfSettingTheVotersIsUnknown() throws Exception {
+  void withoutAQuorumOnlyTheLastCopyIsSavedAndTheOutcomeOfSettingTheVotersIsUnknown()
+      throws Exception {
     try (LocalInstances instances = new LocalInstances(directory, 2)) {
       EmbeddedBalsa peer = instances.startPeer(1);
       var app =

@@ -71,7 +71,9 @@ record Problem(StateReading initial, List<Operation> settled, List<Operation> op
       return this;
     }
     List<Operation> knowable = new ArrayList<>(settled);
-    knowable.removeIf(op -> readsThePast(op.request(), initial.revision()) || before(op));
+    boolean hasPast = initial.compactRevision() < initial.revision(); // or such reads are refused
+    knowable.removeIf(
+        op -> (hasPast && readsThePast(op.request(), initial.revision())) || before(op));
     return new Problem(initial, knowable, open);
   }
 

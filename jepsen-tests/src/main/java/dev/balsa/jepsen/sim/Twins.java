@@ -95,20 +95,34 @@ final class Twins {
     watch(Episode.SURVEY_NANOS, !cutOff);
     machines.forEach(Machine::boot); // as a supervisor does
     watch(Episode.SURVEY_NANOS / 4, true);
+    requireOne(machines);
   }
 
+  /** A cluster with other members starts without looking, and a stray gives way only then. */
   private void watch(long nanos, boolean reachEachOther) {
     for (long passed = 0; passed < nanos; passed += STEP_NANOS) {
       episode.pass(STEP_NANOS);
-      if (reachEachOther && servingFoundings().size() > 1) {
-        throw BrokenPromiseException.safety("twins", "two foundings serve: " + world.statuses());
+      if (reachEachOther) {
+        requireOne(machines.stream().filter(Twins::isOnlyVoter).toList());
       }
     }
   }
 
-  private Set<Long> servingFoundings() {
+  private static boolean isOnlyVoter(ManagedMachine machine) {
+    return machine.hasMember()
+        && machine.api().cluster().members().stream()
+            .allMatch(each -> each.learner() != (each.id() == machine.id()));
+  }
+
+  private void requireOne(List<ManagedMachine> some) {
+    if (servingFoundings(some).size() > 1) {
+      throw BrokenPromiseException.safety("twins", "two foundings serve: " + world.statuses());
+    }
+  }
+
+  private static Set<Long> servingFoundings(List<ManagedMachine> some) {
     Set<Long> foundings = new TreeSet<>();
-    for (ManagedMachine machine : machines) {
+    for (ManagedMachine machine : some) {
       if (machine.joiner() != null && machine.serves()) {
         foundings.add(machine.api().cluster().foundingId());
       }
@@ -127,7 +141,7 @@ final class Twins {
         stuck.add(machine);
       }
     }
-    if (servingFoundings().isEmpty() && !stuck.isEmpty()) {
+    if (servingFoundings(machines).isEmpty() && !stuck.isEmpty()) {
       stuck.remove(random.pick(stuck));
     }
     for (ManagedMachine machine : stuck) {
@@ -146,7 +160,7 @@ final class Twins {
     return machines.stream()
             .allMatch(
                 each -> each.serves() && each.api().cluster().members().size() == machines.size())
-        && servingFoundings().size() == 1;
+        && servingFoundings(machines).size() == 1;
   }
 
   /** Checks a machine that has set aside the data with which it began alone. */

@@ -109,7 +109,9 @@ final class RunningPhase implements Phase {
     } else if (!cluster.status().hasLeader() || twins.isPending()) {
       return LEADERLESS_PAUSE_NANOS;
     }
-    return member.unreachable().isEmpty() ? HEALTHY_PAUSE_NANOS : DEGRADED_PAUSE_NANOS;
+    return member.unreachable().isEmpty() && !twins.isWatchful()
+        ? HEALTHY_PAUSE_NANOS
+        : DEGRADED_PAUSE_NANOS;
   }
 
   /** The first call of a process can take seconds. A recovery has waited for the others already. */

@@ -35,6 +35,7 @@ public final class TwinGuard {
   private final ClusterView cluster;
   private final CompletableFuture<Void> mayServe;
   private boolean pending;
+  private boolean watchful;
 
   TwinGuard(JoinContext context, Member member, CompletableFuture<Void> mayServe) {
     this.context = context;
@@ -46,6 +47,11 @@ public final class TwinGuard {
   /** Whether the member is ready, and waits for a survey without twins. */
   boolean isPending() {
     return pending;
+  }
+
+  /** Whether the member is the only voter, and a silent address may hide a twin. */
+  boolean isWatchful() {
+    return watchful;
   }
 
   boolean mayServe() {
@@ -84,6 +90,7 @@ public final class TwinGuard {
    * @param twins the members of twins that have answered
    */
   void onSurvey(Report self, List<Report> twins, Survey.Result result) throws IOException {
+    watchful = TwinPolicy.isOnlyVoter(self) && !result.silent().isEmpty();
     if (member.failure().isDone() || !(pending || mayServe.isDone())) {
       return;
     }
@@ -93,9 +100,10 @@ public final class TwinGuard {
     } else if (pending) {
       Optional<String> obstacle =
           twins.stream()
-              .filter(TwinPolicy::leads)
+              .filter(twin -> TwinPolicy.leads(twin) || TwinPolicy.isOnlyVoter(twin))
               .map(twin -> describe(twin) + "; waiting for it to give way, or to be stopped")
               .findFirst()
+              .or(() -> starting(result))
               .or(() -> doubt(result));
       if (obstacle.isPresent()) {
         cluster.health().notice(NOTICE, "clients are not served yet: " + obstacle.get());
@@ -103,6 +111,19 @@ public final class TwinGuard {
         serve();
       }
     }
+  }
+
+  /** Names a member that may be a twin, and has not opened its data yet. */
+  private Optional<String> starting(Survey.Result result) {
+    return result.answers().stream()
+        .filter(answer -> context.trusts(answer.proof()))
+        .map(Answer::report)
+        .filter(other -> other.getHasData() && other.getClusterId() == 0)
+        .filter(other -> !other.getStopped() && !other.getForcing())
+        .map(Report::getSelf)
+        .filter(other -> other.getId() == 0 || other.getId() == cluster.memberId())
+        .map(other -> "waiting for " + Reports.describe(other) + " to start, which has data")
+        .findFirst();
   }
 
   /** Why the twin for which this member once stopped may still exist. */
