@@ -277,7 +277,7 @@ public final class BalsaServer implements AutoCloseable {
     } else if (cause instanceof MemberRemovedException) {
       logRemoval(cause);
     } else if (cause instanceof RestartRequiredException) {
-      LOG.warn("stopping this member: " + cause.getMessage());
+      LOG.warn("starting over: " + cause.getMessage());
     } else if (DataDamagedException.in(cause).isPresent()) {
       LOG.error("stopping this member: its data are damaged", cause);
     } else if (Causes.isFullHeap(cause)) {

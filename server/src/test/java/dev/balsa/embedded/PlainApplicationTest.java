@@ -42,7 +42,7 @@ class PlainApplicationTest {
     String source = find("../README.md", "(?s)```java\n(import .*?)```");
     Path main = Files.writeString(directory.resolve("Main.java"), source);
     assertEquals(
-        find("../README.md", "It prints\\s+`(.*?)`"),
+        find("../README.md", "IO\\.println.*; // (.*)"),
         run(ChildJvm.quick().commandWithoutClass("-cp", CLASS_PATH, main)).strip());
   }
 

@@ -371,7 +371,7 @@ class OneSecretTest extends ServerCluster {
     put("orders", "password");
 
     start("billing", 1, "--balsa-join-secret=" + OLD);
-    awaitReason("billing", "only members without a join secret answer");
+    awaitReason("billing", "if it has no join secret, correct --balsa-join");
     assertEquals(1, cluster("orders").members().size());
 
     kill("billing");

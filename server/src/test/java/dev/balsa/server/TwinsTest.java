@@ -48,6 +48,10 @@ class TwinsTest extends ServerCluster {
 
   @Test
   void threeFreshServersBecomeOneClusterWithTheDataOfTheOneThatHasAny() {
+    joinThreeOfWhichOneHasData();
+  }
+
+  private void joinThreeOfWhichOneHasData() {
     installAndStop("a", 0, "");
     installAndStop("b", 1, "written");
     installAndStop("c", 2, "");
@@ -81,6 +85,10 @@ class TwinsTest extends ServerCluster {
 
   @Test
   void aSecondServerWithDataStopsAndNamesTheRemedy() throws Exception {
+    startTwoWithDataAndSeeTheSecondStop();
+  }
+
+  private void startTwoWithDataAndSeeTheSecondStop() throws Exception {
     installAndStop("a", 0, "of a");
     installAndStop("b", 1, "of b");
     start("a", 0);
@@ -113,7 +121,7 @@ class TwinsTest extends ServerCluster {
   @Tag("extended")
   void aStoppedTwinServesOnlyOnceTheOthersAreEmpty() throws Exception {
     flags.add(joinList(0, 1));
-    aSecondServerWithDataStopsAndNamesTheRemedy();
+    startTwoWithDataAndSeeTheSecondStop();
     kill("a");
 
     start("b", 1);
@@ -168,7 +176,7 @@ class TwinsTest extends ServerCluster {
   @Test
   @Tag("extended")
   void aStrayServerStopsNoMemberThatHasOtherVotersEvenWhileThatHasNoLeader() throws Exception {
-    threeFreshServersBecomeOneClusterWithTheDataOfTheOneThatHasAny();
+    joinThreeOfWhichOneHasData();
     installAndStop("stray", 3, "of the stray");
     kill("a", "c");
     Eventually.until("no leader", () -> !cluster("b").status().hasLeader());

@@ -119,7 +119,7 @@ class SafeTextTest {
     }
     try (LogTap log = new LogTap(SharedMap.class.getName(), LogRecord::getMessage)) {
       map.cache().await().close();
-      assertTrue(log.lines.toString().contains("users/ada"), log.lines::toString);
+      assertTrue(log.lines.toString().contains("users/..."), log.lines::toString);
       assertFalse(log.lines.toString().contains(SECRET), log.lines::toString);
     }
   }
@@ -167,7 +167,7 @@ class SafeTextTest {
         var unusedRevoke = lease.revoke();
       }
       String lines = log.lines.toString();
-      assertTrue(lines.matches(".*orders/1.*lease not found.*orders/2.*"), lines);
+      assertTrue(lines.matches(".*orders/.*lease not found.*orders/.*closed.*"), lines);
       assertTrue(lines.contains("revocation") || lines.contains("1 more"), lines);
       assertFalse(lines.contains(SECRET), lines);
     }

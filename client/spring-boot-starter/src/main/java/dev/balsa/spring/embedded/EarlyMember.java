@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.StringUtils;
 
 /**
@@ -26,8 +27,8 @@ record EarlyMember(EmbeddedProperties known) {
   }
 
   /** Whether its settings can lead to a store that exists. */
-  boolean hasCluster() {
-    return known.joins() ? known.hasStorage() : hasUnjoinedData();
+  boolean hasCluster(Binder settings) {
+    return known.joins() ? known.hasStorage(settings) : hasUnjoinedData();
   }
 
   /** The names of these files are part of the data format. */
@@ -65,14 +66,11 @@ record EarlyMember(EmbeddedProperties known) {
     return new EmbeddedProperties(
         known.join(),
         known.directory(),
-        known.temporaryDirectory(),
         known.port(),
         known.joins() ? Integer.valueOf(-1) : null,
         known.name(),
         known.clusterName(),
         known.voters(),
-        known.leaderPriority(),
-        known.finishUpgrade(),
         known.joinSecret(),
         known.joinSecretValue(),
         known.insecure(),

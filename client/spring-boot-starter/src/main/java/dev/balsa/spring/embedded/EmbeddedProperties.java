@@ -18,8 +18,6 @@ import org.springframework.util.StringUtils;
  *     the member is a cluster of its own
  * @param directory where the member keeps its data, on a volume that outlasts the instance. With
  *     balsa.embedded.join, either this or balsa.embedded.temporary-directory is required
- * @param temporaryDirectory where the member keeps its data if they end with the instance, as in an
- *     emptyDir volume; it then leaves its cluster when it stops
  * @param port the port at which the other members reach this one; by default the first free one
  *     that balsa.embedded.join lists for this host, or 2380
  * @param clientPort the port for etcd clients and for instances whose member is down; 0 for a free
@@ -29,10 +27,6 @@ import org.springframework.util.StringUtils;
  * @param name the member's name; by default that of the host
  * @param clusterName the name of the cluster; members of other clusters are ignored
  * @param voters how many members of a new cluster vote; by default 3
- * @param leaderPriority the healthy voter with the highest priority leads the cluster, and one with
- *     0 only if no other can; by default 1. Also by member name or zone, such as east=2,backup=0
- * @param finishUpgrade whether to finish an upgrade as soon as all members run this release;
- *     afterwards you cannot roll back
  * @param joinSecret a file with a secret from openssl rand -hex 32 that members and clients share.
  *     It authenticates them and encrypts their traffic
  * @param joinSecretValue that secret itself
@@ -49,14 +43,11 @@ import org.springframework.util.StringUtils;
 public record EmbeddedProperties(
     @DefaultValue List<String> join,
     String directory,
-    String temporaryDirectory,
     Integer port,
     Integer clientPort,
     String name,
     String clusterName,
     Integer voters,
-    String leaderPriority,
-    Boolean finishUpgrade,
     String joinSecret,
     String joinSecretValue,
     @DefaultValue("false") boolean insecure,
@@ -94,14 +85,14 @@ public record EmbeddedProperties(
   /** Whether the properties ask for a member. */
   static boolean isEnabled(Binder binder) {
     EmbeddedProperties properties = from(binder);
-    return properties.joins() || properties.hasStorage() || isTrainingWithoutSettings(binder);
+    return properties.joins() || properties.hasStorage(binder) || isTrainingWithoutSettings(binder);
   }
 
   /** Whether the properties say where the member keeps its data. */
-  boolean hasStorage() {
+  boolean hasStorage(Binder binder) {
     return StringUtils.hasText(directory)
         || flag("datadir").isPresent()
-        || StringUtils.hasText(temporaryDirectory);
+        || StringUtils.hasText(OperatorProperties.get(binder, "temporary-directory", String.class));
   }
 
   /** Returns the value of a flag, by the {@link #letters} of its name. */

@@ -24,16 +24,18 @@ final class MemberFactory {
       log.ifPresent(builder::log); // only such a member waits for others
     }
     text(properties.directory()).map(Path::of).ifPresent(builder::directory);
-    text(properties.temporaryDirectory()).map(Path::of).ifPresent(builder::temporaryDirectory);
+    String temporary = OperatorProperties.get(binder, "temporary-directory", String.class);
+    text(temporary).map(Path::of).ifPresent(builder::temporaryDirectory);
     Optional.ofNullable(properties.port()).ifPresent(builder::port);
     Optional.ofNullable(properties.clientPort()).ifPresent(builder::clientPort);
     text(properties.name()).ifPresent(builder::name);
     text(properties.clusterName()).ifPresent(builder::clusterName);
     Optional.ofNullable(properties.voters()).ifPresent(builder::voters);
     text(binder.bind("balsa.zone", String.class).orElse("")).ifPresent(builder::zone);
-    text(properties.leaderPriority())
+    text(OperatorProperties.get(binder, "leader-priority", String.class))
         .ifPresent(value -> builder.flag("balsa-leader-priority", value));
-    Optional.ofNullable(properties.finishUpgrade()).ifPresent(builder::finishUpgrade);
+    Optional.ofNullable(OperatorProperties.get(binder, "finish-upgrade", Boolean.class))
+        .ifPresent(builder::finishUpgrade);
     text(properties.joinSecret()).map(Path::of).ifPresent(builder::joinSecret);
     text(properties.joinSecretValue()).ifPresent(builder::joinSecretValue);
     if (properties.insecure()) {

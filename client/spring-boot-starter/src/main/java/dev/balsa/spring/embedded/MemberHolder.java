@@ -154,7 +154,7 @@ public final class MemberHolder implements AutoCloseable {
   private synchronized boolean tryEarlyStart(Binder binder, boolean withPeers) {
     if (balsa == null) {
       EarlyMember early = new EarlyMember(EmbeddedProperties.from(binder));
-      if (!(withPeers ? early.hasCluster() : early.isAloneWithData())) {
+      if (!(withPeers ? early.hasCluster(binder) : early.isAloneWithData())) {
         return false;
       }
       start(binder, early.restricted(), true);

@@ -296,8 +296,10 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
     } else if (hasSecret && HandshakeErrors.isRejection(status.asException())) {
       return SecretTrust.OTHER_SECRET;
     }
-    return !hasSecret && status.getCause() instanceof EOFException
-        ? reason + "; if it has a join secret, set --balsa-join-secret-file"
-        : reason;
+    String remedy =
+        hasSecret
+            ? "; if it has no join secret, correct --balsa-join, or set --balsa-insecure until it has"
+            : "; if it has a join secret, set --balsa-join-secret-file";
+    return status.getCause() instanceof EOFException ? reason + remedy : reason;
   }
 }
