@@ -156,11 +156,6 @@ public enum CommandKind {
     };
   }
 
-  /** Whether this is a {@link RevisionRaise}, in either form. */
-  public boolean raisesRevision() {
-    return this == RAISE_REVISION || this == RAISE_REVISION_TO;
-  }
-
   /** Whether etcd has no such command. */
   public boolean isOwn() {
     return fieldNumber >= FIRST_OWN_FIELD;

@@ -50,7 +50,7 @@ public final class RequestParser {
       return new byte[0]; // has no fields, and no place in etcd's message
     } else if (kind == CommandKind.RAISE_FORMAT) {
       return parse(RaiseFormat.parser(), request).toByteArray();
-    } else if (kind.raisesRevision()) {
+    } else if (kind == CommandKind.RAISE_REVISION || kind == CommandKind.RAISE_REVISION_TO) {
       return parse(RaiseRevision.parser(), request).toByteArray();
     } else if (kind == CommandKind.AUTOPILOT) {
       return parse(Update.parser(), request).toByteArray();

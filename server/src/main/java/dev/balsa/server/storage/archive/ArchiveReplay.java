@@ -13,6 +13,7 @@ import dev.balsa.server.state.apply.CommandCodec;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
+import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.auth.AuthConfig;
 import dev.balsa.server.state.auth.AuthState;
 import dev.balsa.server.state.history.RevisionTimeRecorder;
@@ -158,7 +159,7 @@ public final class ArchiveReplay {
       if (applied.kind() == CommandKind.AUTOPILOT) {
         cluster.resetAutopilotForRestore();
       }
-      compacted = applied.kind() == CommandKind.COMPACTION || applied.kind().raisesRevision();
+      compacted = applied.kind() == CommandKind.COMPACTION || RevisionRaise.isCommand(next.data());
       listener.accept(index, applied);
     }
   }
