@@ -33,10 +33,13 @@ final class SnapshotQueue {
    * @param onlyCurrent whether the call fails if no quorum confirms that
    * @param onReady accepts the action to run each time that the client can take more
    */
-  void add(StreamCall call, BooleanSupplier permitted, boolean onlyCurrent, Consumer<Runnable> onReady) {
+  void add(
+      StreamCall call, BooleanSupplier permitted, boolean onlyCurrent, Consumer<Runnable> onReady) {
+    Runnable step = () -> enqueue(call, permitted, onReady);
+    // Not on the thread of consensus, and if possible not behind other calls' background work.
     Runnable enqueue =
-        () -> { // not on the thread of consensus
-          if (!context.background().execute(() -> enqueue(call, permitted, onReady))) {
+        () -> {
+          if (!call.loop().runLater(step, 0) && !context.background().execute(step)) {
             call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
           }
         };
