@@ -76,10 +76,11 @@ public final class ValueCodec<V> {
    * an update stores exactly what its function changed, or the call fails and names the field.
    *
    * <p><b>Reads.</b> A stored value that the library reads as null, such as a new enum constant,
-   * makes the record unreadable. A name that differs only in letter case, underscores or dashes is
-   * read, or the read fails. To see that, each read also writes the value, and each write reads it
-   * back. If the library omits nulls, the codec also looks at the object's fields, so open their
-   * package to the module {@code balsa.client}.
+   * makes the record unreadable, also if the class then drops the null or puts a default in its
+   * place. A name that differs only in letter case, inner underscores or dashes is read, or the
+   * read fails. To see that, each read also writes the value, and each write reads it back. If the
+   * library omits nulls, the codec also looks at the object's fields, so open their package to the
+   * module {@code balsa.client}.
    *
    * <p><b>Updates.</b> {@link SharedMap#compute}, {@link SharedMap#replace} and an {@code Stm}
    * write only what the update has changed. They keep the fields that the class does not know, at
@@ -89,7 +90,10 @@ public final class ValueCodec<V> {
    * none has moved and the length is the same, the others were edited in place. Otherwise they were
    * removed or are new, and the update fails with {@link IllegalArgumentException} if a removed one
    * with unknown fields shares a value with a new one, or has an equal one with other unknown
-   * fields. In a map or an object, unknown fields stay with the key.
+   * fields. That holds across all lists and maps of the record, because a value may have moved and
+   * changed. In a map or an object, unknown fields stay with the key. A changed element counts as
+   * moved if it has a value that only another changed one had, and none that only the one in its
+   * place had.
    *
    * <p><b>Aliases.</b> An update of a renamed field goes under the name that is stored, so old
    * instances see it. They cannot see a value that a new instance has first stored under the new

@@ -25,6 +25,7 @@ import org.springframework.util.SerializationUtils;
 @EnableSpringHttpSession
 class Sessions implements SessionRepository<MapSession> {
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
+  private static final String SAVED_AS = "balsa.savedAs";
   private static final ObjectInputFilter CLASSES =
       ObjectInputFilter.Config.createFilter(
           "java.lang.*;java.time.*;java.util.*;org.springframework.session.*;org.springframework.security.**;!*");
@@ -52,15 +53,19 @@ class Sessions implements SessionRepository<MapSession> {
   @Override
   public void save(MapSession session) {
     String id = hash(session.getId());
+    String previous = session.getAttributeOrDefault(SAVED_AS, hash(session.getOriginalId()));
     stm.run(
         tx -> {
-          String old = tx.get(sessions, id).isPresent() ? id : hash(session.getOriginalId());
+          String old = tx.get(sessions, id).isPresent() ? id : previous;
           if (tx.get(sessions, old).filter(stored -> !stored.isExpired()).isPresent()) {
             tx.delete(sessions, old);
             tx.put(sessions, id, withId(session, id));
           }
           return null;
         });
+    if (!id.equals(previous)) {
+      session.setAttribute(SAVED_AS, id); // in case its ID changes again
+    }
   }
 
   @Override
@@ -91,6 +96,7 @@ class Sessions implements SessionRepository<MapSession> {
   private static MapSession withId(MapSession session, String id) {
     MapSession copy = new MapSession(session);
     copy.setId(id);
+    copy.removeAttribute(SAVED_AS);
     return new MapSession(copy); // which forgets the original ID
   }
 

@@ -120,6 +120,17 @@ class SpringSessionTest {
   }
 
   @Test
+  void eachChangeOfASavedSessionsIdEndsThePreviousOne() {
+    MapSession session = first.createSession();
+    for (int i = 0; i < 3; i++) {
+      String id = session.changeSessionId();
+      first.save(session);
+      assertEquals(List.of("sessions/" + Sessions.hash(id)), storedKeys());
+      assertTrue(second.findById(id).getAttributeNames().isEmpty());
+    }
+  }
+
+  @Test
   void theStoreHasNoSessionsId() {
     MapSession session = first.createSession();
     String old = session.getId();

@@ -40,9 +40,13 @@ final class FieldPath {
         || (!path.isEmpty() && isWithin(path.substring(0, path.lastIndexOf(SEPARATOR)), paths));
   }
 
-  /** Returns what names have in common that differ only in letter case, underscores or dashes. */
+  /**
+   * Returns what names have in common that differ only in letter case, underscores or dashes. No
+   * naming style adds a leading underscore, so {@code _id} is not {@code id}.
+   */
   static String stem(String name) {
-    return name.replace("_", "").replace("-", "").toLowerCase(Locale.ROOT);
+    return (name.startsWith("_") ? "_" : "")
+        + name.replace("_", "").replace("-", "").toLowerCase(Locale.ROOT);
   }
 
   /** Returns the path of the field that a library's exception names; null if there is none. */

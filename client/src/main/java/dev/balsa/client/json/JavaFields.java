@@ -1,6 +1,7 @@
 package dev.balsa.client.json;
 
 import com.google.gson.annotations.SerializedName;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -35,6 +36,8 @@ final class JavaFields {
 
   private final Map<Class<?>, Members> classes = new ConcurrentHashMap<>();
 
+  private final Map<Class<?>, Set<String>> constants = new ConcurrentHashMap<>();
+
   /** Returns the fields that hold the state of an object, those of a superclass first. */
   static List<Field> of(Class<?> type) {
     List<Field> fields =
@@ -53,20 +56,56 @@ final class JavaFields {
         : Stream.concat(Stream.of(given.value()), Stream.of(given.alternate())).toList();
   }
 
+  /** Returns the names that Jackson's annotations give a field, without depending on Jackson. */
+  private static List<String> jacksonNamesOf(Field field) {
+    List<String> names = new ArrayList<>();
+    for (Annotation each : field.getAnnotations()) {
+      if (each.annotationType().getName().matches("com\\.fasterxml\\..*\\.Json(Property|Alias)")) {
+        try {
+          Object value = each.annotationType().getMethod("value").invoke(each);
+          names.addAll(value instanceof String[] all ? List.of(all) : List.of((String) value));
+        } catch (ReflectiveOperationException impossible) {
+          throw new IllegalStateException(impossible);
+        }
+      }
+    }
+    return names;
+  }
+
   /** Returns null if there is no owner, no such field, or no access to it. */
   Named find(Object owner, String name) {
-    return owner == null ? null : membersOf(owner).fields().get(FieldPath.stem(name));
+    return owner == null ? null : findIn(owner.getClass(), name);
+  }
+
+  Named findIn(Class<?> type, String name) {
+    return membersOf(type).fields().get(FieldPath.stem(name));
   }
 
   /** Whether a property has only a getter, so that its stored value is not meant to be read. */
   boolean isComputed(Object owner, String name) {
     return owner != null
         && find(owner, name) == null
-        && membersOf(owner).getters().contains(FieldPath.stem(name));
+        && membersOf(owner.getClass()).getters().contains(FieldPath.stem(name));
   }
 
-  private Members membersOf(Object owner) {
-    return classes.computeIfAbsent(owner.getClass(), JavaFields::members);
+  /** Whether a constant of an enum has this name or alias. */
+  boolean declares(Class<?> type, String name) {
+    return constants.computeIfAbsent(type, JavaFields::constantsOf).contains(name);
+  }
+
+  private static Set<String> constantsOf(Class<?> type) {
+    Set<String> names = new HashSet<>();
+    for (Field each : type.getFields()) {
+      if (each.isEnumConstant()) {
+        names.addAll(namesOf(each));
+        names.addAll(jacksonNamesOf(each));
+      }
+    }
+    return names;
+  }
+
+  private Members membersOf(Class<?> type) {
+    return classes.computeIfAbsent(type, JavaFields::members);
   }
 
   private static Members members(Class<?> type) {
@@ -74,11 +113,19 @@ final class JavaFields {
     for (Field each : of(type)) {
       if (each.trySetAccessible()) {
         namesOf(each).forEach(it -> members.fields().put(FieldPath.stem(it), new Named(it, each)));
+        jacksonNamesOf(each)
+            .forEach(it -> members.fields().putIfAbsent(FieldPath.stem(it), new Named(it, each)));
       }
     }
     for (Method each : type.getMethods()) {
       if (each.getName().matches("(get|is).+")) {
         members.getters().add(FieldPath.stem(each.getName().replaceFirst("get|is", "")));
+      }
+    }
+    for (String getter : members.getters()) {
+      Named behind = members.fields().get("_" + getter);
+      if (behind != null) {
+        members.fields().putIfAbsent(getter, new Named(behind.name().substring(1), behind.field()));
       }
     }
     return members;

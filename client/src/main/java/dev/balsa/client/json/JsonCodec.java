@@ -1,6 +1,8 @@
 package dev.balsa.client.json;
 
 import dev.balsa.api.RedactedException;
+import dev.balsa.client.json.JsonTree.Fields;
+import dev.balsa.client.json.ReadCheck.Doubt;
 import java.io.IOException;
 import java.util.Set;
 
@@ -84,6 +86,15 @@ public final class JsonCodec<V> {
     return read.written() == null ? library.write(read.value()) : read.written();
   }
 
+  /** Returns the objects in a stored tree that the class reads as maps, if it has any null. */
+  Set<Fields> mapsIn(String text, JsonTree stored, JsonTree known) throws Exception {
+    ReadCheck check = new ReadCheck(fields, false);
+    if (text.contains("null")) {
+      check.compare(stored, known, read(text), FieldPath.ROOT);
+    }
+    return check.maps;
+  }
+
   private Reading<V> reading(String text, boolean justWritten) throws Exception {
     V value = library.readIfCertain(text);
     if (value != null) {
@@ -112,10 +123,23 @@ public final class JsonCodec<V> {
     if (!check.respelled.isEmpty()) {
       return reading(stored.text(check.respelled), false);
     }
+    for (Doubt each : check.doubts()) {
+      if (readsAs(known, stored.text(each.probe()), text) == each.lostIfAlike()) {
+        throw FieldPath.failure(each.path(), ReadCheck.LOST);
+      }
+    }
     for (String reordered : check.inOtherOrders(stored)) {
       requireOneValue(text, written, known, reordered);
     }
     return new Reading<>(value, written);
+  }
+
+  private boolean readsAs(JsonTree known, String probe, String source) {
+    try {
+      return difference(known, library.write(library.read(probe)), source) == null;
+    } catch (Exception unreadable) {
+      return false;
+    }
   }
 
   private V parse(String text) throws Exception {

@@ -61,7 +61,8 @@ final class JsonMerge {
     JsonTree base = JsonTree.parse(stored, false);
     Version old = new Version(before, codec);
     Version updated = new Version(after, codec);
-    JsonMerge merge = new JsonMerge(new FormerNames(old, updated));
+    JsonMerge merge =
+        new JsonMerge(new FormerNames(old, updated, codec.mapsIn(stored, base, old.tree)));
     String merged = merge.record(base, old.tree, updated.tree);
     if (updated.differenceTo(merged) == null) {
       return merged;
@@ -115,7 +116,7 @@ final class JsonMerge {
     if (!findsMoves || !value.isContainer()) {
       return value;
     }
-    JsonTree moved = removed.get(value.unordered());
+    JsonTree moved = removed.get(value.text());
     if (moved != null) {
       return moved;
     } else if (Leaf.of(value).stream().anyMatch(removedLeaves::contains)) {
@@ -129,9 +130,10 @@ final class JsonMerge {
 
   private void noteRemoval(JsonTree stored, JsonTree before, boolean mayMove) {
     if (!findsMoves && Leaf.hasUnknownFields(stored, before)) {
-      String known = before.unordered();
+      String known = before.text();
       boolean only = !removed.containsKey(known) || stored.equals(removed.get(known));
       removed.put(known, mayMove && only ? stored : null);
+      removed.putIfAbsent(before.unordered(), null);
       removedLeaves.addAll(Leaf.of(before));
     }
   }
@@ -142,6 +144,7 @@ final class JsonMerge {
     List<String> order = List.copyOf(stored.byName().keySet());
     List<String> unknown = order.stream().filter(name -> !known.contains(name)).toList();
     boolean hasContainers = unknown.stream().map(stored::get).anyMatch(JsonTree::isContainer);
+    List<String> candidates = formerNames.candidates(unknown, stored);
     Set<String> hiding = mayHideUnknown(stored, known);
     SequencedMap<String, JsonTree> merged = new LinkedHashMap<>(stored.byName());
     for (String name : known) {
@@ -153,7 +156,7 @@ final class JsonMerge {
         }
         continue;
       }
-      List<String> places = formerNames.of(name, unknown, stored, before, after);
+      List<String> places = formerNames.of(name, candidates, stored, before, after);
       if (places.isEmpty() || stored.get(name) != null) {
         places.add(name);
       }
@@ -216,13 +219,13 @@ final class JsonMerge {
       throw FieldPath.failure(path, UNCLEAR); // a set has taken different elements for one
     }
     List<JsonTree> sources = whole ? Leaf.aligned(stored, before) : before.all();
-    List<String> from = before.all().stream().map(JsonTree::unordered).toList();
-    List<String> to = after.all().stream().map(JsonTree::unordered).toList();
+    List<String> from = identities(before, after);
+    List<String> to = identities(after, before);
     Map<String, Queue<Integer>> unused = new HashMap<>();
     for (int i = 0; i < from.size(); i++) {
       unused.computeIfAbsent(from.get(i), _ -> new ArrayDeque<>()).add(i);
     }
-    boolean inPlace = isEditedInPlace(from, to);
+    boolean inPlace = isEditedInPlace(from, to, before, after);
     List<JsonTree> merged = new ArrayList<>();
     for (JsonTree each : after.all()) {
       Queue<Integer> equal = unused.get(to.get(merged.size()));
@@ -238,11 +241,11 @@ final class JsonMerge {
       String known = from.get(i);
       Integer gone = unused.get(known).peek();
       if (gone != null) {
-        noteRemoval(sources.get(gone), before.all().get(i), true);
+        noteRemoval(sources.get(gone), before.all().get(gone), true);
         noteRemoval(sources.get(i), before.all().get(i), true);
         // Of equal elements with different unknown fields, any may be the removed one.
         if (remaining.contains(known)
-            && removed.containsKey(known)
+            && removed.containsKey(before.all().get(i).unordered())
             && !sources.get(gone).equals(sources.get(i))) {
           throw FieldPath.failure(path, UNCLEAR);
         }
@@ -251,13 +254,23 @@ final class JsonMerge {
     return new Elements(merged);
   }
 
-  private static boolean isEditedInPlace(List<String> from, List<String> to) {
+  /** The order within an element counts, unless the other list does not have it in that order. */
+  private static List<String> identities(Elements list, Elements other) {
+    Set<String> exact = new HashSet<>(other.all().stream().map(JsonTree::text).toList());
+    return list.all().stream()
+        .map(it -> exact.contains(it.text()) ? "=" + it.text() : it.unordered())
+        .toList();
+  }
+
+  private static boolean isEditedInPlace(
+      List<String> from, List<String> to, Elements before, Elements after) {
     if (from.size() != to.size()) {
       return false;
     }
     List<Integer> changed =
         IntStream.range(0, to.size()).filter(i -> !from.get(i).equals(to.get(i))).boxed().toList();
     Set<String> replaced = new HashSet<>(changed.stream().map(from::get).toList());
-    return changed.stream().map(to::get).noneMatch(replaced::contains);
+    return changed.stream().map(to::get).noneMatch(replaced::contains)
+        && !Leaf.haveMoved(changed, before, after);
   }
 }

@@ -35,6 +35,14 @@ sealed interface JsonTree {
       byName.forEach((name, value) -> renamed.put(names.getOrDefault(name, name), value));
       return new Fields(renamed);
     }
+
+    /** Gives a name a value that hardly a type can read, to see whether a class ignores it. */
+    Fields withUnfit(String name, boolean first) {
+      SequencedMap<String, JsonTree> copy = new LinkedHashMap<>(byName);
+      JsonTree unfit = new Elements(List.of(new Elements(List.of()), new Text("?")));
+      (first ? copy.reversed() : copy).putLast(name, unfit);
+      return new Fields(copy);
+    }
   }
 
   record Elements(List<JsonTree> all) implements JsonTree {}
@@ -112,22 +120,22 @@ sealed interface JsonTree {
   /**
    * Returns the JSON of this tree.
    *
-   * @param replaced objects to write in place of others, which it must tell apart by identity
+   * @param replaced values to write in place of others, which it must tell apart by identity
    */
-  default String text(Map<Fields, Fields> replaced) {
+  default String text(Map<? extends JsonTree, ? extends JsonTree> replaced) {
     StringBuilder text = new StringBuilder();
     appendTo(text, replaced);
     return text.toString();
   }
 
-  private void appendTo(StringBuilder text, Map<Fields, Fields> replaced) {
+  private void appendTo(StringBuilder text, Map<? extends JsonTree, ? extends JsonTree> replaced) {
     String separator = "";
-    switch (this) {
+    JsonTree other = replaced.isEmpty() ? null : replaced.get(this);
+    switch (other == null ? this : other) {
       case Literal(String value) -> text.append(value);
       case Text(String value) -> text.append(JsonText.quoted(value));
-      case Fields own -> {
+      case Fields fields -> {
         text.append('{');
-        Fields fields = replaced.isEmpty() ? own : replaced.getOrDefault(own, own);
         for (var each : fields.byName().entrySet()) {
           text.append(separator).append(JsonText.quoted(each.getKey())).append(':');
           each.getValue().appendTo(text, replaced);

@@ -51,6 +51,26 @@ record Leaf(String path, JsonTree value) {
     return of(stored).stream().anyMatch(it -> !FieldPath.isWithin(it.path, paths));
   }
 
+  /**
+   * Whether one of the changed elements has a value that only another of them had, and none that
+   * only the one in its place had.
+   */
+  static boolean haveMoved(List<Integer> changed, Elements before, Elements after) {
+    Map<Leaf, Integer> owners = new HashMap<>();
+    for (int i : changed) {
+      of(before.all().get(i)).forEach(it -> owners.merge(it, i, (one, _) -> one == i ? i : -1));
+    }
+    owners.values().removeIf(owner -> owner < 0);
+    for (int i : changed) {
+      List<Integer> origins =
+          of(after.all().get(i)).stream().filter(owners::containsKey).map(owners::get).toList();
+      if (!origins.isEmpty() && !origins.contains(i)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the paths at which two trees do not have the same values. */
   static Set<String> differingPaths(JsonTree one, JsonTree other) {
     Map<Leaf, Integer> balance = new LinkedHashMap<>();

@@ -8,6 +8,7 @@ import dev.balsa.client.json.JsonTree.Elements;
 import dev.balsa.client.json.JsonTree.Fields;
 import dev.balsa.client.json.JsonTree.Literal;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -15,11 +16,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Compares stored JSON with what a class writes after reading it, to find what the read lost. */
 final class ReadCheck {
 
-  private static final String LOST = "has a stored value that the class reads as null";
+  static final String LOST = "has a stored value that the class reads as null";
+
+  /**
+   * A value that may be lost. Only another read can tell.
+   *
+   * @param probe what to replace in the stored tree for that read
+   * @param lostIfAlike whether the loss shows in the same result, or in another one
+   */
+  record Doubt(String path, IdentityHashMap<JsonTree, JsonTree> probe, boolean lostIfAlike) {}
+
+  /** The stored objects that the class reads as maps. */
+  final Set<Fields> maps = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  /** The stored fields that are null in Java, which is no loss if the library ignores them. */
+  private final Map<Named, Doubt> unread = new LinkedHashMap<>();
+
+  private final UnknownConstants constants;
 
   /** The objects that spell a field otherwise than the class, each with a copy that does not. */
   final IdentityHashMap<Fields, Fields> respelled = new IdentityHashMap<>();
@@ -33,6 +52,11 @@ final class ReadCheck {
   ReadCheck(JavaFields fields, boolean justWritten) {
     this.fields = fields;
     this.justWritten = justWritten;
+    constants = new UnknownConstants(fields);
+  }
+
+  List<Doubt> doubts() {
+    return Stream.concat(constants.doubts(), unread.values().stream()).toList();
   }
 
   /**
@@ -81,6 +105,7 @@ final class ReadCheck {
       map(stored, known, map, path);
       return;
     }
+    constants.note(stored, known, value, path);
     Map<String, String> unset = new HashMap<>();
     for (String name : known.byName().keySet()) {
       if (isNull(stored.get(name)) && !fields.isComputed(value, name)) {
@@ -108,6 +133,10 @@ final class ReadCheck {
       }
       if (own != null && stored.get(own) == null) {
         names.put(name, own);
+      } else if (name.equals(own)) {
+        Doubt doubt = new Doubt(FieldPath.field(path, name), new IdentityHashMap<>(), false);
+        unread.computeIfAbsent(field, _ -> doubt).probe().put(stored, stored.withUnfit(name, true));
+        withUnknown.put(stored, known);
       } else if (own != null && isNull(known.get(own)) && !isNull(each.getValue())) {
         throw FieldPath.failure(FieldPath.field(path, name), LOST);
       } else {
@@ -120,6 +149,7 @@ final class ReadCheck {
   }
 
   private void map(Fields stored, Fields known, Map<?, ?> map, String path) {
+    maps.add(stored);
     Map<String, Object> values = new HashMap<>();
     map.forEach((key, value) -> values.put(key == null ? null : key.toString(), value));
     String entry = FieldPath.field(path, "*");
@@ -162,15 +192,20 @@ final class ReadCheck {
   /**
    * Reverses the order of the scalars that are set. Any other value comes first, and so counts only
    * if it is stored last: 0.2.0 left the default or the outdated list of a former name in front.
+   * The class's own container stays behind, unless it is empty and another name has filled it.
    */
   private static SequencedMap<String, JsonTree> reversed(Fields stored, Fields known) {
     SequencedMap<String, JsonTree> order = new LinkedHashMap<>(stored.byName().reversed());
     for (boolean isKnown : List.of(false, true)) {
       for (var each : stored.byName().entrySet()) {
         JsonTree value = each.getValue();
+        boolean filled =
+            (value.equals(new Elements(List.of()))
+                    || value.equals(new Fields(new LinkedHashMap<>())))
+                && !value.equals(known.get(each.getKey()));
         if (isKnown == (known.get(each.getKey()) != null)
             && !value.isSetScalar()
-            && !(isKnown && value.isContainer())) {
+            && !(isKnown && value.isContainer() && !filled)) {
           order.putFirst(each.getKey(), value);
         }
       }

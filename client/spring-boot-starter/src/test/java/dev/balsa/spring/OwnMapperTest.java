@@ -1,0 +1,230 @@
+package dev.balsa.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.gson.Gson;
+import com.google.gson.annotations.SerializedName;
+import dev.balsa.client.json.JsonCodec;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** The checks behind {@code ofJson} hold with Gson and with a lenient Jackson. */
+class OwnMapperTest {
+
+  private final Gson gson = new Gson();
+  private final ObjectMapper jackson =
+      new ObjectMapper()
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL);
+  private int reads;
+
+  private <V> JsonCodec<V> codec(Class<V> type, boolean withGson) {
+    return new JsonCodec<>(
+        new JsonCodec.Library<>() {
+          @Override
+          public String write(V value) throws Exception {
+            return withGson ? gson.toJson(value) : jackson.writeValueAsString(value);
+          }
+
+          @Override
+          public V read(String text) throws Exception {
+            reads++;
+            return withGson ? gson.fromJson(text, type) : jackson.readValue(text, type);
+          }
+        });
+  }
+
+  private <V> List<JsonCodec<V>> both(Class<V> type) {
+    return List.of(codec(type, true), codec(type, false));
+  }
+
+  private static <V> V read(JsonCodec<V> codec, String stored) throws Exception {
+    return codec.read(stored.replace('\'', '"'));
+  }
+
+  private static <V> String updated(JsonCodec<V> codec, String stored, UnaryOperator<V> change)
+      throws Exception {
+    String written = codec.write(change.apply(read(codec, stored)));
+    return codec.merge(stored.replace('\'', '"'), written).replace('"', '\'');
+  }
+
+  private static void assertRefused(String field, Executable call) {
+    String message = assertThrows(RuntimeException.class, call).getMessage();
+    assertTrue(message.startsWith("the field " + field), message);
+  }
+
+  record Line(String sku, int count) {}
+
+  record Order(List<Line> lines) {}
+
+  @Test
+  void elementsThatChangeAndMoveDoNotSwapTheirUnknownFields() {
+    String stored = "{'lines':[{'sku':'a','count':1,'x':1},{'sku':'b','count':2,'x':2}]}";
+    UnaryOperator<Order> change =
+        order ->
+            new Order(
+                order.lines.stream()
+                    .map(it -> new Line(it.sku, 10 - it.count))
+                    .sorted(Comparator.comparing(Line::count))
+                    .toList());
+    both(Order.class).forEach(it -> assertRefused("lines", () -> updated(it, stored, change)));
+  }
+
+  record Route(List<String> stops) {}
+
+  record Routes(List<Route> all, List<Route> closed) {}
+
+  @Test
+  void elementsThatDifferInAnInnerOrderKeepTheirOwnUnknownFields() throws Exception {
+    String there = "{'stops':['A','B'],'x':1}";
+    String back = "{'stops':['B','A'],'x':2}";
+    String form = "{'all':[%s],'closed':[%s]}";
+    String stored = form.formatted(there + "," + back, "");
+    for (JsonCodec<Routes> codec : both(Routes.class)) {
+      assertEquals(
+          form.formatted(back + "," + there, ""),
+          updated(codec, stored, it -> new Routes(it.all.reversed(), it.closed)));
+      assertEquals(
+          form.formatted(back, ""),
+          updated(codec, stored, it -> new Routes(it.all.subList(1, 2), it.closed)));
+      assertEquals(
+          form.formatted("", there + "," + back),
+          updated(codec, stored, it -> new Routes(it.closed, it.all)));
+      Routes turned = new Routes(List.of(), List.of(new Route(List.of("B", "A"))));
+      assertRefused("closed", () -> updated(codec, form.formatted(there, ""), _ -> turned));
+    }
+  }
+
+  enum Role {
+    @JsonAlias("GUEST")
+    @SerializedName(value = "READER", alternate = "GUEST")
+    READER,
+    OWNER
+  }
+
+  record Member(Role role) {}
+
+  record Tolerant(
+      @JsonProperty("main") @SerializedName("main") Role first,
+      List<Role> roles,
+      List<Member> members) {
+    Tolerant {
+      first = Objects.requireNonNullElse(first, Role.READER);
+      roles = roles == null ? null : roles.stream().filter(Objects::nonNull).toList();
+      members = members == null ? null : members.stream().filter(it -> it.role != null).toList();
+    }
+  }
+
+  record Compact(EnumSet<Role> roles, EnumMap<Role, Integer> counts) {}
+
+  @Test
+  void aNewConstantIsRefusedEvenIfNoNullRemains() {
+    for (JsonCodec<Tolerant> codec : both(Tolerant.class)) {
+      assertRefused("main", () -> read(codec, "{'main':'NEW'}"));
+      assertRefused("roles", () -> read(codec, "{'roles':['READER','NEW']}"));
+      assertRefused("members[].role", () -> read(codec, "{'members':[{'role':'NEW'}]}"));
+    }
+    assertRefused("roles", () -> read(codec(Compact.class, false), "{'roles':['NEW']}"));
+    assertRefused("counts", () -> read(codec(Compact.class, false), "{'counts':{'NEW':1}}"));
+  }
+
+  enum Size {
+    LARGE;
+
+    @JsonCreator
+    static Size of(String text) {
+      return Set.of("LARGE", "XL").contains(text) ? LARGE : null;
+    }
+  }
+
+  record Shirt(EnumSet<Size> sizes) {}
+
+  @Test
+  void theAliasOfAConstantIsRead() throws Exception {
+    for (JsonCodec<Tolerant> codec : both(Tolerant.class)) {
+      assertEquals(
+          new Tolerant(Role.READER, List.of(Role.READER), null),
+          read(codec, "{'main':'GUEST','roles':['GUEST']}"));
+    }
+    assertEquals(Set.of(Size.LARGE), read(codec(Shirt.class, false), "{'sizes':['XL']}").sizes);
+  }
+
+  record Tagged(
+      @JsonAlias("tags") @SerializedName(value = "labels", alternate = "tags") List<String> labels,
+      int count) {}
+
+  @Test
+  void anEmptyListInFrontOfItsFormerNameIsUnset() throws Exception {
+    for (JsonCodec<Tagged> codec : both(Tagged.class)) {
+      assertEquals(List.of("b"), read(codec, "{'labels':[],'tags':['b'],'count':0}").labels);
+      assertEquals(List.of(), read(codec, "{'tags':['b'],'labels':[],'count':0}").labels);
+      assertRefused("labels", () -> read(codec, "{'labels':['a'],'tags':['b'],'count':0}"));
+    }
+  }
+
+  static final class Login {
+    public String name;
+    @JsonIgnore public String secret;
+    @JsonIgnore public Role role;
+  }
+
+  @Test
+  void aFieldThatTheLibraryNowIgnoresIsKeptAsUnknown() throws Exception {
+    UnaryOperator<Login> rename =
+        it -> {
+          it.name = "b";
+          return it;
+        };
+    assertEquals(
+        "{'name':'b','secret':'s','role':'OWNER'}",
+        updated(codec(Login.class, false), "{'name':'a','secret':'s','role':'OWNER'}", rename));
+    assertRefused("role", () -> read(codec(Login.class, true), "{'role':'NEW'}"));
+  }
+
+  record Document(String id) {}
+
+  @Test
+  void aLeadingUnderscoreMakesAnotherName() throws Exception {
+    for (JsonCodec<Document> codec :
+        List.of(codec(Document.class, true), JsonCodec.of(Document.class))) {
+      assertEquals(new Document(null), read(codec, "{'id':null,'_id':'a'}"));
+      assertEquals("{'_id':'a','id':'b'}", updated(codec, "{'_id':'a'}", _ -> new Document("b")));
+    }
+  }
+
+  record Counts(Map<String, Integer> byName) {}
+
+  @Test
+  void nullEntriesOfAMapAreNotTriedAsFormerNames() throws Exception {
+    String stored =
+        IntStream.range(0, 40)
+            .mapToObj(i -> "'z" + i + "':null")
+            .collect(Collectors.joining(",", "{'byName':{", "}}"));
+    UnaryOperator<Counts> add =
+        it -> {
+          IntStream.range(0, 40).forEach(i -> it.byName.put("n" + i, i));
+          return it;
+        };
+    JsonCodec<Counts> codec = codec(Counts.class, true);
+    assertEquals(80, read(codec, updated(codec, stored, add)).byName.size());
+    assertTrue(reads < 20, reads + " reads");
+  }
+}
