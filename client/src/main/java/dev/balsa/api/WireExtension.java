@@ -58,6 +58,10 @@ public enum WireExtension {
   BRIEF_STATUS("StatusRequest", 1_000),
   /** {@code bool}: fails instead of sending data that no quorum has confirmed as current. */
   CURRENT_SNAPSHOT("SnapshotRequest", 1_000),
+  /** {@code bool}: asks for {@link #FOUNDING_ID}. */
+  WITH_FOUNDING_ID("MemberListRequest", 1_000),
+  /** {@code uint64}: the member's history ID; 0 while it lacks one. */
+  FOUNDING_ID("MemberListResponse", 1_000),
 
   /** {@code uint64}, between members: {@code --balsa-voters}; 0 without {@code --balsa-join}. */
   AUTOPILOT_VOTERS("StatusResponse", 1_010),

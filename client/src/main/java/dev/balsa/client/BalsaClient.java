@@ -6,6 +6,7 @@ import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.EndpointConflict;
 import dev.balsa.client.env.EndpointWait;
 import dev.balsa.client.env.EnvironmentHolder;
 import dev.balsa.client.env.KeyClaims;
@@ -74,6 +75,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     var unused = ClientEnvironment.shared(this, RangeCopy.Factory.class, () -> copies);
     EndpointWait wait = engine.endpoints()::awaitConnections;
     var unusedToo = ClientEnvironment.shared(this, EndpointWait.class, () -> wait);
+    EndpointConflict conflict = () -> engine.endpoints().conflict() != null;
+    var unusedAsWell = ClientEnvironment.shared(this, EndpointConflict.class, () -> conflict);
     leases = new Leases(calls, keys, kv, leaseRenewer);
     sessions = new SessionPool(engine, leases);
     queues = new QueueWatches(engine, kv, watches);

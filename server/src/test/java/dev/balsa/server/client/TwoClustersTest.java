@@ -105,6 +105,13 @@ class TwoClustersTest {
   }
 
   @Test
+  void twoFoundingsWithoutWriteTicketsAreToldApart() {
+    String[] both = {urlOf(cluster("one")), urlOf(cluster("two"))};
+
+    awaitRefusal(closeLater(clientOf(both).interceptors(new OlderCluster()).build()), both);
+  }
+
+  @Test
   void aClusterThatAppearsLaterGetsNoRequestAndItsEndIsNoRestore() {
     EmbeddedBalsa one = cluster("one");
     EmbeddedBalsa two = cluster("two");

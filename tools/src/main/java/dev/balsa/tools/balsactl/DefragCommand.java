@@ -23,7 +23,7 @@ final class DefragCommand extends CtlCommand {
 
   @Override
   public Integer call() {
-    EachMember members = new EachMember(ctl(), cluster);
+    EachMember members = new EachMember(ctl(), cluster).ofOneCluster();
     boolean[] failed = new boolean[1];
     members.visit(target -> failed[0] |= !defragment(target));
     return failed[0] ? UserError.FAILED : 0;

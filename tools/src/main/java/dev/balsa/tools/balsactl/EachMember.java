@@ -6,6 +6,7 @@ import dev.balsa.api.MemberListRequest;
 import dev.balsa.api.MemberListResponse;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
+import dev.balsa.client.env.EndpointConflict;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,6 +99,24 @@ final class EachMember {
       }
     }
     return responses;
+  }
+
+  /**
+   * Fails if the servers belong to different clusters, which their own connections cannot notice.
+   * For commands that change something.
+   */
+  EachMember ofOneCluster() {
+    if (ctl.flags().endpoints().size() > 1) {
+      try {
+        var unused = memberList(false); // these commands also work without a leader
+      } catch (BalsaException e) {
+        // Any other failure recurs at the server that causes it, and is reported there.
+        if (EndpointConflict.of(ctl.client()).exists()) {
+          throw e;
+        }
+      }
+    }
+    return this;
   }
 
   /** Visits each server, regardless of failures. */

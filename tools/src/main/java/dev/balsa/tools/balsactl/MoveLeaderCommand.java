@@ -25,6 +25,7 @@ final class MoveLeaderCommand extends CtlCommand {
     long target = memberId(only(arguments, "move-leader command needs 1 argument"));
     List<CommandOutput> done = new ArrayList<>();
     new EachMember(ctl(), false)
+        .ofOneCluster()
         .visit(
             member -> {
               // A member that is down must not fail the command once the leadership has moved.

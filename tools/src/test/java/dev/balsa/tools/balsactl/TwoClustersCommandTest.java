@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class TwoClustersCommandTest {
 
   @Test
-  void aDeleteIsRefusedIfAnAliasAndAFlagNameDifferentClusters() {
+  void aChangeIsRefusedIfAnAliasAndAFlagNameDifferentClusters() {
     try (EmbeddedBalsa one = EmbeddedBalsa.builder().listen().start();
         EmbeddedBalsa two = EmbeddedBalsa.builder().listen().start()) {
       String alias = one.endpoints().getFirst();
@@ -22,6 +22,9 @@ class TwoClustersCommandTest {
 
       for (Output refused :
           List.of(
+              new Ctl(alias + "," + flag).balsactl("", "defrag"),
+              new Ctl(alias + "," + flag).balsactl("", "defrag", "--cluster"),
+              new Ctl(alias + "," + flag).balsactl("", "move-leader", "1"),
               new Ctl(alias + "," + flag).balsactl("", "del", "k"),
               new Ctl(alias).balsactl("", "--endpoints", flag, "del", "k"),
               new Ctl(alias).balsactl("", "del", "k", "--endpoints", flag))) {

@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
  *   <li>Each new connection is asked for its cluster, and takes work when it has named the
  *       client's. One that cannot tell takes work only while no connection can.
  *   <li>A new client waits briefly for all servers that it is connected to, and for no other.
+ *   <li>While their {@link MemberLists} differ, no further connection takes work. They are asked
+ *       until they agree, or have proved to be those of different clusters.
  *   <li>While connections name different clusters, they are asked again and again. Requests fail as
  *       long as two clusters keep answering.
  *   <li>A cluster no longer counts when its connections have ended, or it has not answered for
@@ -108,10 +110,13 @@ final class IdentityCheck {
       clock.wake();
     } else {
       endDispute();
-      settle(named);
+      if (admit(named)) {
+        settle(named);
+      }
     }
     ClusterIdentity used = home;
     return named.stream()
+        .filter(each -> each.cluster().admitted)
         .filter(each -> used != null && !used.differsFrom(each.cluster().identity))
         .toList();
   }
@@ -130,6 +135,7 @@ final class IdentityCheck {
           && clock.since(Math.max(known.answeredAt, disputedAt))
               > Math.max(ELECTION_MILLIS, 2 * clock.policy().silenceLimit())) {
         known.identity = null;
+        known.admitted = false;
       }
       if (known.identity != null) {
         named.add(each);
@@ -141,7 +147,7 @@ final class IdentityCheck {
   private static boolean differ(List<Connection> named) {
     for (Connection one : named) {
       for (Connection other : named) {
-        if (one.cluster().identity.differsFrom(other.cluster().identity)) {
+        if (one.cluster().differsFrom(other.cluster())) {
           return true;
         }
       }
@@ -156,6 +162,38 @@ final class IdentityCheck {
         || (waited < Math.max(connectMillis, clock.policy().lateAfter())
             && open.stream()
                 .anyMatch(each -> each.cluster().identity == null && !cannotTell(each)));
+  }
+
+  /**
+   * Returns whether the member lists agree. A connection that cannot answer holds up no other: its
+   * list may be from before an ordinary change, or from the lost side of a recovery.
+   */
+  private static boolean admit(List<Connection> named) {
+    List<MemberCluster> all = named.stream().map(Connection::cluster).toList();
+    List<MemberCluster> answering =
+        named.stream().filter(each -> !cannotTell(each)).map(Connection::cluster).toList();
+    if (answering.stream().allMatch(each -> agrees(each, answering))) {
+      if (!answering.isEmpty() || all.stream().noneMatch(each -> each.admitted)) {
+        all.forEach(each -> each.admitted = agrees(each, answering));
+      }
+      return true;
+    }
+    MemberLists.Before known = listsOf(named);
+    answering.forEach(each -> each.confirmAfter(known));
+    return false;
+  }
+
+  private static boolean agrees(MemberCluster one, List<MemberCluster> others) {
+    return others.stream().allMatch(other -> one.lists.agreesWith(other.lists));
+  }
+
+  private static MemberLists.Before listsOf(List<Connection> connections) {
+    return MemberLists.Before.of(
+        connections.stream()
+            .map(Connection::cluster)
+            .filter(each -> each.identity != null)
+            .map(each -> each.lists)
+            .toList());
   }
 
   @GuardedBy("this")
@@ -195,7 +233,13 @@ final class IdentityCheck {
 
   private static String describe(List<Connection> named) {
     return named.stream()
-        .map(each -> each.name() + " (" + each.cluster().identity + ")")
+        .map(
+            each ->
+                each.name()
+                    + " ("
+                    + each.cluster().identity
+                    + each.cluster().lists.describe()
+                    + ")")
         .sorted()
         .collect(
             Collectors.joining(
@@ -231,7 +275,11 @@ final class IdentityCheck {
     for (Connection each : open) {
       String token = takeQuery(each);
       if (token != null) {
-        new IdentityQuery(probes, each, outcome -> learn(each, outcome)).send(token);
+        MemberLists.Before before;
+        synchronized (this) {
+          before = listsOf(open);
+        }
+        new IdentityQuery(probes, each, outcome -> learn(each, outcome, before)).send(token);
       }
     }
   }
@@ -248,9 +296,10 @@ final class IdentityCheck {
     return token;
   }
 
-  private void learn(Connection connection, IdentityQuery.Outcome outcome) {
+  private void learn(
+      Connection connection, IdentityQuery.Outcome outcome, MemberLists.Before before) {
     synchronized (this) {
-      connection.cluster().learn(outcome, clock.now());
+      connection.cluster().learn(outcome, before, clock.now());
     }
     timer.execute(onChange);
   }

@@ -3,7 +3,10 @@ package dev.balsa.client.engine.connection;
 import com.google.protobuf.Empty;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.AuthenticateRequest;
+import dev.balsa.api.Member;
+import dev.balsa.api.MemberListResponse;
 import dev.balsa.api.ServerError;
+import dev.balsa.api.WireExtension;
 import dev.balsa.api.WriteId;
 import dev.balsa.api.WriteMethods;
 import dev.balsa.client.engine.failure.RetryDecision;
@@ -12,8 +15,10 @@ import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Asks a connection for its {@link ClusterIdentity}, with a probe and a request for a ticket. Both
@@ -32,9 +37,11 @@ record IdentityQuery(Probes probes, Connection connection, Consumer<Outcome> the
   /**
    * The member has named its cluster.
    *
-   * @param complete false if a later query may learn the founding
+   * @param members their IDs; empty unless the list is known to be linearizable
+   * @param complete false if a later query may learn the epoch
    */
-  record Answered(ClusterIdentity identity, boolean complete, String token) implements Outcome {}
+  record Answered(ClusterIdentity identity, Set<Long> members, boolean complete, String token)
+      implements Outcome {}
 
   /** The member or a proxy does not tell this client. */
   record Refused() implements Outcome {}
@@ -68,12 +75,9 @@ record IdentityQuery(Probes probes, Connection connection, Consumer<Outcome> the
     probes.probe(
         connection,
         token,
-        (status, header) -> {
-          if (header != null) {
-            Recovery.whenDone(
-                ticket,
-                (got, never) -> answered(header.getClusterId(), got, token, mayLogIn),
-                FAILED);
+        (status, list) -> {
+          if (list != null) {
+            Recovery.whenDone(ticket, (got, never) -> answered(list, got, token, mayLogIn), FAILED);
           } else if (mayLogIn && refusesToken(status)) {
             logIn();
           } else {
@@ -82,14 +86,24 @@ record IdentityQuery(Probes probes, Connection connection, Consumer<Outcome> the
         });
   }
 
-  private void answered(long clusterId, Ticket ticket, String token, boolean mayLogIn) {
+  private void answered(MemberListResponse list, Ticket ticket, String token, boolean mayLogIn) {
     if (mayLogIn && refusesToken(ticket.status())) {
       logIn();
       return;
     }
-    long founding = ticket.id() == null ? 0 : ticket.id().epoch();
-    boolean complete = founding != 0 || ticket.status().getCode() == Status.Code.UNIMPLEMENTED;
-    then.accept(new Answered(new ClusterIdentity(clusterId, founding), complete, token));
+    long founding = WireExtension.FOUNDING_ID.varintIn(list).orElse(0L);
+    long epoch = ticket.id() == null ? 0 : ticket.id().epoch();
+    // Only Balsa's list counts: etcd 3.4 and etcd's proxy ignore that it has to be linearizable.
+    Set<Long> members =
+        founding != 0 || ticket.status().isOk()
+            ? list.getMembersList().stream()
+                .map(Member::getID)
+                .collect(Collectors.toUnmodifiableSet())
+            : Set.of();
+    ClusterIdentity identity =
+        new ClusterIdentity(list.getHeader().getClusterId(), founding, epoch);
+    boolean complete = epoch != 0 || ticket.status().getCode() == Status.Code.UNIMPLEMENTED;
+    then.accept(new Answered(identity, members, complete, token));
   }
 
   private static boolean refusesToken(Status status) {

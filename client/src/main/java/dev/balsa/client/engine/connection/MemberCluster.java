@@ -6,6 +6,7 @@ import dev.balsa.client.engine.connection.IdentityQuery.Answered;
 import dev.balsa.client.engine.connection.IdentityQuery.Outcome;
 import dev.balsa.client.engine.connection.IdentityQuery.Refused;
 import dev.balsa.client.engine.connection.IdentityQuery.Unavailable;
+import java.util.Set;
 
 /**
  * What is known about the cluster of a connection's member, and when to ask for it. Guarded by the
@@ -18,6 +19,14 @@ final class MemberCluster {
 
   /** Null if it is not known. */
   ClusterIdentity identity;
+
+  MemberLists lists = MemberLists.NONE;
+
+  /** What was known when its last answered query was sent; null if none was answered. */
+  private MemberLists.Before answeredAfter;
+
+  /** Whether its member list has agreed with those of the other connections that take work. */
+  boolean admitted;
 
   /** The one with which it has answered; null if it has not. */
   String token;
@@ -41,11 +50,19 @@ final class MemberCluster {
     askedAt = now;
   }
 
-  void learn(Outcome outcome, long now) {
+  void learn(Outcome outcome, MemberLists.Before before, long now) {
     asking = false;
     switch (outcome) {
-      case Answered(ClusterIdentity named, boolean complete, String accepted) -> {
+      case Answered(
+              ClusterIdentity named,
+              Set<Long> members,
+              boolean complete,
+              String accepted) -> {
         identity = named.completedBy(identity);
+        if (complete || !members.isEmpty()) { // one failed ticket must not end a conflict
+          lists = lists.with(members, before);
+        }
+        answeredAfter = before;
         token = accepted;
         answeredAt = now;
         refused = false;
@@ -63,6 +80,18 @@ final class MemberCluster {
     long end = now + pause;
     pause = Math.min(MAX_PAUSE, 2 * pause);
     return end;
+  }
+
+  /** Has the member asked again at once, unless it has answered since this was known. */
+  void confirmAfter(MemberLists.Before known) {
+    if (!known.equals(answeredAfter)) {
+      nextQueryAt = 0;
+    }
+  }
+
+  /** Whether the two are known to lead to different clusters. Both have an identity. */
+  boolean differsFrom(MemberCluster other) {
+    return identity.differsFrom(other.identity) || lists.contradicts(other.lists);
   }
 
   /** Has the member asked again soon after its last answer. */

@@ -4,10 +4,12 @@ import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.MemberListRequest;
+import dev.balsa.api.MemberListResponse;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.ResponseHeader;
 import dev.balsa.api.ServerError;
 import dev.balsa.api.StatusRequest;
+import dev.balsa.api.WireExtension;
 import dev.balsa.client.engine.failure.RetryDecision;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.env.Recovery;
@@ -36,42 +38,50 @@ record Probes(ClientSettings settings, FailoverClock clock, Supplier<String> tok
    * not route that, it reads a key; a member's refusal is an answer, too.
    */
   void probe(Connection connection) {
-    probe(connection, token.get(), (status, header) -> {});
+    probe(connection, token.get(), (status, list) -> {});
   }
 
   /**
-   * @param then receives the status and the header, which is null after an error
+   * @param then receives the status and the list, which is null after an error, and has only a
+   *     header if a key was read
    */
-  void probe(Connection connection, String shown, BiConsumer<Status, ResponseHeader> then) {
+  void probe(Connection connection, String shown, BiConsumer<Status, MemberListResponse> then) {
     long sentAt = clock.now();
     connection.health().probeSent();
-    BiConsumer<Status, ResponseHeader> judge =
-        (status, header) -> {
-          judge(connection, sentAt, status, header);
-          then.accept(status, header);
+    BiConsumer<Status, MemberListResponse> judge =
+        (status, list) -> {
+          judge(connection, sentAt, status, list == null ? null : list.getHeader());
+          then.accept(status, list);
         };
+    MemberListRequest.Builder request = MemberListRequest.newBuilder().setLinearizable(true);
+    WireExtension.WITH_FOUNDING_ID.set(request, 1);
     send(
         connection,
         ClusterGrpc.getMemberListMethod(),
-        MemberListRequest.newBuilder().setLinearizable(true).build(),
+        request.build(),
         GrpcCalls.headers(shown, true),
         timeoutNanos(),
         (status, response) -> {
           if (!RetryDecision.isMissingRoute(status) || !probeWithKey(connection, shown, judge)) {
-            judge.accept(status, response == null ? null : response.getHeader());
+            judge.accept(status, response);
           }
         });
   }
 
   private boolean probeWithKey(
-      Connection connection, String shown, BiConsumer<Status, ResponseHeader> judge) {
+      Connection connection, String shown, BiConsumer<Status, MemberListResponse> judge) {
     return send(
         connection,
         KVGrpc.getRangeMethod(),
         RangeRequest.newBuilder().setKey(settings.anyKey()).setCountOnly(true).build(),
         GrpcCalls.headers(shown, true),
         timeoutNanos(),
-        (status, response) -> judge.accept(status, response == null ? null : response.getHeader()));
+        (status, response) ->
+            judge.accept(
+                status,
+                response == null
+                    ? null
+                    : MemberListResponse.newBuilder().setHeader(response.getHeader()).build()));
   }
 
   private long timeoutNanos() {

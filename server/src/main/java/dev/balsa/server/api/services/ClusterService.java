@@ -10,6 +10,7 @@ import dev.balsa.api.MemberRemoveRequest;
 import dev.balsa.api.MemberUpdateRequest;
 import dev.balsa.api.ObserverMethods;
 import dev.balsa.api.ResponseHeader;
+import dev.balsa.api.WireExtension;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.MethodBinder;
@@ -155,22 +156,31 @@ final class ClusterService {
   }
 
   private void memberList(byte[] bytes, UnaryCall call) throws IOException {
-    boolean linearizable = MemberListRequest.parseFrom(bytes).getLinearizable();
+    MemberListRequest request = MemberListRequest.parseFrom(bytes);
+    boolean withFounding = WireExtension.WITH_FOUNDING_ID.varintIn(request).orElse(0L) != 0;
     reads.run(
-        !linearizable,
+        !request.getLinearizable(),
         true,
         call,
         CallAuthorizer.KNOWN,
-        view -> listOf(context.cluster().members()));
+        view -> {
+          MemberListResponse.Builder list = responseWith(context.cluster().members());
+          if (withFounding) {
+            WireExtension.FOUNDING_ID.set(list, context.cluster().foundingId());
+          }
+          return WireMessage.of(list.build());
+        });
   }
 
   /** The response of all methods but one: their responses have the same fields. */
   private WireMessage listOf(List<MemberInfo> members) {
-    return WireMessage.of(
-        MemberListResponse.newBuilder()
-            .setHeader(header())
-            .addAllMembers(MemberInfo.toWire(members))
-            .build());
+    return WireMessage.of(responseWith(members).build());
+  }
+
+  private MemberListResponse.Builder responseWith(List<MemberInfo> members) {
+    return MemberListResponse.newBuilder()
+        .setHeader(header())
+        .addAllMembers(MemberInfo.toWire(members));
   }
 
   /** The URLs of a request, without surrounding blanks; null if they are not valid peer URLs. */

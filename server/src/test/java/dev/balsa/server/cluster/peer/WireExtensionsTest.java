@@ -79,9 +79,9 @@ class WireExtensionsTest {
   void everyFieldKeepsItsNumber() {
     assertEquals(
         List.of(
-            1000, 1000, 1001, 1001, 1001, 1001, 1001, 1000, 1000, 1001, 1003, 1000, 1000, 1010,
-            1011, 1012, 1064, 1066, 1066, 1066, 1000, 1000, 2041, 2042, 2043, 2044, 2045, 2046,
-            2047),
+            1000, 1000, 1001, 1001, 1001, 1001, 1001, 1000, 1000, 1001, 1003, 1000, 1000, 1000,
+            1000, 1010, 1011, 1012, 1064, 1066, 1066, 1066, 1000, 1000, 2041, 2042, 2043, 2044,
+            2045, 2046, 2047),
         Arrays.stream(WireExtension.values()).map(WireExtension::number).toList());
     assertEquals(WireExtension.LEASE_PROGRESS.number(), CheckpointExtension.PROGRESS_FIELD_NUMBER);
   }
