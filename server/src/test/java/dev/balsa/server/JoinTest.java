@@ -134,18 +134,24 @@ class JoinTest extends ServerCluster {
   }
 
   @Test
-  void twoClustersOfOneNameRaiseAnAlarmAndStayApart() {
+  void twoClustersOfOneNameRaiseAnAlarmAndStayApart() throws Exception {
     flags.add("--balsa-voters=1");
     start("a", 0, joinList(0));
     start("b", 1, joinList(1));
     assertNotEquals(cluster("a").clusterId(), cluster("b").clusterId());
-    kill("b");
-
-    start("b", 1, joinList(0, 1));
-    Eventually.until("the alarm on a", () -> otherCluster("a") == cluster("b").clusterId());
-    Eventually.until("the alarm on b", () -> otherCluster("b") == cluster("a").clusterId());
+    long other = cluster("b").clusterId();
+    put("a", "of a");
+    put("b", "of b");
     start("c", 2, joinList(0, 1));
     awaitReason("c", "two clusters of this name answer");
+    kill("c", "b");
+
+    start("b", 1, joinList(0, 1));
+
+    String why = failureOf("b").getMessage();
+    assertTrue(why.contains("has data of its own"), why);
+    Eventually.until("the alarm on a", () -> otherCluster("a") == other);
+    assertEquals("of a", get("a"));
   }
 
   private long otherCluster(String name) {

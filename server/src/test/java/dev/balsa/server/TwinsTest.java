@@ -19,21 +19,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Servers that began alone with the same flags never serve side by side under one join list. */
+/** Servers that began alone never serve side by side under one join list. */
 class TwinsTest extends ServerCluster {
 
   private static final String REMEDY = "To give these data up and join the other, move ";
 
   /** Runs a server as a package does, with the IDs that all such servers have. */
   private void install(String name, int slot) {
+    install(name, slot, 1);
+  }
+
+  /** Runs a server alone; its IDs come from the port that it advertises. */
+  private void install(String name, int slot, int port) {
     List<String> joining = List.copyOf(flags);
     flags.clear();
     start(
         name,
         slot,
         "--name=m1",
-        "--initial-advertise-peer-urls=http://127.0.0.1:1",
-        "--initial-cluster=m1=http://127.0.0.1:1");
+        "--initial-advertise-peer-urls=http://127.0.0.1:" + port,
+        "--initial-cluster=m1=http://127.0.0.1:" + port);
     flags.addAll(joining);
     server(name);
   }
@@ -65,6 +70,21 @@ class TwinsTest extends ServerCluster {
 
     awaitVoters("a", "b", "c");
     assertEquals("written", get("a"));
+  }
+
+  @Test
+  void anUnusedServerJoinsWhateverItsClusterId() {
+    installAndStop("a", 0, "written");
+    install("b", 1, 2);
+    assertNotEquals(cluster("a").clusterId(), cluster("b").clusterId());
+    server("b").close();
+    start("a", 0);
+    server("a");
+
+    start("b", 1);
+
+    assertEquals(cluster("a").clusterId(), cluster("b").clusterId());
+    assertEquals("written", get("b"));
   }
 
   @Test

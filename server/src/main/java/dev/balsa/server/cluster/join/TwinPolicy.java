@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Decides which of two twins goes on. Twins are clusters with one cluster ID and separate logs:
- * servers that were started with the same flags, or from one disk image.
+ * Decides which of two twins goes on. Twins are clusters with one name and separate logs: servers
+ * that each began alone, or were started from one disk image.
  */
 final class TwinPolicy {
 
@@ -26,12 +26,31 @@ final class TwinPolicy {
    * earlier release reports none; but a member that is its own majority has a log of its own.
    */
   static boolean areTwins(Report one, Report other) {
+    if (one.getClusterId() != other.getClusterId()) {
+      return areNamesakes(one, other);
+    }
     boolean eachLeadsItself =
         one.getSelf().getId() == other.getSelf().getId()
             && (isOnlyVoter(one) || isOnlyVoter(other))
             && !new Lineage(one, other).isSplit();
-    return one.getClusterId() == other.getClusterId()
-        && (HistoryId.differ(one.getFoundingId(), other.getFoundingId()) || eachLeadsItself);
+    return HistoryId.differ(one.getFoundingId(), other.getFoundingId()) || eachLeadsItself;
+  }
+
+  /**
+   * A cluster ID comes from names and URLs, so it differs between servers that began alone with
+   * their own. A restore or a recovery is meant to replace another cluster; beside one with data,
+   * it goes on, and raises an alarm.
+   */
+  private static boolean areNamesakes(Report one, Report other) {
+    return one.getClusterId() != 0
+        && other.getClusterId() != 0
+        && one.getClusterName().equals(other.getClusterName())
+        && (isOnlyVoter(one) || isOnlyVoter(other))
+        && (isDisposable(one) || isDisposable(other) || !(isSuccessor(one) || isSuccessor(other)));
+  }
+
+  private static boolean isSuccessor(Report member) {
+    return member.hasRestore() || member.getRecoveriesCount() > 0;
   }
 
   /** Whether a member's cluster serves, or is about to. */
