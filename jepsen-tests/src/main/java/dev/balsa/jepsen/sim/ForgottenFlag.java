@@ -7,6 +7,8 @@ import java.util.List;
  * recovery or was never needed. The writes that the others acknowledged meanwhile must survive.
  */
 record ForgottenFlag(Episode episode) {
+  private static final long SECOND = 1_000_000_000L;
+
   void play() {
     SimWorld world = episode.world;
     world.count("mistake forgotten-flag");
@@ -17,6 +19,8 @@ record ForgottenFlag(Episode episode) {
       episode.loseAllBut(List.of(forced));
       world.managed.machines().forEach(Machine::boot);
       episode.converge("the others follow the forced survivor");
+      // Until the second voter has applied the promotion of the third, it needs the first.
+      episode.pass(SECOND);
     }
     episode.expectOtherHistory();
     episode.stop(forced);

@@ -182,7 +182,7 @@ final class ManagedCluster {
             member ->
                 checks.hasRun(member.id())
                     ? holder(member.id()) == null || isDoomed(member.id())
-                    : !member.learner() && lostDisks.contains(member.name()))
+                    : checks.hasVoted(member.id()) && lostDisks.contains(member.name()))
         .toList();
   }
 

@@ -39,6 +39,9 @@ final class MembershipChecks {
   /** Members that have run, whether or not they still exist. */
   private final Set<Long> started = new TreeSet<>();
 
+  /** Members that have had a vote; a founder has one even if it never runs. */
+  private final Set<Long> voted = new TreeSet<>();
+
   /** Members that may lose their vote without a successor: on request, or with temporary data. */
   private final Set<Long> leaving = new TreeSet<>();
 
@@ -75,6 +78,10 @@ final class MembershipChecks {
 
   boolean hasRun(long memberId) {
     return started.contains(memberId);
+  }
+
+  boolean hasVoted(long memberId) {
+    return voted.contains(memberId);
   }
 
   void allowLeaving(long memberId) {
@@ -192,6 +199,7 @@ final class MembershipChecks {
     newestIndex = machine.store().appliedIndex();
     ClusterSnapshot before = newest;
     newest = now;
+    voted.addAll(voters(now));
     if (before != null && !overridden && !before.members().equals(now.members())) {
       checkNumberOfVoters(before, now);
       before.members().forEach(member -> checkRole(member, now));
