@@ -11,6 +11,7 @@ import dev.balsa.tools.balsactl.Ctl.Running;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -273,6 +274,17 @@ class BalsaCtlTest {
         ok("snapshot", "save", file.toString()));
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     assertTrue(Files.notExists(Path.of(file + ".part")));
+  }
+
+  @Test
+  void aLastCopyHasTheMembersData() throws IOException {
+    ok("put", "last-copy", "the last order");
+    Path file = directory.resolve("last.db");
+
+    String printed = ok("snapshot", "save", "--last-copy", file.toString());
+
+    assertTrue(printed.startsWith("Snapshot saved at " + file), printed);
+    assertTrue(Files.readString(file, StandardCharsets.ISO_8859_1).contains("the last order"));
   }
 
   @Test
