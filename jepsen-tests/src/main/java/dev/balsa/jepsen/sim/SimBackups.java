@@ -146,6 +146,11 @@ final class SimBackups {
     }
 
     @Override
+    public boolean wasRemoved(long memberId) {
+      return memberApi.cluster().wasRemoved(memberId);
+    }
+
+    @Override
     public long minLeaseSeconds() {
       return memberApi.leases().minLeaseTtlSeconds();
     }

@@ -336,6 +336,11 @@ public final class BackupSetup implements AutoCloseable {
     }
 
     @Override
+    public boolean wasRemoved(long memberId) {
+      return memberApi.cluster().wasRemoved(memberId);
+    }
+
+    @Override
     public long minLeaseSeconds() {
       return memberApi.leases().minLeaseTtlSeconds();
     }

@@ -18,6 +18,11 @@ public interface ClusterView {
   /** This member's id. */
   long memberId();
 
+  /** Whether this member's state says that the member with that ID was removed. */
+  default boolean wasRemoved(long memberId) {
+    return false;
+  }
+
   /** The id of this member's cluster. */
   long clusterId();
 

@@ -30,6 +30,11 @@ record LocalClusterView(
   }
 
   @Override
+  public boolean wasRemoved(long id) {
+    return state.cluster().snapshot().removed().contains(id);
+  }
+
+  @Override
   public ConsensusStatus status() {
     // Applied is read before committed: committed never falls, so the pair keeps applied <=
     // committed.

@@ -386,7 +386,7 @@ public final class Member implements AutoCloseable {
 
   /** Whether this member's state says that the member with that ID was removed. */
   public boolean wasRemoved(long memberId) {
-    return cluster.state().cluster().snapshot().removed().contains(memberId);
+    return cluster.wasRemoved(memberId);
   }
 
   /** The last jump of the revision in this member's log. */

@@ -7,11 +7,13 @@ import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.ArchiveMetrics;
 import dev.balsa.server.state.apply.RevisionRaise;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.WalMetadata;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
@@ -70,6 +72,7 @@ public final class ArchiveAgent implements Agent {
   private final BackupCoordination coordination;
   private final ArchiveDirectory directory;
   private final MemberLogReader log;
+  private final Predecessors predecessors;
   private final RandomGenerator random;
   private final AppliedTimes marks = new AppliedTimes();
   private final ChunkPacker packer = new ChunkPacker();
@@ -85,6 +88,9 @@ public final class ArchiveAgent implements Agent {
 
   /** The link of the newest chunk in the lineage. */
   private ChunkHeader.Link link;
+
+  /** See {@link ChunkHeader.Origin#continues}. */
+  private Map<Long, Long> continues = Map.of();
 
   private boolean hasBaseBackup;
   private long noBaseBackupSinceNanos;
@@ -134,6 +140,12 @@ public final class ArchiveAgent implements Agent {
     coordination.expect();
     this.directory = new ArchiveDirectory(store, Identities.NONE);
     this.log = new MemberLogReader(environment.disk(), config.log(), config.chunkBytes());
+    this.predecessors =
+        new Predecessors(
+            directory,
+            log,
+            member,
+            DirectoryEntry.ARCHIVED.marker(environment.disk(), config.log()));
     this.random = environment.random("archive");
     this.nextPollNanos = environment.clock().nanoTime();
     this.nextAttemptNanos = nextPollNanos;
@@ -207,7 +219,9 @@ public final class ArchiveAgent implements Agent {
     LineageSearch search = new LineageSearch(directory, log);
     LineageSearch.Found found = search.find(applied);
     if (found != null) {
+      findPredecessors(found.line());
       archived = found.lastIndex();
+      remember(found.line(), archived);
       archivedAt = found.at();
       link = found.link();
       hasBaseBackup = found.based();
@@ -222,6 +236,20 @@ public final class ArchiveAgent implements Agent {
     }
   }
 
+  private void findPredecessors(long line) throws IOException {
+    continues = predecessors.find(coordination.founding());
+    continues.remove(line);
+  }
+
+  /** The archive goes on when the member's own disk fails, because then it is needed most. */
+  private void remember(long line, long index) {
+    try {
+      predecessors.remember(line, index);
+    } catch (IOException e) {
+      LOG.warn("failed to note the position of the log archive in the data directory", e);
+    }
+  }
+
   private boolean isTurn(long nowNanos, boolean othersAreAhead) {
     if (!noLineage) {
       noLineage = true;
@@ -233,6 +261,7 @@ public final class ArchiveAgent implements Agent {
 
   /** Starts a new lineage. It needs a backup, because the log before it may not be archived. */
   private void begin(long applied) throws IOException {
+    findPredecessors(0);
     archived = Math.max(0, applied - OVERLAP_ENTRIES);
     while (archived < applied && !log.continuesAfter(archived, applied)) {
       archived++;
@@ -294,6 +323,7 @@ public final class ArchiveAgent implements Agent {
       hasBaseBackup |= end.based();
       wroteLast = false;
       marks.forget(archived);
+      remember(coordination.id(), archived);
     }
   }
 
@@ -319,7 +349,8 @@ public final class ArchiveAgent implements Agent {
                 coordination.founding(),
                 member.memberId(),
                 owner.etcdRelease(),
-                member.minLeaseSeconds()),
+                member.minLeaseSeconds(),
+                continues),
             archived + 1,
             last,
             times,
@@ -338,7 +369,11 @@ public final class ArchiveAgent implements Agent {
     if (header.sealed()) {
       body = config.recipients().seal(body);
     }
+    if (hasBaseBackup) { // before the segment, so that a crash leaves none that is not noted
+      remember(coordination.id(), last);
+    }
     long size = directory.write(name, member.memberId(), List.of(new Chunk(header, body)));
+    remember(coordination.id(), last); // only now does a new lineage name the one before it
     archived = last;
     archivedAt = name.at();
     hasBaseBackup = header.based();

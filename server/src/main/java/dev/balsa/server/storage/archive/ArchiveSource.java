@@ -20,6 +20,9 @@ public interface ArchiveSource {
    */
   int place();
 
+  /** Whether the member with that ID was removed from this member's cluster. */
+  boolean wasRemoved(long memberId);
+
   /** Called if a file was unreadable or damaged, and may be one of the member's own. */
   default void verifyFiles() {}
 }

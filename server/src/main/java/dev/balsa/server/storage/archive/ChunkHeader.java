@@ -7,7 +7,10 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The header of a chunk, which can be read without its entries and without a private key.
@@ -39,9 +42,26 @@ public record ChunkHeader(
    * @param etcdRelease the release of the etcd member that started the log; empty if it was a Balsa
    *     member
    * @param minLeaseSeconds the minimum TTL of leases
+   * @param continues other lineages, each with the index up to which it is known to be this log
    */
   public record Origin(
-      long clusterId, long founding, long memberId, String etcdRelease, long minLeaseSeconds) {}
+      long clusterId,
+      long founding,
+      long memberId,
+      String etcdRelease,
+      long minLeaseSeconds,
+      Map<Long, Long> continues) {
+
+    public Origin {
+      continues = Collections.unmodifiableMap(new TreeMap<>(continues));
+    }
+
+    /** The origin of a log that continues no other lineage. */
+    public Origin(
+        long clusterId, long founding, long memberId, String etcdRelease, long minLeaseSeconds) {
+      this(clusterId, founding, memberId, etcdRelease, minLeaseSeconds, Map.of());
+    }
+  }
 
   /** A time at which all entries up to an index had been applied. */
   public record Mark(long index, long wallMillis) {}
@@ -86,6 +106,11 @@ public record ChunkHeader(
       json.addProperty("etcd", origin.etcdRelease());
     }
     json.addProperty("minLease", origin.minLeaseSeconds());
+    if (!origin.continues().isEmpty()) {
+      JsonObject lines = new JsonObject();
+      origin.continues().forEach((line, index) -> lines.addProperty(Long.toHexString(line), index));
+      json.add("continues", lines);
+    }
     json.addProperty("first", firstIndex);
     json.addProperty("last", lastIndex);
     JsonArray times = new JsonArray();
@@ -135,7 +160,8 @@ public record ChunkHeader(
                   : BackupClaim.UNKNOWN,
               Long.parseUnsignedLong(json.get("member").getAsString(), 16),
               json.has("etcd") ? json.get("etcd").getAsString() : "",
-              json.get("minLease").getAsLong());
+              json.get("minLease").getAsLong(),
+              continues(json.get("continues")));
       List<Mark> marks = new ArrayList<>();
       JsonArray times = json.getAsJsonArray("times");
       for (int i = 0; i + 1 < times.size(); i += 2) {
@@ -167,6 +193,18 @@ public record ChunkHeader(
         | UnsupportedOperationException e) {
       throw new IllegalArgumentException("failed to decode chunk header", e);
     }
+  }
+
+  private static Map<Long, Long> continues(JsonElement lines) {
+    Map<Long, Long> continues = new TreeMap<>();
+    if (lines != null) {
+      lines
+          .getAsJsonObject()
+          .asMap()
+          .forEach(
+              (line, index) -> continues.put(Long.parseUnsignedLong(line, 16), index.getAsLong()));
+    }
+    return continues;
   }
 
   private static Link link(JsonArray parts) {

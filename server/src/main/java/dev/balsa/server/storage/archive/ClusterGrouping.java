@@ -2,7 +2,6 @@ package dev.balsa.server.storage.archive;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,21 +13,18 @@ import java.util.TreeSet;
 /**
  * Groups the files of a backup directory by the cluster that wrote them. Cluster and member IDs do
  * not tell: clusters started with the same flags have the same ones. Files belong together only if
- * they name the same founding, if their logs have the same entries, or if a log mentions a backup.
- * Any other file is a group of its own.
- *
- * <p>One founding can have logs that diverge, after {@code --force-new-cluster} or on copied disks.
- * Those are kept apart, too.
+ * their logs have the same entries, if a member has continued one log with the other, or if a log
+ * mentions a backup. One founding is not enough, because its logs can diverge, after {@code
+ * --force-new-cluster} or on copied disks. A backup without a log goes by its founding; any other
+ * file is a group of its own.
  */
 final class ClusterGrouping {
-
-  private static final long MAX_CLOCK_SKEW_MILLIS = Duration.ofMinutes(1).toMillis();
 
   /** The result of comparing two logs. */
   private enum Overlap {
     SAME,
     DIFFERENT,
-    /** They have no readable entry in common. */
+    /** Neither is known to lead to the end of the other. */
     UNKNOWN
   }
 
@@ -105,29 +101,44 @@ final class ClusterGrouping {
     if (bothKnown && founding != group.founding) {
       return false;
     }
-    boolean same = bothKnown;
+    long reach = -1;
     for (long other : group.lines) {
-      Overlap overlap = compare(lines.get(line), lines.get(other));
-      if (overlap == Overlap.UNKNOWN) {
-        overlap = compare(lines.get(other), lines.get(line));
+      Overlap one = compare(line, other);
+      Overlap reverse = compare(other, line);
+      if (one == Overlap.DIFFERENT || reverse == Overlap.DIFFERENT) {
+        return false;
+      } else if (one == Overlap.SAME || reverse == Overlap.SAME) {
+        reach = Math.max(reach, lastIndex(other));
       }
-      if (overlap != Overlap.UNKNOWN) {
-        return overlap == Overlap.SAME;
-      }
-      same &= agreeInTime(lines.get(line), lines.get(other));
     }
-    return same;
+    // If the group has gone on elsewhere, the two may only have their past in common.
+    long latestStart =
+        group.lines.stream()
+            .mapToLong(other -> lines.get(other).getFirst().name().firstIndex())
+            .max()
+            .orElseThrow();
+    return reach >= 0 && latestStart <= reach + 1;
+  }
+
+  private long lastIndex(long line) {
+    return lines.get(line).stream().mapToLong(each -> each.name().lastIndex()).max().orElseThrow();
   }
 
   /** Compares the newest entry of one log that the other one should also contain. */
-  private Overlap compare(List<Archive.LogSegment> some, List<Archive.LogSegment> others)
-      throws IOException {
-    for (int i = some.size() - 1; i >= 0; i--) {
-      List<ChunkHeader> chunks = some.get(i).chunks();
-      ChunkHeader.Link link = chunks.get(chunks.size() - 1).link();
-      Overlap overlap = link == null ? Overlap.UNKNOWN : find(link, others);
+  private Overlap compare(long line, long other) throws IOException {
+    long end = lastIndex(line);
+    if (lines.get(other).stream()
+        .flatMap(segment -> segment.chunks().stream())
+        .anyMatch(chunk -> chunk.origin().continues().getOrDefault(line, -1L) >= end)) {
+      return Overlap.SAME;
+    }
+    for (Archive.LogSegment segment : lines.get(line).reversed()) {
+      ChunkHeader.Link link = segment.chunks().getLast().link();
+      Overlap overlap = link == null ? Overlap.UNKNOWN : find(link, lines.get(other));
       if (overlap != Overlap.UNKNOWN) {
-        return overlap;
+        // Logs that have diverged agree on earlier entries, too.
+        boolean tells = overlap == Overlap.DIFFERENT || segment.name().lastIndex() == end;
+        return tells ? overlap : Overlap.UNKNOWN;
       }
     }
     return Overlap.UNKNOWN;
@@ -136,6 +147,11 @@ final class ClusterGrouping {
   private Overlap find(ChunkHeader.Link link, List<Archive.LogSegment> segments)
       throws IOException {
     for (Archive.LogSegment segment : segments) {
+      for (ChunkHeader chunk : segment.chunks()) {
+        if (chunk.link() != null && chunk.link().index() == link.index()) {
+          return chunk.link().equals(link) ? Overlap.SAME : Overlap.DIFFERENT;
+        }
+      }
       if (segment.chunks().stream().anyMatch(chunk -> covers(chunk, link))) {
         try {
           return has(segment.name(), link) ? Overlap.SAME : Overlap.DIFFERENT;
@@ -161,23 +177,6 @@ final class ClusterGrouping {
       }
     }
     return false;
-  }
-
-  /**
-   * Whether the times of two logs are consistent: in the same log, a higher index is applied later.
-   */
-  private static boolean agreeInTime(
-      List<Archive.LogSegment> some, List<Archive.LogSegment> others) {
-    for (Archive.LogSegment segment : some) {
-      for (Archive.LogSegment other : others) {
-        long later = segment.lastMillis() - other.lastMillis();
-        int order = Long.compare(segment.name().lastIndex(), other.name().lastIndex());
-        if (Math.abs(later) > MAX_CLOCK_SKEW_MILLIS && order == -Long.signum(later)) {
-          return false;
-        }
-      }
-    }
-    return true;
   }
 
   /** Adds a backup that is followed by an archived log. */

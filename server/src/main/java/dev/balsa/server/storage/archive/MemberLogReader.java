@@ -192,6 +192,16 @@ final class MemberLogReader implements Closeable {
     return tail.metadata();
   }
 
+  /** Whether the files no longer have the entry with this index, or never had it. */
+  boolean beginsAfter(long index) throws IOException {
+    try (WalTail search = WalTail.after(disk, directory, index - 1)) {
+      Entry first = search == null ? null : search.next();
+      return first == null || first.index() > index;
+    } catch (NoSuchFileException _) {
+      return true; // the log was truncated in the meantime
+    }
+  }
+
   /** Whether an entry is in this log, or was before another leader's entry replaced it. */
   boolean has(ChunkHeader.Link link) throws IOException {
     try (WalTail search = WalTail.after(disk, directory, link.index() - 1)) {

@@ -84,6 +84,11 @@ public enum DirectoryEntry {
       "retention-ID",
       "([0-9a-f]{1,16}-){3}[01]",
       "a voter's retention that differs from this member's"),
+  ARCHIVED(
+      Place.LOG,
+      "archived-POSITION",
+      "[0-9a-f]{1,16}-[0-9a-f]{1,15}",
+      "the archived log that this one continues, and up to which entry"),
   JOIN(Place.LOG, "join", "what `--balsa-join` remembers"),
   LOG_FROM_ETCD(Place.LOG, "balsa-log", "the new log during a takeover"),
   JVM_LOCK(Place.BOTH, "balsa.jvm.lock", "keeps out other members of the same JVM"),

@@ -44,6 +44,9 @@ abstract class ArchivingMembers {
   /** The shared directory; it fails for all members while the test says so. */
   final MemoryDisk shared = new MemoryDisk();
 
+  /** The IDs of the members that were removed from the cluster. */
+  final List<Long> removed = new ArrayList<>();
+
   boolean unreachable;
 
   /** Whether the directory exists, but its drive is not mounted. */
@@ -155,6 +158,11 @@ abstract class ArchivingMembers {
     @Override
     public long memberId() {
       return id;
+    }
+
+    @Override
+    public boolean wasRemoved(long memberId) {
+      return removed.contains(memberId);
     }
 
     @Override

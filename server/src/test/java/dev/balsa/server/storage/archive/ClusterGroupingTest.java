@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
@@ -32,6 +33,9 @@ class ClusterGroupingTest {
   /** The founding that the next files name. */
   private long founding = 0xf1;
 
+  /** The lineages that the next chunks continue. */
+  private Map<Long, Long> continues = Map.of();
+
   private void backup(int member, int minutes, long revision) throws IOException {
     disk.createDirectories(BACKUPS);
     Instant at = NOON.plusSeconds(minutes * MINUTE);
@@ -52,7 +56,7 @@ class ClusterGroupingTest {
     Instant at = NOON.plusSeconds(minutes * MINUTE);
     ChunkHeader header =
         new ChunkHeader(
-            new ChunkHeader.Origin(9, founding, 1, "", 1),
+            new ChunkHeader.Origin(9, founding, 1, "", 1, continues),
             first,
             last,
             List.of(new ChunkHeader.Mark(last, at.toEpochMilli())),
@@ -74,16 +78,40 @@ class ClusterGroupingTest {
   void logsWithTheSameEntriesAreOfOneCluster() throws IOException {
     log(1, 0, 1, 20, 0, false);
     log(2, 90, 15, 40, 0, false);
+    continues = Map.of(2L, 40L);
     log(3, 95, 50, 60, 0, false);
+    continues = Map.of();
     log(4, 99, 1, 60, 7, false);
     assertEquals(List.of(Set.of(1L, 2L, 3L), Set.of(4L)), linesOfClusters());
   }
 
   @Test
-  void encryptedLogsAreToldApartByTheirTimes() throws IOException {
+  void encryptedLogsAreJoinedOnlyByAMemberThatContinuedOne() throws IOException {
     log(1, 0, 1, 20, 0, true);
+    continues = Map.of(1L, 20L);
     log(2, 90, 15, 40, 0, true);
-    log(3, 95, 1, 10, 7, true);
+    continues = Map.of();
+    log(3, 95, 30, 50, 7, true);
+    assertEquals(List.of(Set.of(1L, 2L), Set.of(3L)), linesOfClusters());
+  }
+
+  @Test
+  void aCopyDoesNotContinueWhatItsOriginalHasArchivedSince() throws IOException {
+    log(1, 0, 1, 20, 0, false);
+    log(1, 1, 21, 30, 0, false);
+    continues = Map.of(1L, 20L);
+    log(2, 90, 10, 20, 0, false);
+    log(2, 95, 50, 60, 7, false);
+    log(1, 2, 31, 35, 0, false);
+    assertEquals(List.of(Set.of(1L), Set.of(2L)), linesOfClusters());
+  }
+
+  @Test
+  void twoLogsThatContinueTheSameOneAreNotJoined() throws IOException {
+    log(1, 0, 1, 20, 0, false);
+    continues = Map.of(1L, 20L);
+    log(2, 90, 30, 40, 0, false);
+    log(3, 95, 50, 60, 7, false);
     assertEquals(List.of(Set.of(1L, 2L), Set.of(3L)), linesOfClusters());
   }
 
@@ -105,9 +133,8 @@ class ClusterGroupingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {0xf2, BackupClaim.UNKNOWN})
-  void aLogThatCouldContinueAnotherIsNotOfItsClusterWithoutItsFounding(long other)
-      throws IOException {
+  @ValueSource(longs = {0xf1, 0xf2, BackupClaim.UNKNOWN})
+  void aLogThatCouldContinueAnotherIsNotTakenForItsContinuation(long other) throws IOException {
     log(1, 0, 1, 20, 0, false);
     founding = other;
     log(2, 90, 50, 60, 7, false);
@@ -120,6 +147,7 @@ class ClusterGroupingTest {
     log(1, 0, 1, 20, 0, false);
     founding = 0xf1;
     log(2, 90, 15, 40, 0, false);
+    continues = Map.of(2L, 40L);
     log(3, 95, 50, 60, 0, false);
     assertEquals(List.of(Set.of(1L, 2L, 3L)), linesOfClusters());
   }

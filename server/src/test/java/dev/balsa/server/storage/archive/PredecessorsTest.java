@@ -1,0 +1,89 @@
+package dev.balsa.server.storage.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** After a gap, a lineage belongs to the one before it only if a member knows that. */
+class PredecessorsTest extends ArchivingMembers {
+
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  private void commitMore(int entries) {
+    for (int size = committed.size() + entries; committed.size() < size; ) {
+      commit(random, 1, 0);
+    }
+  }
+
+  private static void archive(Machine machine) throws IOException {
+    for (int step = 0; step < 20; step++) {
+      machine.environment.advance(3 * SECOND);
+      machine.agent.doWork(machine.environment.clock().nanoTime());
+      machine.takeBackup();
+    }
+  }
+
+  private Machine archivingMachine() throws IOException {
+    Machine machine = new Machine(1, 1);
+    commitMore(20);
+    machine.follow();
+    archive(machine);
+    return machine;
+  }
+
+  private void leaveGap(Machine machine) throws IOException {
+    commitMore(5_000);
+    machine.follow();
+    machine.cutLog();
+  }
+
+  private List<Integer> lineagesOfClusters() throws IOException {
+    return Archive.of(new ArchiveDirectory(shared, BACKUPS)).clusters(Instant.EPOCH).stream()
+        .map(cluster -> cluster.lines().size())
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberContinuesItsOwnLogAcrossGaps(boolean crashes) throws IOException {
+    Machine machine = archivingMachine();
+
+    for (int gap = 0; gap < 2; gap++) {
+      leaveGap(machine);
+      if (crashes) {
+        machine.restart(false);
+      }
+      archive(machine);
+    }
+
+    assertEquals(List.of(3), lineagesOfClusters());
+  }
+
+  @Test
+  void aServerWithTheSameIdsDoesNotContinueALogThatItNeverFollowed() throws IOException {
+    archivingMachine();
+    Machine copy = new Machine(1, 2);
+
+    leaveGap(copy);
+    archive(copy);
+
+    assertEquals(List.of(1, 1), lineagesOfClusters());
+  }
+
+  @Test
+  void aMemberContinuesTheLogOfOneThatItHasReplaced() throws IOException {
+    removed.add(archivingMachine().id);
+    Machine replacement = new Machine(2, 2);
+
+    leaveGap(replacement);
+    archive(replacement);
+
+    assertEquals(List.of(2), lineagesOfClusters());
+  }
+}
