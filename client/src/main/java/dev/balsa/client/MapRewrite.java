@@ -33,19 +33,32 @@ final class MapRewrite<V> {
   Reply<Long> start() {
     chain.reply().completesIn(map.calls.context());
     chain.reply().logIfIgnored(map.calls.ignoredFailures(), map.prefix());
-    read(Pager.of(Get.range(map.range()).request(), false, PAGE_KEYS));
+    read(request(Pager.of(Get.range(map.range()).request(), false, PAGE_KEYS)));
     return chain.reply();
   }
 
-  private void read(Pager rest) {
+  /** A page that has been asked for. */
+  private record Page(Pager position, Reply<GetResult> reply) {}
+
+  /** A page is read while the previous one is rewritten. Returns null after the last. */
+  private Page request(Pager rest) {
     if (rest == null) {
+      return null;
+    }
+    Reply<GetResult> reply = map.kv.readPage(rest.request(), page -> page);
+    reply.seen(); // the call reports only its first failure
+    return new Page(rest, reply);
+  }
+
+  private void read(Page next) {
+    if (next == null) {
       chain.complete(changed);
       return;
     }
     chain.step(
-        () -> map.kv.readPage(rest.request(), page -> page),
+        next::reply,
         page -> {
-          Runnable rewrite = () -> rewrite(page.kvs(), rest.after(page));
+          Runnable rewrite = () -> rewrite(page.kvs(), request(next.position.after(page)));
           map.calls
               .context()
               .executeOutside(() -> Recovery.guard(Runnable::run, rewrite, chain::fail));
@@ -57,7 +70,7 @@ final class MapRewrite<V> {
     return map.encode(id, function.apply(id, map.decode(id, stored)));
   }
 
-  private void rewrite(List<KeyValue> page, Pager rest) {
+  private void rewrite(List<KeyValue> page, Page next) {
     List<Batch> batches = new ArrayList<>();
     for (KeyValue each : page) {
       Bytes value = rewritten(each.key(), each.value());
@@ -69,12 +82,12 @@ final class MapRewrite<V> {
       }
     }
     batches.forEach(Batch::send);
-    collect(batches.iterator(), new ArrayList<>(), rest);
+    collect(batches.iterator(), new ArrayList<>(), next);
   }
 
-  private void collect(Iterator<Batch> batches, List<Bytes> unwritten, Pager rest) {
+  private void collect(Iterator<Batch> batches, List<Bytes> unwritten, Page next) {
     if (!batches.hasNext()) {
-      updateEach(unwritten, rest);
+      updateEach(unwritten, next);
       return;
     }
     Batch batch = batches.next();
@@ -87,12 +100,12 @@ final class MapRewrite<V> {
           } else {
             unwritten.addAll(batch.keys);
           }
-          collect(batches, unwritten, rest);
+          collect(batches, unwritten, next);
         },
         failure -> {
           if (Failures.isRefusal(failure)) { // as for a lower limit of operations
             unwritten.addAll(batch.keys);
-            collect(batches, unwritten, rest);
+            collect(batches, unwritten, next);
           } else {
             chain.fail(failure);
           }
@@ -109,7 +122,7 @@ final class MapRewrite<V> {
         });
   }
 
-  private void updateEach(List<Bytes> keys, Pager rest) {
+  private void updateEach(List<Bytes> keys, Page next) {
     List<Update<Boolean>> updates = keys.stream().map(this::update).toList();
     chain.step(
         () -> {
@@ -119,7 +132,7 @@ final class MapRewrite<V> {
         },
         _ -> {
           changed += updates.stream().filter(it -> it.reply.join()).count();
-          read(rest);
+          read(next);
         });
   }
 
