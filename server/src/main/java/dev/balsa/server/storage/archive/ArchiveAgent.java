@@ -198,8 +198,7 @@ public final class ArchiveAgent implements Agent {
     if (idleUntil > archived && canWait(nowNanos, applied)) {
       return;
     }
-    readArchivedIndex();
-    if (isDue(nowNanos) && !canWait(nowNanos, applied)) {
+    if (readArchivedIndex() && isDue(nowNanos) && !canWait(nowNanos, applied)) {
       write(applied);
     }
   }
@@ -288,7 +287,7 @@ public final class ArchiveAgent implements Agent {
         }
         entries = log.take(applied);
       } catch (MemberLogReader.GapException e) {
-        startOver(e);
+        startOver(e.getMessage());
         return;
       }
       if (entries.isEmpty() && coordination.fresh().isEmpty()) {
@@ -305,26 +304,42 @@ public final class ArchiveAgent implements Agent {
         coordination.id(), Instant.ofEpochMilli(sinceMillis).minus(MAX_CLOCK_SKEW));
   }
 
-  /** Updates the archived index with what other members have written. */
-  private void readArchivedIndex() throws IOException {
+  /**
+   * Updates the archived index with what other members have written.
+   *
+   * @return false if this member has left the lineage, because it has become another log
+   */
+  private boolean readArchivedIndex() throws IOException {
     LogSegmentName newest = null;
     for (LogSegmentName each : recentSegments()) {
       hasBaseBackup |= !each.hasEntries();
-      if (each.lastIndex() > archived) {
-        archived = each.lastIndex();
-        archivedAt = each.at();
+      if (each.lastIndex() > (newest == null ? archived : newest.lastIndex())) {
         newest = each;
       }
     }
     if (newest != null) {
-      List<ChunkHeader> chunks = directory.headers(newest);
-      ChunkHeader end = chunks.get(chunks.size() - 1);
+      ChunkHeader end = directory.headers(newest).getLast();
+      if (isOfCopy(end)) {
+        startOver("another server with this member's ID has continued it");
+        return false;
+      }
+      archived = newest.lastIndex();
+      archivedAt = newest.at();
       link = end.link();
       hasBaseBackup |= end.based();
       wroteLast = false;
       marks.forget(archived);
       remember(coordination.id(), archived);
     }
+    return true;
+  }
+
+  /** Whether a chunk has this member's ID, but entries that this member has not applied. */
+  private boolean isOfCopy(ChunkHeader end) throws IOException {
+    ChunkHeader.Link last = end.link();
+    return end.origin().memberId() == member.memberId()
+        && (end.lastIndex() > member.index()
+            || (last != null && last.index() > archived && !log.has(last)));
   }
 
   /**
@@ -394,11 +409,11 @@ public final class ArchiveAgent implements Agent {
     return used.contains(name) ? unusedName(at.plusSeconds(1), used) : name;
   }
 
-  private void startOver(MemberLogReader.GapException cause) throws IOException {
+  private void startOver(String reason) throws IOException {
     LOG.warn(
         "log archive has a gap; starting a new archive with a fresh backup",
         "reason",
-        cause.getMessage(),
+        reason,
         "directory",
         directory.store().toString());
     log.close();
@@ -465,8 +480,9 @@ public final class ArchiveAgent implements Agent {
           && !failing
           && (applied > archived || !coordination.fresh().isEmpty())) {
         marks.note(applied, environment.clock().nanoTime(), environment.clock().wallMillis());
-        readArchivedIndex();
-        write(applied);
+        if (readArchivedIndex()) {
+          write(applied);
+        }
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn("failed to archive the last entries at shutdown; will retry at next start", e);

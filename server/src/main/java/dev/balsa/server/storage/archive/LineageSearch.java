@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Finds the lineage in the archive that a member can continue: the newest one whose end is in the
@@ -46,9 +48,10 @@ final class LineageSearch {
    */
   Found find(long applied) throws IOException {
     List<LogSegmentName> all = directory.segments();
+    Map<Long, LogSegmentName> ends = ends(all);
     Set<Long> seen = new HashSet<>();
     for (int i = all.size() - 1; i >= 0 && seen.size() < MAX_LINES; i--) {
-      LogSegmentName newest = all.get(i);
+      LogSegmentName newest = ends.get(all.get(i).line());
       if (seen.add(newest.line())) {
         Found found = inspect(newest, applied);
         if (found != null) {
@@ -57,6 +60,16 @@ final class LineageSearch {
       }
     }
     return null;
+  }
+
+  /** The last segment of each lineage; by index, because the writers' clocks may differ. */
+  static Map<Long, LogSegmentName> ends(List<LogSegmentName> oldestFirst) {
+    Map<Long, LogSegmentName> ends = new TreeMap<>();
+    for (LogSegmentName segment : oldestFirst) {
+      ends.merge(
+          segment.line(), segment, (one, next) -> next.lastIndex() < one.lastIndex() ? one : next);
+    }
+    return ends;
   }
 
   private Found inspect(LogSegmentName newest, long applied) throws IOException {

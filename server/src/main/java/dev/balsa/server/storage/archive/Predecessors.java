@@ -33,11 +33,7 @@ record Predecessors(
           Long.parseUnsignedLong(value.substring(0, dash), 16),
           Long.parseLong(value.substring(dash + 1), 16));
     }
-    Map<Long, LogSegmentName> ends = new TreeMap<>();
-    for (LogSegmentName segment : directory.segments()) {
-      ends.merge(
-          segment.line(), segment, (one, next) -> next.lastIndex() < one.lastIndex() ? one : next);
-    }
+    Map<Long, LogSegmentName> ends = LineageSearch.ends(directory.segments());
     for (LogSegmentName last : ends.values()) {
       ChunkHeader end;
       try {

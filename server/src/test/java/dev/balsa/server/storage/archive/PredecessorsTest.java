@@ -76,6 +76,24 @@ class PredecessorsTest extends ArchivingMembers {
     assertEquals(List.of(1, 1), lineagesOfClusters());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {5, 60})
+  void aServerLeavesALineageThatItsCopyHasContinued(int ownEntries) throws IOException {
+    Machine original = archivingMachine();
+    int common = committed.size();
+    Machine copy = new Machine(1, 2);
+    commitMore(30);
+    copy.follow();
+    archive(copy);
+
+    committed.subList(common, committed.size()).clear();
+    commitMore(ownEntries);
+    original.follow();
+    archive(original);
+
+    assertEquals(List.of(1, 1), lineagesOfClusters());
+  }
+
   @Test
   void aMemberContinuesTheLogOfOneThatItHasReplaced() throws IOException {
     removed.add(archivingMachine().id);
