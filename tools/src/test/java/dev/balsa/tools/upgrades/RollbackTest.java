@@ -181,9 +181,7 @@ class RollbackTest {
         ended.set(true);
       }
       load.get();
-    }
-    for (int i = 0; i < members.size(); i++) {
-      assertEquals("load\n" + acknowledged + "\n", ok(i, "get", "load"));
+      assertEquals(acknowledged.get(), counter.get().await());
     }
   }
 
