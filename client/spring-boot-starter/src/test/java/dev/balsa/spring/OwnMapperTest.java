@@ -88,6 +88,32 @@ class OwnMapperTest {
     both(Order.class).forEach(it -> assertRefused("lines", () -> updated(it, stored, change)));
   }
 
+  record Point(int x, int y) {}
+
+  record Shape(List<Point> points) {}
+
+  @Test
+  void valuesThatCoincideAfterEditsInPlaceCostNoUnknownField() {
+    String stored = "{'points':[{'x':1,'y':5},{'x':2,'y':7},{'x':10,'y':20,'u':2}]}";
+    UnaryOperator<Shape> shift =
+        shape -> new Shape(shape.points.stream().map(it -> new Point(it.x + 1, it.y + 1)).toList());
+    both(Shape.class).forEach(it -> assertRefused("points", () -> updated(it, stored, shift)));
+  }
+
+  record Note(String text, String author, int likes) {
+    Note {
+      text = text == null || text.isBlank() ? null : text;
+    }
+  }
+
+  @Test
+  void aRecordThatTheOwnFormatReadsCanBeUpdatedBesideANull() throws Exception {
+    String stored = "{'text':' ','author':null,'likes':1}";
+    assertEquals(
+        "{'text':' ','author':null,'likes':2}",
+        updated(JsonCodec.of(Note.class), stored, it -> new Note(it.text, it.author, 2)));
+  }
+
   record Route(List<String> stops) {}
 
   record Routes(List<Route> all, List<Route> closed) {}

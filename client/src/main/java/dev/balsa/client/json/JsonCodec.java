@@ -88,11 +88,9 @@ public final class JsonCodec<V> {
 
   /** Returns the objects in a stored tree that the class reads as maps, if it has any null. */
   Set<Fields> mapsIn(String text, JsonTree stored, JsonTree known) throws Exception {
-    ReadCheck check = new ReadCheck(fields, false);
-    if (text.contains("null")) {
-      check.compare(stored, known, read(text), FieldPath.ROOT);
-    }
-    return check.maps;
+    return text.contains("null")
+        ? new ReadCheck(fields, false).findMaps(stored, known, read(text))
+        : Set.of();
   }
 
   private Reading<V> reading(String text, boolean justWritten) throws Exception {
@@ -125,7 +123,9 @@ public final class JsonCodec<V> {
     }
     for (Doubt each : check.doubts()) {
       if (readsAs(known, stored.text(each.probe()), text) == each.lostIfAlike()) {
-        throw FieldPath.failure(each.path(), ReadCheck.LOST);
+        throw FieldPath.failure(
+            each.path(),
+            each.lostIfAlike() ? "has a stored constant that its enum lacks" : ReadCheck.LOST);
       }
     }
     for (String reordered : check.inOtherOrders(stored)) {

@@ -225,7 +225,7 @@ final class JsonMerge {
     for (int i = 0; i < from.size(); i++) {
       unused.computeIfAbsent(from.get(i), _ -> new ArrayDeque<>()).add(i);
     }
-    boolean inPlace = isEditedInPlace(from, to, before, after);
+    boolean inPlace = isEditedInPlace(from, to, sources, before, after, path);
     List<JsonTree> merged = new ArrayList<>();
     for (JsonTree each : after.all()) {
       Queue<Integer> equal = unused.get(to.get(merged.size()));
@@ -263,14 +263,27 @@ final class JsonMerge {
   }
 
   private static boolean isEditedInPlace(
-      List<String> from, List<String> to, Elements before, Elements after) {
+      List<String> from,
+      List<String> to,
+      List<JsonTree> sources,
+      Elements before,
+      Elements after,
+      String path) {
     if (from.size() != to.size()) {
       return false;
     }
     List<Integer> changed =
         IntStream.range(0, to.size()).filter(i -> !from.get(i).equals(to.get(i))).boxed().toList();
     Set<String> replaced = new HashSet<>(changed.stream().map(from::get).toList());
-    return changed.stream().map(to::get).noneMatch(replaced::contains)
-        && !Leaf.haveMoved(changed, before, after);
+    if (changed.stream().map(to::get).anyMatch(replaced::contains)) {
+      return false;
+    }
+    boolean mayHaveMoved = Leaf.haveMoved(changed, before, after);
+    if (mayHaveMoved
+        && changed.stream()
+            .anyMatch(i -> Leaf.hasUnknownFields(sources.get(i), before.all().get(i)))) {
+      throw FieldPath.failure(path, UNCLEAR); // the values may also coincide after edits in place
+    }
+    return !mayHaveMoved;
   }
 }

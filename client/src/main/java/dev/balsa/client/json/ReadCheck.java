@@ -33,7 +33,7 @@ final class ReadCheck {
   record Doubt(String path, IdentityHashMap<JsonTree, JsonTree> probe, boolean lostIfAlike) {}
 
   /** The stored objects that the class reads as maps. */
-  final Set<Fields> maps = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Fields> maps = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /** The stored fields that are null in Java, which is no loss if the library ignores them. */
   private final Map<Named, Doubt> unread = new LinkedHashMap<>();
@@ -48,11 +48,25 @@ final class ReadCheck {
 
   private final JavaFields fields;
   private final boolean justWritten;
+  private boolean findsOnlyMaps;
 
   ReadCheck(JavaFields fields, boolean justWritten) {
     this.fields = fields;
     this.justWritten = justWritten;
     constants = new UnknownConstants(fields);
+  }
+
+  /** Returns the stored objects that are read as maps, without judging the read again. */
+  Set<Fields> findMaps(JsonTree stored, JsonTree known, Object read) {
+    findsOnlyMaps = true;
+    compare(stored, known, read, FieldPath.ROOT);
+    return maps;
+  }
+
+  private void fail(String path, String problem) {
+    if (!findsOnlyMaps) {
+      throw FieldPath.failure(path, problem);
+    }
   }
 
   List<Doubt> doubts() {
@@ -67,7 +81,7 @@ final class ReadCheck {
   void compare(JsonTree stored, JsonTree known, Object read, String path) {
     Object value = read instanceof Optional<?> optional ? optional.orElse(null) : read;
     if (isNull(known) && !isNull(stored)) {
-      throw FieldPath.failure(path, LOST);
+      fail(path, LOST);
     }
     switch (stored) {
       case Fields object when known instanceof Fields other -> object(object, other, value, path);
@@ -76,7 +90,7 @@ final class ReadCheck {
         if (number.contains(".")
             && other.matches("-?\\d+")
             && Double.parseDouble(number) % 1 != 0) {
-          throw FieldPath.failure(path, "has a stored fraction that the class cuts off");
+          fail(path, "has a stored fraction that the class cuts off");
         }
       }
       case Fields _, Elements _, Literal _, JsonTree.Text _ -> {}
@@ -86,7 +100,7 @@ final class ReadCheck {
   private void list(Elements stored, Elements known, Object value, String path) {
     int size = known.all().size();
     if (known.all().contains(NULL) && !stored.all().contains(NULL)) {
-      throw FieldPath.failure(FieldPath.element(path), LOST);
+      fail(FieldPath.element(path), LOST);
     } else if (stored.all().size() == size) {
       Object[] read =
           value instanceof Collection<?> all
@@ -111,8 +125,7 @@ final class ReadCheck {
       if (isNull(stored.get(name)) && !fields.isComputed(value, name)) {
         unset.put(FieldPath.stem(name), name);
         if (justWritten && stored.get(name) == null && !isNull(known.get(name))) {
-          throw FieldPath.failure(
-              FieldPath.field(path, name), "is omitted, and would read back as its initial value");
+          fail(FieldPath.field(path, name), "is omitted, and would read back as its initial value");
         }
       }
     }
@@ -138,7 +151,7 @@ final class ReadCheck {
         unread.computeIfAbsent(field, _ -> doubt).probe().put(stored, stored.withUnfit(name, true));
         withUnknown.put(stored, known);
       } else if (own != null && isNull(known.get(own)) && !isNull(each.getValue())) {
-        throw FieldPath.failure(FieldPath.field(path, name), LOST);
+        fail(FieldPath.field(path, name), LOST);
       } else {
         withUnknown.put(stored, known);
       }
@@ -160,7 +173,7 @@ final class ReadCheck {
               if (known.get(key) != null || values.getOrDefault(key, key) == null) {
                 compare(value, known.get(key), values.get(key), entry);
               } else if (values.containsKey(null)) {
-                throw FieldPath.failure(path, "has a stored key that the class reads as null");
+                fail(path, "has a stored key that the class reads as null");
               }
             });
   }
