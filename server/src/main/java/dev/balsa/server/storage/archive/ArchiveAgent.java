@@ -236,7 +236,7 @@ public final class ArchiveAgent implements Agent {
   }
 
   private void findPredecessors(long line) throws IOException {
-    continues = predecessors.find(coordination.founding());
+    continues = predecessors.find(coordination.founding(), continues);
     continues.remove(line);
   }
 
@@ -279,6 +279,9 @@ public final class ArchiveAgent implements Agent {
   /** Archives all missing entries. */
   private void write(long applied) throws IOException {
     config.mount().check();
+    if (predecessors.isOutdated()) {
+      findPredecessors(coordination.id());
+    }
     while (applied > archived || !coordination.fresh().isEmpty()) {
       List<Entry> entries;
       try {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -73,9 +74,17 @@ final class ClusterGrouping {
             .mapToLong(chunk -> chunk.origin().founding())
             .reduce(BackupClaim.UNKNOWN, ClusterGrouping::known);
     Group found = null;
-    for (Group group : groups) {
-      if (found == null && group.clusterId == clusterId && isSameLog(line, founding, group)) {
+    for (Group group : List.copyOf(groups)) {
+      if (group.clusterId != clusterId || !isSameLog(line, founding, group)) {
+        continue;
+      }
+      if (found == null) {
         found = group;
+      } else if (continues(line, found) && continues(line, group) && !differ(found, group)) {
+        found.founding = known(found.founding, group.founding);
+        found.lines.addAll(group.lines);
+        found.memberIds.addAll(group.memberIds);
+        groups.remove(group);
       }
     }
     if (found == null) {
@@ -96,9 +105,30 @@ final class ClusterGrouping {
     return later == BackupClaim.UNKNOWN ? earlier : later;
   }
 
-  private boolean isSameLog(long line, long founding, Group group) throws IOException {
+  /** Whether a log has the end of a group, and not just a part of its past. */
+  private boolean continues(long line, Group group) throws IOException {
+    long last = Collections.max(group.lines, Comparator.comparingLong(this::lastIndex));
+    return compare(last, line) == Overlap.SAME;
+  }
+
+  private boolean differ(Group first, Group second) throws IOException {
+    for (long one : first.lines) {
+      for (long other : second.lines) {
+        if (compare(one, other) == Overlap.DIFFERENT || compare(other, one) == Overlap.DIFFERENT) {
+          return true;
+        }
+      }
+    }
+    return isOfAnotherFounding(first, second.founding);
+  }
+
+  private static boolean isOfAnotherFounding(Group group, long founding) {
     boolean bothKnown = founding != BackupClaim.UNKNOWN && group.founding != BackupClaim.UNKNOWN;
-    if (bothKnown && founding != group.founding) {
+    return bothKnown && founding != group.founding;
+  }
+
+  private boolean isSameLog(long line, long founding, Group group) throws IOException {
+    if (isOfAnotherFounding(group, founding)) {
       return false;
     }
     long reach = -1;

@@ -167,4 +167,26 @@ class ClusterGroupingTest {
             .map(each -> each.restorePaths().stream().map(way -> way.backup().revision()).toList())
             .toList());
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLogThatContinuesTwoOthersJoinsThemUnlessTheyDiffer(boolean differ) throws IOException {
+    log(1, 0, 1, 20, 0, false);
+    log(2, 90, differ ? 15 : 30, 40, 7, false);
+    continues = Map.of(1L, 20L, 2L, 40L);
+    log(3, 95, 50, 60, 0, false);
+    assertEquals(
+        differ ? List.of(Set.of(1L, 3L), Set.of(2L)) : List.of(Set.of(1L, 2L, 3L)),
+        linesOfClusters());
+  }
+
+  @Test
+  void aCommonPastDoesNotJoinTwoLogs() throws IOException {
+    continues = Map.of(3L, 20L);
+    log(1, 0, 30, 40, 0, false);
+    log(2, 90, 50, 60, 7, false);
+    continues = Map.of();
+    log(3, 95, 1, 20, 0, false);
+    assertEquals(List.of(Set.of(1L, 3L), Set.of(2L)), linesOfClusters());
+  }
 }

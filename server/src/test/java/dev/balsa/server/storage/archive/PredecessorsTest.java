@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,13 @@ class PredecessorsTest extends ArchivingMembers {
   private List<Integer> lineagesOfClusters() throws IOException {
     return Archive.of(new ArchiveDirectory(shared, BACKUPS)).clusters(Instant.EPOCH).stream()
         .map(cluster -> cluster.lines().size())
+        .toList();
+  }
+
+  private List<Set<Long>> membersOfClustersWith(Machine machine) throws IOException {
+    return Archive.of(new ArchiveDirectory(shared, BACKUPS)).clusters(Instant.EPOCH).stream()
+        .map(ArchivedCluster::memberIds)
+        .filter(ids -> ids.contains(machine.id))
         .toList();
   }
 
@@ -103,5 +111,51 @@ class PredecessorsTest extends ArchivingMembers {
     archive(replacement);
 
     assertEquals(List.of(2), lineagesOfClusters());
+  }
+
+  @Test
+  void aMemberContinuesTheLogOfOneThatIsRemovedLater() throws IOException {
+    Machine old = archivingMachine();
+    Machine replacement = new Machine(2, 2);
+    leaveGap(replacement);
+    archive(replacement);
+
+    removed.add(old.id);
+    commitMore(20);
+    replacement.follow();
+    archive(replacement);
+
+    assertEquals(List.of(2), lineagesOfClusters());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRecoveredClusterNeverContinuesTheLogOfItsLostMembers(boolean followed) throws IOException {
+    Machine lost = archivingMachine();
+    Machine survivor = new Machine(2, 2);
+    survivor.follow();
+    if (followed) {
+      archive(survivor);
+    }
+    int common = committed.size();
+    commitMore(5);
+    lost.follow();
+    archive(lost);
+    committed.subList(common, committed.size()).clear();
+    removed.add(lost.id);
+    commitMore(200);
+    survivor.follow();
+    survivor.restart(false);
+    archive(survivor);
+
+    leaveGap(survivor);
+    survivor.restart(false);
+    archive(survivor);
+    assertEquals(List.of(Set.of(lost.id)), membersOfClustersWith(lost));
+
+    Machine newcomer = new Machine(3, 3);
+    leaveGap(newcomer);
+    archive(newcomer);
+    assertEquals(List.of(Set.of(lost.id)), membersOfClustersWith(lost));
   }
 }
