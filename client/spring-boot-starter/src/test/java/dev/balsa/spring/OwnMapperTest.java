@@ -83,7 +83,7 @@ class OwnMapperTest {
             new Order(
                 order.lines.stream()
                     .map(it -> new Line(it.sku, 10 - it.count))
-                    .sorted(Comparator.comparing(Line::count))
+                    .sorted(Comparator.comparingInt(Line::count))
                     .toList());
     both(Order.class).forEach(it -> assertRefused("lines", () -> updated(it, stored, change)));
   }
