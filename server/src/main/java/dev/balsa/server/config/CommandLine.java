@@ -159,12 +159,18 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
               + " variables will be ignored if provided: "
               + path
               + (own.isEmpty() ? "" : "; these still apply: " + String.join(", ", own.keySet())));
-      ConfigFile.read(path).forEach((key, entry) -> fromFile(reader, path, key, entry));
+      Map<String, ConfigFile.Entry> entries = ConfigFile.read(path);
+      entries.forEach((key, entry) -> fromFile(reader, path, key, entry, entries));
       own.forEach((name, given) -> reader.give(name, given.value(), given.source()));
       return reader;
     }
 
-    private void fromFile(SettingsReader reader, Path path, String key, ConfigFile.Entry entry) {
+    private void fromFile(
+        SettingsReader reader,
+        Path path,
+        String key,
+        ConfigFile.Entry entry,
+        Map<String, ConfigFile.Entry> all) {
       Setting<?> setting = reader.find(key);
       if (setting == FileSettings.CONFIG_FILE
           || setting == DiscoverySettings.DISCOVERY_FALLBACK // etcd's sample file still has it
@@ -191,7 +197,7 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
       try {
         String text = entry.text();
         if (text == null || (text.isBlank() && OwnSettings.protectsData(setting))) {
-          if (own.containsKey(setting.name())) {
+          if (own.containsKey(setting.name()) || (text != null && decrypts(key, all))) {
             return;
           }
           throw new ConfigException(
@@ -211,6 +217,15 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
       } catch (ConfigException e) {
         throw new ConfigException(e.getMessage() + ConfigFile.at(entry.line()));
       }
+    }
+
+    /** An empty key beside a previous one is the way to turn encryption off. */
+    private static boolean decrypts(String emptyKey, Map<String, ConfigFile.Entry> all) {
+      ConfigFile.Entry previous = all.get(EncryptionSettings.PREVIOUS_KEY_FILE.name());
+      return emptyKey.equals(EncryptionSettings.KEY_FILE.name())
+          && previous != null
+          && previous.text() != null
+          && !previous.text().isBlank();
     }
 
     private boolean isKnown(String name) {

@@ -157,6 +157,13 @@ class OwnValuesTest {
     assertThrows(ConfigException.class, () -> CommandLine.parse(flag, Map.of()));
   }
 
+  @Test
+  void anEmptyKeyTurnsEncryptionOffOnlyBesideAPreviousOne() throws IOException {
+    String text = "balsa-encryption-key-file: \"\"¶balsa-encryption-previous-key-file: ";
+    assertEquals("", read(text + "/key").get(EncryptionSettings.KEY_FILE));
+    assertThrows(ConfigException.class, () -> read(text + "\"\""));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"s3://bucket/x", "./~/backups", "./s3:/x", "C:\\backups", "/at/10:00"})
   void otherLocationsOfBackupsAreAccepted(String location) throws IOException {
