@@ -423,7 +423,8 @@ class RunbooksTest {
       site.follow("encryption.md", "Disable");
       assertFalse(isEncrypted(3));
       for (int machine = 1; machine <= 3; machine++) {
-        site.machine(machine).set("balsa-encryption-previous-key-file", "\"\"");
+        site.machine(machine).unset("balsa-encryption-previous-key-file");
+        site.machine(machine).unset("balsa-encryption-key-file");
       }
       site.follow("encryption.md", "Keys in a KMS, Vault or TPM");
       assertTrue(isEncrypted(3));
