@@ -60,6 +60,19 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
   private volatile Pass current;
 
+  /** Null for none. Set before the start. */
+  private Observer<V> observer;
+
+  /** Is told, in order, of each whole revision once readers see it. Must not block. */
+  interface Observer<V> {
+
+    /**
+     * @param watched every change since the previous call, in the order of the watch and with
+     *     {@link Change#stored}; null after a load, which skips revisions
+     */
+    void shown(long epoch, long revision, List<Change<V>> watched);
+  }
+
   RangeFollower(ClientContext context, Kv kv, Watches watches, KeyRange range, Form<V> form) {
     this.context = context;
     this.kv = kv;
@@ -77,6 +90,10 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
     CRC32C sum = new CRC32C();
     sum.update(stored.value().toByteString().asReadOnlyByteBuffer());
     return (stored.modRevision() << Integer.SIZE) | sum.getValue();
+  }
+
+  void observe(Observer<V> only) {
+    observer = only;
   }
 
   RangeFollower<V> start() {
@@ -236,12 +253,12 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
     @Override
     void begin() {
-      handle(() -> core.began(epoch));
+      handle(false, () -> core.began(epoch));
     }
 
     private void pageRead(GetResult page, Throwable failure) {
       if (failure == null) {
-        handle(() -> core.pageRead(page, content.keys(), context.epoch(), staysWhole()));
+        handle(false, () -> core.pageRead(page, content.keys(), context.epoch(), staysWhole()));
       } else {
         onEnd(Failures.toException(failure));
       }
@@ -254,10 +271,10 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
     @Override
     void report(WatchBatch batch) {
-      handle(() -> core.changed(batch.events(), batch.revision(), content.keys()));
+      handle(true, () -> core.changed(batch.events(), batch.revision(), content.keys()));
     }
 
-    private void handle(Supplier<Step<V>> event) {
+    private void handle(boolean watched, Supplier<Step<V>> event) {
       Step<V> step;
       synchronized (order) {
         if (over || content.hasEnded()) {
@@ -267,7 +284,11 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
         }
         step = event.get();
         if (step.commit() != null) {
-          show(step.commit());
+          Commit<V> commit = step.commit();
+          show(commit);
+          if (observer != null && commit.whole()) {
+            observer.shown(commit.epoch(), commit.revision(), watched ? commit.changes() : null);
+          }
         }
       }
       perform(step.effect());
