@@ -81,7 +81,7 @@ class SpringCloudMemberTest extends SpringCloudCase {
   })
   void aMemberRejoinsItsClusterWithASettingFromARemoteImport(String location, String remote)
       throws IOException {
-    Path secret = Files.writeString(directory.resolve("secret"), "the secret of this test");
+    Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
     int[] ports = {freePort(), freePort()};
     String join = "127.0.0.1:" + ports[0] + ",127.0.0.1:" + ports[1];
     Map<String, String> settings =

@@ -114,7 +114,8 @@ public final class Tls {
   /**
    * Like {@link #secretFile}, with the content of the file.
    *
-   * @throws IllegalArgumentException if the secret is too short
+   * @throws IllegalArgumentException unless each line is blank, a {@code #} comment, or a secret of
+   *     at least 32 characters of hex, base64 or base64url
    */
   public static Tls secret(String value) {
     SharedSecrets secrets = SharedSecrets.of(value);

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -47,7 +48,7 @@ public final class TrainingRun {
 
   private TrainingRun(Path directory) throws IOException {
     this.directory = directory;
-    this.secret = Files.writeString(directory.resolve("secret"), directory.toString());
+    this.secret = Files.writeString(directory.resolve("secret"), UUID.randomUUID().toString());
   }
 
   /** Trains Balsa's classes alone. */

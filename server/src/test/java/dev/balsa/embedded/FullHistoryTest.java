@@ -107,7 +107,7 @@ class FullHistoryTest {
   @Tag("extended")
   void threeEncryptedMembersWithUsersKeepTheirCachesUpToDate() throws Exception {
     Path key = Files.write(directory.resolve("key"), Base64.getEncoder().encode(new byte[32]));
-    Path secret = Files.writeString(directory.resolve("secret"), "a secret of the members");
+    Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
     List<EmbeddedBalsa> instances = new ArrayList<>();
     try {
       for (int i = 0; i < 3; i++) {

@@ -303,7 +303,7 @@ class JoinedMembersTest {
   @Test
   @Tag("extended")
   void aCacheOutlastsAnAutomaticRemovalButNotAnOperators() throws Exception {
-    Path secret = Files.writeString(directory.resolve("secret"), "a secret of the members");
+    Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
     UnaryOperator<EmbeddedBalsa.Builder> settings =
         builder -> builder.joinSecret(secret).clientPort(-1).flag("balsa-observer-timeout", "1s");
     startThree(settings);

@@ -50,7 +50,7 @@ class LostQuorumTest {
             .voters(2)
             .port(ports[index])
             .name("app-" + index)
-            .joinSecret(Files.writeString(secret, "the secret of this test"))
+            .joinSecret(Files.writeString(secret, "0123456789abcdef".repeat(4)))
             .clientPort(-1)
             .flag("election-timeout", "500")
             .directory(directory.resolve("app-" + index))

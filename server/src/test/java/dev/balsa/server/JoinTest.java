@@ -177,7 +177,7 @@ class JoinTest extends ServerCluster {
     flags.add(
         "--initial-cluster=a=%s,b=%s,c=%s"
             .formatted(Ports.url(peerPort(0)), Ports.url(peerPort(1)), Ports.url(peerPort(2))));
-    Files.writeString(directory.resolve("secret"), "0123456789abcdef");
+    Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
     String secret = "--balsa-join-secret-file=" + directory.resolve("secret");
     for (int slot = 0; slot < 3; slot++) {
       start(names.get(slot), slot, advertised(slot));

@@ -71,7 +71,7 @@ class SecuredJoinTest extends ServerCluster {
     start(
         "a",
         0,
-        secret("the-right-secret\n"),
+        secret("the-right-secret-of-this-cluster\n"),
         key.replace("encryption-key", "encryption-previous-key"),
         newKey);
     server("a");
@@ -79,19 +79,19 @@ class SecuredJoinTest extends ServerCluster {
     start("b", 1);
     awaitReason("b", "if it has a join secret, set --balsa-join-secret-file");
     kill("b");
-    start("b", 1, secret("a-different-secret"));
+    start("b", 1, secret("a-different-secret-of-another-cluster"));
     awaitReason("b", "it has another join secret");
     kill("b");
     assertEquals(1, cluster("a").members().size());
 
-    start("b", 1, secret("the-right-secret"));
+    start("b", 1, secret("the-right-secret-of-this-cluster"));
     assertEquals("private", getAsRoot("b"));
 
     // Knowing the IDs of the cluster and of a member is not enough for the peer port.
     kill("b");
     try (LogTap log = new LogTap("dev.balsa.server.platform.tls.RejectedConnections")) {
       kill("a");
-      start("a", 0, secret("the-right-secret"), newKey);
+      start("a", 0, secret("the-right-secret-of-this-cluster"), newKey);
       start("b", 1);
       Eventually.contains("it has no join secret", log.lines::toString);
       awaitReason("b", "");
@@ -109,8 +109,8 @@ class SecuredJoinTest extends ServerCluster {
   @Test
   void emptyMembersWithDifferentSecretsFoundNothing() throws Exception {
     flags.addAll(List.of(joinList(0, 1), "--balsa-voters=1"));
-    start("a", 0, secret("the-right-secret"));
-    start("b", 1, secret("a-different-secret"));
+    start("a", 0, secret("the-right-secret-of-this-cluster"));
+    start("b", 1, secret("a-different-secret-of-another-cluster"));
     awaitReason("a", "has another join secret");
     awaitReason("b", "has another join secret");
   }

@@ -30,7 +30,7 @@ final class LocalInstances implements AutoCloseable {
 
   LocalInstances(Path directory, int count) throws IOException {
     this.directory = directory;
-    secret = Files.writeString(directory.resolve("secret"), "the secret of this test");
+    secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
     while (ports.size() < count) {
       try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         if (!ports.contains(free.getLocalPort())) {

@@ -8,7 +8,6 @@ import static dev.balsa.client.x509.DerReader.SEQUENCE;
 import static dev.balsa.client.x509.DerReader.wrap;
 
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
-import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -17,7 +16,6 @@ import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
@@ -67,6 +65,10 @@ public final class SecretAuthority {
   private static final int DNS_NAME = 0x82;
   private static final int IP_ADDRESS = 0x87;
   private static final int ID_BYTES = 16;
+  private static final int FINGERPRINT_BYTES = 4;
+
+  /** The start of 1970: rustls rejects earlier years. */
+  private static final String EARLIEST = "700101000000Z";
 
   private final Role role;
   private final KeyPair keys;
@@ -79,7 +81,7 @@ public final class SecretAuthority {
       mac.init(new SecretKeySpec(secret, "HmacSHA256"));
       byte[] seed = mac.doFinal(ascii("balsa " + role.label() + " authority 1"));
       // The JDK computes the public key of a private one only in its generator.
-      KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519", JdkProviders.curves());
       generator.initialize(NamedParameterSpec.ED25519, new FixedBytes(seed));
       keys = generator.generateKeyPair();
       if (keys.getPrivate() instanceof EdECPrivateKey key
@@ -94,7 +96,7 @@ public final class SecretAuthority {
   /** Creates a random key for {@link #issue}, of a kind that all TLS libraries accept. */
   public static KeyPair newKey() {
     try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC", JdkProviders.curves());
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
@@ -104,6 +106,18 @@ public final class SecretAuthority {
 
   PublicKey publicKey() {
     return keys.getPublic();
+  }
+
+  /**
+   * Returns a short name for logs. It is the start of the key identifier in each certificate that
+   * this authority issues, so it is of no further help in guessing the secret.
+   */
+  public String fingerprint() {
+    try {
+      return HexFormat.of().formatHex(id(publicKey()), 0, FINGERPRINT_BYTES);
+    } catch (GeneralSecurityException e) {
+      throw unsupported(e);
+    }
   }
 
   /** Returns the authority's own certificate, for programs that do not know the secret. */
@@ -144,18 +158,16 @@ public final class SecretAuthority {
               issuer(),
               wrap(
                   SEQUENCE,
-                  wrap(UTC_TIME, ascii("500101000000Z")),
+                  wrap(UTC_TIME, ascii(EARLIEST)),
                   wrap(GENERALIZED_TIME, ascii("99991231235959Z"))),
               subject,
               key.getEncoded(),
               wrap(CONTEXT_0 + 3, wrap(SEQUENCE, all)));
-      Signature signature = Signature.getInstance("Ed25519");
+      Signature signature = Signature.getInstance("Ed25519", JdkProviders.curves());
       signature.initSign(keys.getPrivate());
       signature.update(body);
       byte[] whole = wrap(SEQUENCE, body, hex(ED25519), wrap(BITS, new byte[1], signature.sign()));
-      return (X509Certificate)
-          CertificateFactory.getInstance("X.509")
-              .generateCertificate(new ByteArrayInputStream(whole));
+      return JdkProviders.parse(whole);
     } catch (GeneralSecurityException e) {
       throw unsupported(e);
     }

@@ -2,11 +2,9 @@ package dev.balsa.client.tls;
 
 import dev.balsa.client.tls.SecretAuthority.Role;
 import dev.balsa.client.x509.UnknownAuthorityException;
-import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.SignatureException;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
@@ -20,10 +18,12 @@ public final class SecretTrust extends Distrust {
   public static final String OTHER_SECRET = "it has another join secret";
 
   private final List<SecretAuthority> authorities;
+  private final String mismatch;
 
   /** Trusts the holders of any of these secrets in a role. */
   public SecretTrust(SharedSecrets secrets, Role role) {
     super(OTHER_SECRET);
+    mismatch = secrets.mismatch();
     authorities = secrets.all().stream().map(secret -> new SecretAuthority(secret, role)).toList();
   }
 
@@ -45,21 +45,18 @@ public final class SecretTrust extends Distrust {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    // The JDK caches what it has parsed, together with the key that has verified it.
-    var shown =
-        CertificateFactory.getInstance("X.509")
-            .generateCertificate(new ByteArrayInputStream(chain[0].getEncoded()));
-    GeneralSecurityException mismatch = new SignatureException();
+    X509Certificate shown = JdkProviders.parse(chain[0].getEncoded());
+    GeneralSecurityException failure = new SignatureException();
     for (SecretAuthority authority : authorities) {
       try {
-        shown.verify(authority.publicKey());
+        shown.verify(authority.publicKey(), JdkProviders.curves());
         return;
       } catch (GeneralSecurityException e) {
-        mismatch = e;
+        failure = e;
       }
     }
-    CertificateException refusal = new UnknownAuthorityException(OTHER_SECRET);
-    refusal.addSuppressed(mismatch);
+    CertificateException refusal = new UnknownAuthorityException(mismatch);
+    refusal.addSuppressed(failure);
     throw refusal;
   }
 }

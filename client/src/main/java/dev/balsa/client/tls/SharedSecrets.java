@@ -8,29 +8,86 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
- * The content of a cluster's secret file: one secret on each line. Its holder proves the first one,
- * and accepts all, so that a secret can be replaced in steps. Immutable; no message quotes it.
+ * The content of a cluster's secret file. Each line is blank, a {@code #} comment, or one secret of
+ * at least 32 characters of hex, base64 or base64url; white space around a line does not count.
+ *
+ * <p>A secret is its text, and is never decoded. Its holder proves the first one, and accepts all,
+ * so that a secret can be replaced in steps. Immutable; no message quotes it.
  */
 public final class SharedSecrets {
 
-  private static final int MIN_BYTES = 16;
+  /** A shell command that creates the file {@code secret} for its owner alone. */
+  public static final String RECIPE = "(umask 077; openssl rand -hex 32 > secret)";
+
+  private static final int MIN_CHARACTERS = 32;
+
+  /** Hex is part of both alphabets. A ruler of dashes or slashes is no secret. */
+  private static final Pattern ENCODED =
+      Pattern.compile("(?=.*\\p{Alnum})([\\p{Alnum}+/]+|[\\p{Alnum}_-]+)={0,2}");
 
   private final byte[] content;
-  private final List<byte[]> secrets;
+  private final List<String> secrets;
+  private final boolean severalLines;
 
-  private SharedSecrets(byte[] content, List<byte[]> secrets) {
+  private SharedSecrets(byte[] content, String source) {
+    // A comment may be in any encoding, and other bytes fail in their line.
+    List<String> lines =
+        TextFiles.decode(content)
+            .orElseGet(() -> new String(content, StandardCharsets.ISO_8859_1))
+            .replace("\ufeff", "") // of files that were joined
+            .lines()
+            .map(String::strip)
+            .toList();
+    Set<String> found = new LinkedHashSet<>();
+    for (int index = 0; index < lines.size(); index++) {
+      String line = lines.get(index);
+      if (isSecret(line)) {
+        found.add(line);
+      } else if (!line.isEmpty() && !line.startsWith("#")) {
+        throw refusal("line %d of %s %s".formatted(index + 1, source, flawOf(line)));
+      }
+    }
+    if (found.isEmpty()) {
+      throw refusal(source + " is empty, or has only comments");
+    }
     this.content = content;
-    this.secrets = secrets;
+    this.secrets = List.copyOf(found);
+    this.severalLines = lines.stream().filter(line -> !line.isEmpty()).count() > 1;
+  }
+
+  private static boolean isSecret(String line) {
+    return line.length() >= MIN_CHARACTERS
+        && ENCODED.matcher(line).matches()
+        && (!line.endsWith("=") || line.length() % 4 == 0);
+  }
+
+  private static String flawOf(String line) {
+    // Spring and Kubernetes leave a placeholder as it is if its variable is not set.
+    if (line.startsWith("$") || line.startsWith("{{")) {
+      return "is a placeholder that nothing has replaced";
+    }
+    return line.length() < MIN_CHARACTERS && ENCODED.matcher(line).matches()
+        ? "is too short"
+        : "is neither a secret nor a # comment";
+  }
+
+  private static IllegalArgumentException refusal(String reason) {
+    return new IllegalArgumentException(
+        "%s: a secret is one line of at least %d characters of hex, base64 or base64url, such as the output of openssl rand -hex 32"
+            .formatted(reason, MIN_CHARACTERS));
   }
 
   /**
    * Reads a file.
    *
-   * @throws IOException if it cannot be read or a secret is too short; the message has one line
+   * @throws IOException if it cannot be read, has an invalid line or has no secret; the message has
+   *     one line
    */
   public static SharedSecrets read(Path file) throws IOException {
     byte[] content;
@@ -42,7 +99,7 @@ public final class SharedSecrets {
           : new IOException(FileErrors.say(file, e), e);
     }
     try {
-      return of(content, file.toString());
+      return new SharedSecrets(content, file.toString());
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -52,75 +109,35 @@ public final class SharedSecrets {
    * Whether a user may have given the secret in place of its file, so that it must not be shown.
    */
   public static boolean mayBeOne(String fileName) {
-    return fileName.strip().matches("\\p{XDigit}{32,}");
+    return fileName.lines().map(String::strip).anyMatch(SharedSecrets::isSecret)
+        && !new File(fileName).exists();
   }
 
   /**
    * Takes the text that a file would have.
    *
-   * @throws IllegalArgumentException if a secret is too short, a placeholder or the name of a file
+   * @throws IllegalArgumentException if it has an invalid line, has no secret, or names a file
    */
   public static SharedSecrets of(String text) {
-    // Spring and Kubernetes leave a placeholder as it is if its variable is not set.
-    if (text.lines().anyMatch(line -> line.strip().matches("\\$[{(].*[})]"))) {
-      throw new IllegalArgumentException("the secret is a placeholder whose variable is not set");
-    } else if (new File(text.strip()).isFile()) {
+    // A long path can be valid base64.
+    if (new File(text.strip()).isFile()) {
       throw new IllegalArgumentException(
           "the secret is the name of a file: use the setting that takes a file");
     }
-    return of(text.getBytes(StandardCharsets.UTF_8), "the secret");
+    return new SharedSecrets(text.getBytes(StandardCharsets.UTF_8), "the value");
   }
 
-  private static SharedSecrets of(byte[] content, String source) {
-    Optional<String> text = TextFiles.decode(content);
-    List<String> lines =
-        text.orElse("")
-            .replace("\ufeff", "") // of files that were joined
-            .lines()
-            .map(String::strip)
-            .filter(line -> !line.isEmpty())
-            .toList();
-    boolean isList = lines.size() > 1 && !isOneSecret(lines);
-    if (isList && lines.stream().anyMatch(line -> line.startsWith("#") || line.startsWith("---"))) {
-      throw new IllegalArgumentException(
-          "each line of " + source + " is a secret, so it cannot have comments");
-    }
-    List<byte[]> secrets =
-        text.isEmpty()
-            ? List.of(stripped(content))
-            : (isList ? lines : List.of(String.join("\n", lines)))
-                .stream().map(line -> line.getBytes(StandardCharsets.UTF_8)).toList();
-    if (secrets.stream().anyMatch(secret -> secret.length < MIN_BYTES)) {
-      throw new IllegalArgumentException(
-          "%s must have at least %d bytes; create it with openssl rand -hex 32"
-              .formatted(isList ? "each line of " + source : source, MIN_BYTES));
-    }
-    return new SharedSecrets(content, secrets);
-  }
-
-  /**
-   * Whether several lines are a key file, or wrapped base64. Some of their lines are short or
-   * widely known, so none of them may count as a secret by itself.
-   */
-  private static boolean isOneSecret(List<String> lines) {
-    String first = lines.get(0);
-    boolean wrapped =
-        first.matches("[A-Za-z0-9+/]{64}|[A-Za-z0-9+/]{76}")
-            && !first.matches("\\p{XDigit}+")
-            && lines.get(lines.size() - 1).length() < first.length();
-    return wrapped || first.startsWith("#") || first.startsWith("---");
-  }
-
-  /** Returns bytes without the white space around them. */
-  public static byte[] stripped(byte[] bytes) {
-    return new String(bytes, StandardCharsets.ISO_8859_1)
-        .strip()
-        .getBytes(StandardCharsets.ISO_8859_1);
-  }
-
-  /** Returns the secrets in the order of the file; text as UTF-8, whatever the file's encoding. */
+  /** Returns the secrets in the order of the file, each once; ASCII, whatever its encoding. */
   public List<byte[]> all() {
-    return secrets.stream().map(byte[]::clone).toList();
+    return secrets.stream().map(each -> each.getBytes(StandardCharsets.US_ASCII)).toList();
+  }
+
+  /** Returns why a handshake with the holder of other secrets fails. */
+  public String mismatch() {
+    return severalLines
+        ? SecretTrust.OTHER_SECRET
+            + ", or it runs release 0.2.0, which reads a file with a comment or with wrapped lines as one secret"
+        : SecretTrust.OTHER_SECRET;
   }
 
   /** Returns the bytes of the file. */

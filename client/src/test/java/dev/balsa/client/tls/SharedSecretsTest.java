@@ -1,21 +1,29 @@
 package dev.balsa.client.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.tls.SecretAuthority.Role;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a secret file means, and which certificates follow from it. */
 class SharedSecretsTest {
@@ -62,9 +70,11 @@ class SharedSecretsTest {
 
   @Test
   void eachLineIsASecretHoweverAnEditorSavesIt(@TempDir Path directory) throws IOException {
-    String text = " a phrase with some spaces \r\n\r\n" + NEW + "\r\n";
-    Path file = Files.writeString(directory.resolve("secret"), text, UTF_16);
-    assertEquals(List.of("a phrase with some spaces", NEW), lines(SharedSecrets.read(file)));
+    String text = "# Schlüssel\r\n " + OLD + " \t\r\n\r\n  # the next one\r\n" + NEW + "\r\n" + OLD;
+    for (Charset charset : List.of(UTF_8, UTF_16, ISO_8859_1)) {
+      Path file = Files.writeString(directory.resolve("secret"), text, charset);
+      assertEquals(List.of(OLD, NEW), lines(SharedSecrets.read(file)));
+    }
   }
 
   @Test
@@ -82,36 +92,84 @@ class SharedSecretsTest {
 
   @Test
   void aSecretInPlaceOfItsFileIsNotQuoted() {
-    for (Throwable e = assertThrows(IOException.class, () -> SharedSecrets.read(Path.of(OLD)));
-        e != null;
-        e = e.getCause()) {
-      assertFalse(e.toString().contains(OLD), e.toString());
+    for (String secret : List.of(OLD, "Zz+/".repeat(10) + "Zzz=")) {
+      for (Throwable e = assertThrows(IOException.class, () -> SharedSecrets.read(Path.of(secret)));
+          e != null;
+          e = e.getCause()) {
+        assertFalse(e.toString().contains(secret), e.toString());
+      }
     }
   }
 
   @Test
-  void noLineOfAKeyFileOrOfWrappedTextIsASecretByItself() {
-    for (String text :
+  void eachLineIsASecretOfItsOwnWhateverItsNeighbours() {
+    List<String> all =
         List.of(
-            "-----BEGIN PRIVATE KEY-----\n" + OLD + "\n-----END PRIVATE KEY-----",
-            "# the secret of the orders\n" + OLD,
-            "Zz".repeat(32) + "\nc2hvcnQ=")) {
-      assertEquals(List.of(text), lines(SharedSecrets.of(text + "\n")));
-    }
+            "Zz+/".repeat(16), "Zz".repeat(21) + "z=", "Z-z_".repeat(8), "Zz".repeat(15) + "==");
+    assertEquals(all, lines(SharedSecrets.of(String.join("\n", all))));
   }
 
-  @Test
-  void shortSecretsPlaceholdersAndLaterCommentsAreRefusedWithoutBeingQuoted() {
-    for (String text :
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "hunter2",
+        "hunter2-has-only-31-characters-",
+        "Join secret of the hunter2 cluster",
+        "${hunter2_join_secret_of_the_cluster}",
+        "{{ hunter2_join_secret_of_the_cluster }}",
+        "$(openssl rand -hex 32 --hunter2-option)",
+        "\"hunter2hunter2hunter2hunter2hunter2\"",
+        "JOIN_SECRET=hunter2hunter2hunter2hunter2",
+        "JOIN_SECRET_OF_THE_hunter2_CLUSTER=",
+        "hunter2hunter2hunter2hunter2hunter2 # the next",
+        "hunter2hunter2hunter2hunter2hunter2hunte====",
+        "hunter2hunter2hunter2hunter2hünter2",
+        "/etc/hunter2/join-secret-of-the-cluster",
+        "-----BEGIN hunter2 PRIVATE KEY-----",
+        "----------------------------------------"
+      })
+  void anyOtherLineIsRefusedWithItsNumberAndWithoutItsText(String line, @TempDir Path directory)
+      throws IOException {
+    String text = "# orders\n\n" + line + "\n" + OLD;
+    Path file = Files.writeString(directory.resolve("secret"), text);
+    for (Exception refusal :
         List.of(
-            "",
-            "hunter2",
-            "${hunter2_join_secret}",
-            OLD + "\nhunter2",
-            OLD + "\n# hunter2 is the next")) {
-      String message =
-          assertThrows(IllegalArgumentException.class, () -> SharedSecrets.of(text)).getMessage();
+            assertThrows(IllegalArgumentException.class, () -> SharedSecrets.of(text)),
+            assertThrows(IOException.class, () -> SharedSecrets.read(file)))) {
+      String message = refusal.getMessage();
+      assertTrue(message.startsWith("line 3 of "), message);
       assertFalse(message.contains("hunter2") || message.contains(OLD), message);
+    }
+  }
+
+  @Test
+  void aFileWithoutASecretIsRefused(@TempDir Path directory) throws IOException {
+    byte[] binary = new byte[64];
+    Arrays.fill(binary, (byte) 0xe9);
+    for (byte[] content :
+        List.of(new byte[0], ("\n# " + OLD).getBytes(UTF_8), OLD.getBytes(UTF_16LE), binary)) {
+      Path file = Files.write(directory.resolve("secret"), content);
+      assertThrows(IOException.class, () -> SharedSecrets.read(file));
+    }
+  }
+
+  @Test
+  void aMemberOfTheLastReleaseThatJoinsWrappedLinesIsRejectedWithThatCause() {
+    String wrapped = "Zz".repeat(32) + "\n" + "Yy".repeat(16);
+    SecretTrust members = new SecretTrust(SharedSecrets.of(wrapped), Role.MEMBER);
+    String message =
+        assertThrows(
+                CertificateException.class,
+                () -> members.checkServerTrusted(chain(wrapped, Role.MEMBER), "EC"))
+            .getMessage();
+    assertTrue(message.contains("wrapped lines"), message);
+  }
+
+  @Test
+  void certificatesBeginInAYearThatRustlsAccepts() {
+    for (X509Certificate each :
+        List.of(authority(OLD, Role.MEMBER).certificate(), chain(OLD, Role.CLIENT)[0])) {
+      assertEquals(Instant.EPOCH, each.getNotBefore().toInstant());
     }
   }
 }

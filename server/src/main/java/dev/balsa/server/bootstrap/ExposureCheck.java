@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
@@ -39,8 +40,8 @@ public final class ExposureCheck {
     String open = open(config.listenPeerUrls(), checksCertificates);
     if (!open.isEmpty()) {
       throw new ConfigException(
-          "anyone who can reach %s could join the cluster, and read and change all data. Run openssl rand -hex 32 > secret, copy that file to each machine, and %s"
-              .formatted(open, remedy));
+          "anyone who can reach %s could join the cluster, and read and change all data. Run %s, copy that file to each machine, and %s"
+              .formatted(open, SharedSecrets.RECIPE, remedy));
     }
   }
 

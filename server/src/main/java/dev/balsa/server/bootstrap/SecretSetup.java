@@ -7,7 +7,6 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.UrlList;
-import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.tls.SecretTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,17 +18,12 @@ import java.util.stream.Stream;
 /** Reads the join secret that the settings name. */
 final class SecretSetup {
 
-  private static final Log LOG = Log.of(SecretSetup.class);
-
-  /** Any caller sees a signature, against which it can test guesses. */
-  private static final int ADVISED_BYTES = 32;
-
   private SecretSetup() {}
 
   /**
    * Returns the TLS of the secret; empty if there is none.
    *
-   * @throws ConfigException if the secret cannot be read or is too short
+   * @throws ConfigException if the secret cannot be read or is not valid
    */
   static Optional<SecretTls> open(BalsaConfig config) {
     if (!JoinSettings.hasSecret(config)) {
@@ -47,9 +41,6 @@ final class SecretSetup {
     } catch (IOException | IllegalArgumentException e) {
       throw new ConfigException(
           (file == null ? JoinSettings.SECRET : JoinSettings.SECRET_FILE) + ": " + e.getMessage());
-    }
-    if (tls.secrets().all().stream().anyMatch(secret -> secret.length < ADVISED_BYTES)) {
-      LOG.warn("the join secret is short enough to be guessed; use openssl rand -hex 32");
     }
     return Optional.of(tls);
   }

@@ -52,8 +52,8 @@ public final class JoinSettings {
           "balsa-join-secret-file",
           "FILE",
           "File with a secret from openssl rand -hex 32 that members and clients share. It"
-              + " authenticates them and encrypts their traffic. While you replace it, the file"
-              + " has one on each line.");
+              + " authenticates them and encrypts their traffic. Each line is blank, a # comment, or a"
+              + " secret of at least 32 characters of hex, base64 or base64url.");
 
   public static final Setting<String> SECRET =
       Setting.text(

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -112,7 +113,7 @@ final class ArchiveTraining {
 
   /** Two members agree on a founder, and the other one joins it. */
   private static List<BalsaServer> foundAndJoin(Path dir) throws IOException {
-    String secret = "the secret of the training run in " + dir;
+    String secret = UUID.randomUUID().toString();
     List<String> peers = freePorts(2).stream().map(port -> "127.0.0.1:" + port).toList();
     List<CompletableFuture<BalsaServer>> starts = new ArrayList<>();
     for (int i = 0; i < peers.size(); i++) {

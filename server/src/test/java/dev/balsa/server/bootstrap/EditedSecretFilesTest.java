@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.pem.PemFile;
+import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.SingleServer;
 import dev.balsa.server.cluster.join.JoinSecret;
@@ -17,6 +18,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.platform.logging.LogTap;
+import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.Recipients;
@@ -68,6 +70,21 @@ class EditedSecretFilesTest {
   }
 
   @Test
+  void theLogCountsTheSecretsAndARefusedChangeKeepsThem() throws IOException {
+    Path file = saved(SECRET + "\n" + SECRET + "00", "UTF-8");
+    try (LogTap log = new LogTap(SecretTls.class.getName())) {
+      SecretTls tls = new SecretTls(file, () -> SharedSecrets.read(file), List.of());
+      saved("Join secret of the production cluster\n" + SECRET, "UTF-8");
+
+      assertTrue(tls.check().orElseThrow().startsWith("line 1 of " + file));
+      assertEquals(2, tls.secrets().all().size());
+      String said = log.lines.toString();
+      assertTrue(said.matches(".*count.2.*fingerprints.\\p{XDigit}{8},\\p{XDigit}{8}\\b.*"), said);
+      assertFalse(said.contains(SECRET.substring(0, 8)), said);
+    }
+  }
+
+  @Test
   void aPasswordInAnUnknownEncodingIsRefused() throws IOException {
     for (String encoding : List.of("ISO-8859-1", "UTF-16LE")) {
       Path file = Files.writeString(directory.resolve("file"), "sésame", Charset.forName(encoding));
@@ -98,7 +115,9 @@ class EditedSecretFilesTest {
 
     JoinSecret earlierRelease =
         JoinSecret.of(Files.readString(file, ISO_8859_1).strip().getBytes(ISO_8859_1));
-    assertArrayEquals(earlierRelease.prove("join", MESSAGE), edited.prove("join", MESSAGE));
+    assertEquals(Proof.VALID, plain.check("join", MESSAGE, earlierRelease.prove("join", MESSAGE)));
+    JoinSecret commented = joinSecret(saved("# orders\n" + SECRET, encoding));
+    assertArrayEquals(plain.prove("join", MESSAGE), commented.prove("join", MESSAGE));
 
     JoinSecret other = joinSecret(saved(SECRET + "0", encoding));
     assertEquals(Proof.WRONG, edited.check("join", MESSAGE, other.prove("join", MESSAGE)));

@@ -132,7 +132,7 @@ final class ApplicationSite implements AutoCloseable {
     own.put("balsa.embedded.name", "m" + number);
     own.put("balsa.embedded.port", port(machine, "10.0.0." + number + ":2380"));
     Path etc = Files.createDirectories(machine.root().resolve("etc/orders"));
-    Files.writeString(etc.resolve("join-secret"), "the secret of this test");
+    Files.writeString(etc.resolve("join-secret"), "0123456789abcdef".repeat(4));
     Files.write(
         etc.resolve("application.yaml"),
         own.entrySet().stream().map(each -> each.getKey() + ": " + each.getValue()).toList());

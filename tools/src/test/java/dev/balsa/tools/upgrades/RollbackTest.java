@@ -118,7 +118,7 @@ class RollbackTest {
 
   @Test
   void anEncryptedSelfManagingClusterCanGoBack() throws Exception {
-    Path secret = Files.writeString(directory.resolve("secret"), "a secret that all members share");
+    Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
     describe(3, true, encryption(), "--balsa-join-secret-file=" + secret);
     goBackAndForth();
   }

@@ -1,8 +1,5 @@
 package dev.balsa.server.cluster.join;
 
-import static dev.balsa.client.tls.SharedSecrets.stripped;
-
-import dev.balsa.client.pem.TextFiles;
 import dev.balsa.client.tls.SharedSecrets;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -64,29 +61,33 @@ public final class JoinSecret {
 
     static Keys of(SharedSecrets source) {
       List<byte[]> secrets = new ArrayList<>(source.all());
-      if (secrets.size() == 1) {
-        secrets.add(0, stripped(source.content()));
-      }
       for (byte[] secret : source.all()) {
-        TextFiles.decode(secret).ifPresent(text -> secrets.addAll(encodings(text)));
+        secrets.addAll(encodings(new String(secret, StandardCharsets.US_ASCII)));
       }
+      secrets.add(stripped(source.content()));
       return new Keys(
           source, secrets.stream().map(bytes -> new SecretKeySpec(bytes, ALGORITHM)).toList());
     }
   }
 
   /**
-   * The secrets of members whose files show this text. Each member proves with the bytes of its own
-   * file, byte order mark included, because earlier releases accept nothing else.
+   * The keys of members of release 0.2.0 whose files show this text. They prove with the bytes of
+   * their file, byte order mark included, and accept the text, too.
    */
   private static List<byte[]> encodings(String text) {
-    List<byte[]> all = new ArrayList<>(List.of(text.getBytes(StandardCharsets.UTF_8)));
+    List<byte[]> all = new ArrayList<>();
     all.add(("\ufeff" + text).getBytes(StandardCharsets.UTF_8));
     for (String lineEnd : List.of("", "\n", "\r\n")) {
       all.add(stripped(("\ufeff" + text + lineEnd).getBytes(StandardCharsets.UTF_16LE)));
       all.add(stripped(("\ufeff" + text + lineEnd).getBytes(StandardCharsets.UTF_16BE)));
     }
     return all;
+  }
+
+  private static byte[] stripped(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1)
+        .strip()
+        .getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** Whether there is a secret. */

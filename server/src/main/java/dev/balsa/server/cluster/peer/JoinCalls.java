@@ -2,7 +2,6 @@ package dev.balsa.server.cluster.peer;
 
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
-import dev.balsa.client.tls.SecretTrust;
 import dev.balsa.server.cluster.join.JoinNetwork;
 import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.dns.ReverseNames;
@@ -294,7 +293,7 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
     if (UrlList.isSecure(own)) {
       return reason;
     } else if (hasSecret && HandshakeErrors.isRejection(status.asException())) {
-      return SecretTrust.OTHER_SECRET;
+      return transport.tls().secret().orElseThrow().mismatch();
     }
     String remedy =
         hasSecret

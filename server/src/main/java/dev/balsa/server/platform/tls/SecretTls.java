@@ -10,6 +10,7 @@ import dev.balsa.client.tls.SecretAuthority.Role;
 import dev.balsa.client.tls.SecretTrust;
 import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.client.tls.TlsLibrary;
+import dev.balsa.server.platform.logging.Log;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The mutual TLS that a member derives from the join secret, for both ports and for its calls. A
@@ -43,6 +45,8 @@ public final class SecretTls {
       SecretTrust members,
       SecretTrust clients,
       int removals) {}
+
+  private static final Log LOG = Log.of(SecretTls.class);
 
   private final ReloadingValue<Derived> derived;
   private final SecretConnections connections = new SecretConnections();
@@ -66,6 +70,14 @@ public final class SecretTls {
               SharedSecrets secrets = source.load();
               SecretTrust members = new SecretTrust(secrets, Role.MEMBER);
               KeyPairFiles own = members.authorities().get(0).issue(key, hosts);
+              LOG.info(
+                  "read the join secrets",
+                  "count",
+                  members.authorities().size(),
+                  "fingerprints",
+                  members.authorities().stream()
+                      .map(SecretAuthority::fingerprint)
+                      .collect(Collectors.joining(",")));
               return new Derived(
                   secrets,
                   own,

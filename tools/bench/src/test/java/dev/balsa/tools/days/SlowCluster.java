@@ -67,7 +67,7 @@ final class SlowCluster implements AutoCloseable {
     this.slowDisk = slowDisk;
     this.condition = condition;
     this.timeouts = timeouts;
-    Path secret = Files.writeString(directory.resolve("join-secret"), "a secret for slow days");
+    Path secret = Files.writeString(directory.resolve("join-secret"), "0123456789abcdef".repeat(4));
     // Proxies cost much CPU time, so only slow links have them.
     cluster =
         condition.part() == Part.LINKS
