@@ -6,6 +6,20 @@ const BASE = location.pathname.replace(/\/console\/.*$/, '');
 
 const TOKEN = 'balsa-token';
 const USER = 'balsa-user';
+const LINK = 'balsa-link';
+
+/** Whether `balsactl console` serves the page. It has the login then, and wants the token of its link. */
+export const throughBalsactl = document.documentElement.hasAttribute('data-balsactl');
+
+// The token leaves the address, so that a copied link does not pass it on. It is no cookie, which the
+// browser would also send to the ports of other accounts on this machine; local storage belongs to one port.
+const linkToken = throughBalsactl && new URLSearchParams(location.search).get('token');
+if (linkToken) {
+  localStorage.setItem(LINK, linkToken);
+  history.replaceState(null, '', location.pathname + location.hash);
+}
+
+const currentToken = () => (throughBalsactl ? localStorage.getItem(LINK) : sessionStorage.getItem(TOKEN));
 
 /** An error of the server, in its words. */
 export class CallError extends Error {
@@ -67,6 +81,7 @@ export async function login(name, password) {
 }
 
 export function logout() {
+  localStorage.removeItem(LINK);
   sessionStorage.removeItem(TOKEN);
   sessionStorage.removeItem(USER);
 }
@@ -109,12 +124,12 @@ let asking = null;
 /** @param {string} path @param {object} body @param {Options} options */
 async function request(path, body, options) {
   for (;;) {
-    const token = sessionStorage.getItem(TOKEN);
+    const token = currentToken();
     try {
       return await send(path, body, options, token);
     } catch (e) {
-      if (options.quiet || !(e instanceof CallError && e.wantsLogin)) throw e;
-      if (token === sessionStorage.getItem(TOKEN)) {
+      if (options.quiet || throughBalsactl || !(e instanceof CallError && e.wantsLogin)) throw e;
+      if (token === currentToken()) {
         asking ??= askForLogin().finally(() => { asking = null; });
         if (!(await asking)) throw e;
       }
@@ -198,7 +213,7 @@ export async function* watch(range, signal) {
  */
 async function* watchAnswers(range, signal) {
   const query = { create_request: range };
-  const token = sessionStorage.getItem(TOKEN);
+  const token = currentToken();
   const socket = new WebSocket(location.origin.replace(/^http/, 'ws') + BASE + '/v3/watch', token ? ['Bearer', token] : []);
   /** @type {string[]} */
   const arrived = [];
@@ -236,4 +251,10 @@ async function* watchAnswers(range, signal) {
     socket.close();
   }
   if (!any && !signal.aborted) yield* stream('/v3/watch', query, signal);
+}
+
+if (throughBalsactl) {
+  // If this fails, so do the calls of the pages, which show the reason.
+  const about = await call('/balsa/about').catch(() => ({}));
+  sessionStorage.setItem(USER, about.user || '');
 }
