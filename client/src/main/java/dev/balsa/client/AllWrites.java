@@ -17,7 +17,6 @@ final class AllWrites {
     all.logIfIgnored(calls.ignoredFailures(), writes.isEmpty() ? Bytes.EMPTY : writes.get(0).key);
     writes.forEach(each -> each.reply.partOf(all));
     all.onCancel(() -> writes.forEach(each -> each.reply.cancel(true)));
-    writes.forEach(each -> each.reply.markAwaited());
     Recovery.whenDone(
         CompletableFuture.allOf(
             writes.stream().map(each -> each.reply).toArray(CompletableFuture<?>[]::new)),

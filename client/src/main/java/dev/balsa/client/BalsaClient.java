@@ -57,7 +57,7 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
 
   private BalsaClient(ClientSettings settings, Optional<LocalChannelFactory> local) {
     super(settings.environment());
-    engine = new Engine(settings, Reply::isAwaited);
+    engine = new Engine(settings);
     Calls calls = new Calls(engine);
     pendingWrites = calls.pendingWrites();
     KeyPrefix keys = new KeyPrefix(Bytes.from(settings.namespace()));
@@ -364,8 +364,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     /**
      * Sets the executor for callbacks. If callbacks wait for replies or locks, the executor must
      * not run them on the calling thread, and it must have more threads than there are blocked
-     * callbacks. By default, the client uses threads of its own, on which 255 callbacks may block
-     * at the same time, and any number may wait for requests of their own.
+     * callbacks. By default they run on virtual threads, and any number of them may block. Those
+     * have the context class loader of the thread that has built the client, and inherit no thread
+     * locals. Platform threads report the loss of a lease or lock, and stand in while the
+     * application's virtual threads occupy all carriers. Leases are renewed without any executor.
      *
      * <p>Replies complete on this executor, so its other tasks that wait for a reply count as
      * blocked callbacks. So does {@link BalsaClient#close} while a write of several requests is

@@ -44,7 +44,6 @@ public final class Barrier {
    */
   public Reply<HeldLock> hold(Duration ttl) {
     Reply<HeldLock> acquisition = holding.acquire(ttl);
-    acquisition.markAwaited();
     Reply<HeldLock> held = new Reply<>();
     held.completesIn(queues.engine);
     held.cancelHasNoEffect();
@@ -191,7 +190,7 @@ public final class Barrier {
         failure -> {
           if (Failures.isTemporary(failure, queues.engine)) {
             queues.engine.pause(
-                RETRY_NANOS, () -> queues.engine.execute(1, open, () -> checkAgain(open)));
+                RETRY_NANOS, () -> queues.engine.execute(open, () -> checkAgain(open)));
           } else {
             open.completeExceptionally(failure);
           }

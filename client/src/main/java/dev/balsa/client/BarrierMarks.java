@@ -92,7 +92,6 @@ record BarrierMarks(QueueWatches queues, String name) {
   private CompletableFuture<TxnResult> whileHeld(HeldLock holder, List<Op> operations) {
     Reply<TxnResult> commit =
         queues.kv.commit(Txn.when(holder.held()).then(operations.toArray(Op[]::new)).idempotent());
-    commit.markAwaited();
     return commit.thenApply(
         result -> {
           if (!result.succeeded()) {

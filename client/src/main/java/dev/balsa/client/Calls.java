@@ -7,7 +7,6 @@ import dev.balsa.client.engine.call.Request;
 import dev.balsa.client.engine.call.Reservation;
 import dev.balsa.client.engine.call.RetrySafety;
 import dev.balsa.client.engine.connection.Endpoint;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -113,9 +112,7 @@ record Calls(
           "unknown endpoint %s; this client's endpoints are %s"
               .formatted(endpoint, engine.endpoints().names()));
     }
-    return send(
-        Request.of(method, message, safety, timeout).at(target),
-        new ReplyDelivery<>(engine, immediateReplies, result, CallbackExecutor.URGENT));
+    return send(Request.of(method, message, safety, timeout).at(target), delivery(result));
   }
 
   /** Waits in the queue for room; see {@link Reservation}. */
@@ -133,7 +130,7 @@ record Calls(
   }
 
   private <A, R> ReplyDelivery<A, R> delivery(Function<A, R> result) {
-    return new ReplyDelivery<>(engine, immediateReplies, result, CallbackExecutor.depthHere());
+    return new ReplyDelivery<>(engine, immediateReplies, result);
   }
 
   private <Q, A, R> Reply<R> send(Request<Q, A> request, ReplyDelivery<A, R> delivery) {

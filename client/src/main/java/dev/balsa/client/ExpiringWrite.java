@@ -5,7 +5,6 @@ import dev.balsa.api.ServerError;
 import dev.balsa.client.ExpiryLeasePool.SharedLease;
 import dev.balsa.client.engine.call.Reservation;
 import dev.balsa.client.engine.failure.Failure;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
@@ -41,7 +40,6 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   private final Function<List<Long>, Reply<T>> request;
   private final Context context = Context.current().fork();
   private final ReplyChain<T> chain = new ReplyChain<>(this::endOnExecutor);
-  private final int depth = CallbackExecutor.depthHere();
   private final Consumer<Throwable> abort = chain::abort;
   private final AtomicBoolean inFlight = new AtomicBoolean();
   private int attempts;
@@ -164,7 +162,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
    */
   private void endOnExecutor(Runnable end) {
     leave(false);
-    calls.context().execute(depth, chain.reply(), end);
+    calls.context().execute(chain.reply(), end);
   }
 
   /** A grant with an unknown outcome has written no key. */

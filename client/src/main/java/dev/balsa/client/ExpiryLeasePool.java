@@ -168,7 +168,6 @@ final class ExpiryLeasePool {
 
   private void request(SharedLease lease) {
     Reply<Long> granted = GrpcCalls.detached(() -> Leases.grantPooled(calls, lease.seconds));
-    granted.markAwaited(); // callbacks may be blocked on the writes that wait for it
     Recovery.whenDone(granted, (id, failure) -> granted(lease, id, failure), lease.fail);
   }
 

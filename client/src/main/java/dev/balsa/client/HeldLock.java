@@ -152,7 +152,6 @@ public final class HeldLock implements AutoCloseable {
         step,
         (result, failure) -> {
           Reply<Void> releasing = release();
-          releasing.markAwaited();
           Recovery.whenDone(releasing, released::settle, aborted);
         },
         aborted);

@@ -34,15 +34,14 @@ final class ImmediateReplies {
    * Completes a reply on the callback executor. That may get to run before the caller has added its
    * callback, and then gives it a moment.
    */
-  void defer(int depth, CompletableFuture<?> reply, Runnable completion) {
+  void defer(CompletableFuture<?> reply, Runnable completion) {
     engine.execute(
-        depth,
         reply,
         () -> {
           if (reply.getNumberOfDependents() > 0) {
             completion.run();
           } else {
-            engine.pause(GRACE_NANOS, () -> engine.execute(depth, reply, completion));
+            engine.pause(GRACE_NANOS, () -> engine.execute(reply, completion));
           }
         });
   }

@@ -47,7 +47,6 @@ final class KeyMonitor {
 
   private void read(Run run) {
     Reply<GetResult> reading = GrpcCalls.detached(() -> kv.get(Get.key(key)));
-    reading.markAwaited();
     Recovery.whenDone(reading, run::found, run.stop);
   }
 

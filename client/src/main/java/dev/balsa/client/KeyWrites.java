@@ -292,7 +292,6 @@ final class KeyWrites {
       Txn txn = unwrapped ? (Txn) ops[0] : Txn.of(ops);
       Duration left = timeouts.left(youngest);
       Reply<TxnResult> reply = GrpcCalls.within(callers, () -> kv.commitInline(txn, left));
-      reply.markAwaited(); // blocked callbacks may wait for any of the parts
       Recovery.whenDone(reply, this::ended, this);
     }
 

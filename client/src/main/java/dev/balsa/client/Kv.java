@@ -6,7 +6,6 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.client.engine.call.RetrySafety;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.StmScope;
 import dev.balsa.client.json.JsonCodec;
@@ -305,13 +304,9 @@ public final class Kv {
   }
 
   private void commitCreation(Bytes key, Put put, ReplyChain<Boolean> chain) {
-    int depth = CallbackExecutor.depthHere();
     chain.step(
         () -> commitInline(put.ifAbsent()),
-        result ->
-            chain
-                .reply()
-                .handOver(() -> chain.complete(result.succeeded()), calls.context(), depth),
+        result -> chain.reply().handOver(() -> chain.complete(result.succeeded()), calls.context()),
         failure -> {
           if (Failures.isRefusal(failure)) {
             // An existing key needs neither the permission to write nor space.

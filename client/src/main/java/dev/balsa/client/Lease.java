@@ -331,13 +331,13 @@ public final class Lease implements AutoCloseable {
       if (reason == null) {
         each.leaseEnded(null);
       } else { // one holder's callback may block
-        renewer.execute(1, each.lost(), () -> each.leaseEnded(reason));
+        renewer.executeUrgently(each.lost(), () -> each.leaseEnded(reason));
       }
     }
     if (reason == null) {
       boolean ignored = lost.cancel(false);
     } else {
-      renewer.execute(1, lost, () -> lost.complete(reason));
+      renewer.executeUrgently(lost, () -> lost.complete(reason));
     }
   }
 

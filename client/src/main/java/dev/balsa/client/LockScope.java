@@ -28,7 +28,6 @@ final class LockScope<T> {
   }
 
   Reply<T> begin() {
-    acquisition.markAwaited(); // a blocked callback may wait for the reply
     reply.followsWork();
     reply.onCancel(this::leaveQueue);
     Recovery.whenDone(reply, (result, failure) -> leaveQueue(), thrown -> leaveQueue());
@@ -55,7 +54,6 @@ final class LockScope<T> {
   private void release(HeldLock lock, T result, Throwable failure) {
     idle = lock;
     Reply<Void> released = lock.unlockAndCheck();
-    released.markAwaited();
     Recovery.whenDone(
         released,
         (done, keepsTrying) ->

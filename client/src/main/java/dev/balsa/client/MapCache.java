@@ -3,7 +3,6 @@ package dev.balsa.client;
 import dev.balsa.client.SharedMap.Entry;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.settings.DurationText;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -191,11 +190,7 @@ public final class MapCache<V> implements AutoCloseable {
             reply.completeExceptionally(new UnavailableException(text, null));
           };
       // On the executor, because the caller's callbacks must not hold up the timer.
-      var alarm =
-          context
-              .timer()
-              .after(
-                  timeout.toNanos(), () -> context.execute(CallbackExecutor.URGENT, reply, giveUp));
+      var alarm = context.timer().after(timeout.toNanos(), () -> context.execute(reply, giveUp));
       var unused = reply.whenComplete((result, thrown) -> alarm.cancel());
     }
     return reply;

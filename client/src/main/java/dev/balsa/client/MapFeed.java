@@ -3,7 +3,6 @@ package dev.balsa.client;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.SharedMap.Entry;
 import dev.balsa.client.engine.ClientContext;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.env.Recovery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -124,7 +123,6 @@ public final class MapFeed<V> implements AutoCloseable {
   private final Watches watches;
   private final Function<KeyValue, Optional<Entry<V>>> reader;
   private final Listener<V> listener;
-  private final int depth = CallbackExecutor.depthHere();
   private final Reply<Void> ended = new Reply<>();
   private final Consumer<Throwable> listenerFailed = this::listenerFailed;
 
@@ -277,7 +275,7 @@ public final class MapFeed<V> implements AutoCloseable {
 
     private void whenCached(long revision, Runnable step) {
       Runnable dispatch =
-          () -> context.execute(depth, null, () -> Recovery.guard(Runnable::run, step, this));
+          () -> context.execute(null, () -> Recovery.guard(Runnable::run, step, this));
       if (cache == null) {
         dispatch.run();
       } else { // if the wait fails, the cache has ended, and the feed with it

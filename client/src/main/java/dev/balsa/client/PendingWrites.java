@@ -91,7 +91,6 @@ final class PendingWrites {
     synchronized (head) {
       for (Link link = head.next; link != head; link = link.next) {
         if (!link.reply.isDone()) {
-          link.reply.markAwaited();
           link.end = link.end == null ? new CompletableFuture<>() : link.end;
           ends.add(link.end);
         }

@@ -93,7 +93,6 @@ final class QueueEntry {
   /** Reads the key, for {@link #wasGone}. */
   Reply<?> read() {
     Reply<TxnResult> reading = queues.kv.commit(Txn.when(exists()).then(Get.key(key).countOnly()));
-    reading.markAwaited();
     return noteIfGone(reading);
   }
 

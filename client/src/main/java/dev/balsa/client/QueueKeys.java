@@ -96,7 +96,6 @@ final class QueueKeys {
               .limit(PAGE_KEYS);
       Reply<TxnResult> reading =
           kv.commit(leased == null ? Txn.of(page) : Txn.of(page, Get.key(leased).keysOnly()));
-      reading.markAwaited();
       return (Reply<GetResult>)
           reading
               .thenCompose(
@@ -168,7 +167,6 @@ final class QueueKeys {
           done.thenCompose(
               before -> {
                 Reply<GetResult> reading = kv.get(Get.range(range).atRevision(revision));
-                reading.markAwaited();
                 return reading.thenAccept(
                     read -> read.kvs().forEach(each -> all.put(each.key(), each)));
               });

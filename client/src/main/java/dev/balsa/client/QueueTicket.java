@@ -1,7 +1,6 @@
 package dev.balsa.client;
 
 import dev.balsa.client.engine.ClientContext;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.Recovery;
 import java.util.concurrent.CancellationException;
@@ -29,7 +28,6 @@ final class QueueTicket implements QueueWatches.Monitored {
   private final QueuePolicy policy;
   private final boolean inline;
   private final QueueEntry entry;
-  private final int depth = CallbackExecutor.depthHere();
   private final Reply<QueueTicket> turn = new Reply<>();
   private final Reply<LeaseLostException> lost = new Reply<>();
   private final Consumer<Throwable> fail = this::fail;
@@ -345,8 +343,8 @@ final class QueueTicket implements QueueWatches.Monitored {
   private void dispatch(Runnable outcome) {
     if (inline) {
       outcome.run();
-    } else { // at least 1, because blocked callbacks may be waiting for this one
-      engine.execute(Math.max(1, Math.max(depth, CallbackExecutor.depthHere())), turn, outcome);
+    } else {
+      engine.execute(turn, outcome);
     }
   }
 
@@ -439,7 +437,7 @@ final class QueueTicket implements QueueWatches.Monitored {
   private void keyLost(LeaseLostException reason) {
     loss = reason;
     over = true;
-    engine.execute(1, lost, () -> lost.complete(reason));
+    engine.executeUrgently(lost, () -> lost.complete(reason));
     leaveQuietly(); // an owner that has lost its lock may never release it
   }
 

@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import io.grpc.Context;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +18,6 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCo
   final Context context = Context.current();
 
   private final Calls calls;
-  private final int depth = CallbackExecutor.depthHere();
 
   /** Null until the outcome is known. The reply completes later, on the caller's executor. */
   private volatile Runnable completion;
@@ -133,7 +131,7 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCo
   final void deliver() {
     Runnable outcome = completion;
     if (outcome != null) {
-      reply.handOver(outcome, calls.context(), depth);
+      reply.handOver(outcome, calls.context());
     }
   }
 }

@@ -3,7 +3,6 @@ package dev.balsa.client;
 import dev.balsa.client.FollowerCore.Change;
 import dev.balsa.client.FollowerCore.Commit;
 import dev.balsa.client.engine.ClientContext;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -200,8 +199,7 @@ final class RangeContent<V> {
       readers.complete(null);
     }
     for (Waiter each : due) { // the caller's callbacks must not hold up the watch
-      context.execute(
-          CallbackExecutor.URGENT, each.reply(), () -> each.reply().settle(null, reason));
+      context.execute(each.reply(), () -> each.reply().settle(null, reason));
     }
   }
 

@@ -42,7 +42,6 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   private volatile Runnable onCancel;
   private volatile boolean cancelHasNoEffect;
-  private volatile boolean awaited;
 
   // Set before the reply is handed out.
   private boolean readsOnly;
@@ -187,16 +186,6 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     }
   }
 
-  /** Declares that blocked callbacks may depend on this reply without waiting for it directly. */
-  void markAwaited() {
-    awaited = true;
-  }
-
-  /** Whether a future is a reply for which a thread has begun to wait. */
-  static boolean isAwaited(CompletableFuture<?> future) {
-    return future instanceof Reply<?> reply && reply.awaited;
-  }
-
   /** Lets a thread that waits complete this reply; see {@link #handOver}. */
   void direct(ImmediateReplies limit) {
     immediateReplies = limit;
@@ -205,13 +194,11 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   /**
    * Has the executor run the task that completes this reply, or else a thread that waits for it,
    * which saves waking a callback thread.
-   *
-   * @param depth see {@link ClientContext#execute}
    */
-  void handOver(Runnable completion, ClientContext context, int depth) {
+  void handOver(Runnable completion, ClientContext context) {
     CompletableFuture<Runnable> waiting = waiter;
     if (waiting == null || !waiting.complete(completion)) {
-      context.execute(depth, this, completion);
+      context.execute(this, completion);
       leavePending();
     }
   }
@@ -305,7 +292,6 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     seen();
     try {
       if (waitsAsPlainFuture()) {
-        awaited = true;
         return super.get();
       }
       return waitForResult();
@@ -319,11 +305,8 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     if (direct) {
       immediateReplies.awaited();
     }
-    if (!isDone()) {
-      awaited = true;
-      if (direct && getNumberOfDependents() == 0) { // callbacks need the executor
-        awaitHandOver();
-      }
+    if (direct && !isDone() && getNumberOfDependents() == 0) { // callbacks need the executor
+      awaitHandOver();
     }
     Waits.beforeGet(this, mayNeedPool);
     return super.get();
@@ -346,7 +329,6 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
     seen();
-    awaited = true;
     try {
       if (!waitsAsPlainFuture()) {
         Waits.beforeGet(this, unit.toNanos(timeout), mayNeedPool);
@@ -360,7 +342,6 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   @Override
   public T join() {
     seen();
-    awaited = true;
     try {
       if (!waitsAsPlainFuture()) {
         Waits.beforeJoin(this, mayNeedPool);
@@ -441,7 +422,6 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
       if (followsWork) {
         return get(nanos, TimeUnit.NANOSECONDS);
       }
-      awaited = true;
       Waits.beforeGet(this, nanos, mayNeedPool);
       return super.get(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {

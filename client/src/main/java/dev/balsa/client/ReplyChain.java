@@ -58,7 +58,6 @@ final class ReplyChain<T> {
   private <R> void start(
       Supplier<Reply<R>> request, Consumer<R> onResult, Consumer<Throwable> onFailure) {
     Reply<R> step = request.get();
-    step.markAwaited(); // a blocked callback may wait for the whole operation
     current = step;
     if (reply.isCancelled()) {
       cancelStep();

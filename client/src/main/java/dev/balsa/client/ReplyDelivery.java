@@ -19,7 +19,6 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
   private final ImmediateReplies immediateReplies;
   private final Reply<R> reply = new Reply<>();
   private final Function<A, R> result;
-  private final int depth;
 
   // Set before the request is sent.
   private Consumer<R> onDiscard = made -> {};
@@ -29,15 +28,10 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
   /** Set before the reply is handed out. */
   private Cancellable request;
 
-  /**
-   * @param depth see {@link ClientContext#execute}
-   */
-  ReplyDelivery(
-      ClientContext context, ImmediateReplies immediateReplies, Function<A, R> result, int depth) {
+  ReplyDelivery(ClientContext context, ImmediateReplies immediateReplies, Function<A, R> result) {
     this.context = context;
     this.immediateReplies = immediateReplies;
     this.result = result;
-    this.depth = depth;
     reply.completesIn(context);
     reply.onCancel(() -> request.cancel());
   }
@@ -88,11 +82,11 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
     }
     Runnable completion = () -> complete(response);
     if (immediate) {
-      immediateReplies.defer(depth, reply, completion);
+      immediateReplies.defer(reply, completion);
     } else if (inline) {
       Deliveries.run(completion);
     } else {
-      reply.handOver(completion, context, depth);
+      reply.handOver(completion, context);
     }
     reply.leavePending();
   }
@@ -117,7 +111,6 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
     RuntimeException reason = mayHaveHadEffect ? Failures.withoutFalsePromise(last) : last;
     reply.failing(reason);
     context.execute(
-        depth,
         reply,
         () -> {
           reply.completeExceptionally(reason);

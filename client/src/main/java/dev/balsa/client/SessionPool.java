@@ -146,7 +146,6 @@ final class SessionPool {
 
   private void requestLease(Session session) {
     Reply<Lease> granting = GrpcCalls.detached(() -> leases.grant(session.ttl));
-    granting.markAwaited();
     Recovery.whenDone(
         granting,
         (lease, failure) -> {

@@ -80,7 +80,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
 
   /** The caller's callbacks may block, so they run neither on the timer nor as part of a login. */
   private void fail(Throwable failure) {
-    engine.execute(1, done, () -> done.completeExceptionally(failure));
+    engine.execute(done, () -> done.completeExceptionally(failure));
   }
 
   private void abort(Throwable thrown) {
@@ -188,7 +188,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   }
 
   private void writeLater(SnapshotResponse piece) {
-    engine.execute(1, null, () -> Recovery.guard(SnapshotDownload::write, this, piece, abort));
+    engine.execute(null, () -> Recovery.guard(SnapshotDownload::write, this, piece, abort));
   }
 
   /** Never throws, because a chunk must not be written again. */
@@ -224,7 +224,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   }
 
   private void finishLater() {
-    engine.execute(1, null, this::finishIfClosed);
+    engine.execute(null, this::finishIfClosed);
   }
 
   private void finishIfClosed() {

@@ -139,7 +139,6 @@ abstract class Turn<W extends QueuedWrite<?>>
     Duration left = host.timeouts.left(last().sinceNanos);
     Reply<GetResult> reply =
         GrpcCalls.within(callersContext(), () -> host.kv.readInline(get, left));
-    reply.markAwaited();
     Recovery.whenDone(
         reply,
         (result, failure) -> {

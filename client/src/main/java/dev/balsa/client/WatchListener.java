@@ -3,8 +3,8 @@ package dev.balsa.client;
 /**
  * Receives the events of a watch. The client calls it in order, by one thread at a time, on its
  * executor. A slow listener does not delay others: its watch is paused at the server and later
- * resumed without losing events. Listeners may block; with the client's default executor, up to 255
- * callbacks may do so at the same time.
+ * resumed without losing events. Listeners may block; with the client's default executor, any
+ * number of them may do so at the same time.
  */
 @FunctionalInterface
 public interface WatchListener {

@@ -1,7 +1,6 @@
 package dev.balsa.client;
 
 import dev.balsa.client.engine.ClientContext;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.env.Recovery;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -66,6 +65,6 @@ abstract class WatchPass implements WatchListener, Consumer<Throwable> {
   }
 
   final void nextAfter(ClientContext context, long delayNanos) {
-    context.pause(delayNanos, () -> context.execute(CallbackExecutor.URGENT, null, this::next));
+    context.pause(delayNanos, () -> context.execute(null, this::next));
   }
 }

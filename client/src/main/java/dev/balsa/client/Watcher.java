@@ -5,7 +5,6 @@ import dev.balsa.api.Event;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchResponse;
 import dev.balsa.client.engine.restore.RestoreDetector;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.Recovery;
@@ -43,16 +42,13 @@ public final class Watcher implements AutoCloseable {
   static final int MAX_EVENTS_WAITING = 4_096;
   static final long MAX_BYTES_WAITING = 8 << 20;
 
-  /** The depth of a listener that gets its events on the thread that has received them. */
-  static final int INLINE = CallbackExecutor.URGENT;
-
   /** The estimated size of an event without its keys and values. */
   private static final int EVENT_BYTES = 32;
 
   private final WatchStreamPool streams;
   private final KeyPrefix keys;
   private final Watch watch;
-  private final int depth;
+  private final boolean inline;
   private final WatchListener listener;
   private final Reply<Long> started = new Reply<>();
   private final Reply<Void> ended = new Reply<>();
@@ -91,7 +87,7 @@ public final class Watcher implements AutoCloseable {
 
   /**
    * @param demand how many batches may be delivered before {@link #request} is called
-   * @param depth that of the listener's calls; see {@link CallbackExecutor#depthHere}
+   * @param inline whether the listener gets events on the thread that has received them
    */
   Watcher(
       WatchStreamPool streams,
@@ -99,8 +95,8 @@ public final class Watcher implements AutoCloseable {
       Watch watch,
       WatchListener listener,
       long demand,
-      int depth) {
-    this.depth = depth;
+      boolean inline) {
+    this.inline = inline;
     this.streams = streams;
     this.keys = keys;
     this.watch = watch;
@@ -245,7 +241,7 @@ public final class Watcher implements AutoCloseable {
       disconnected = false;
       signal(() -> listener.onResumed(next));
     }
-    streams.execute(depth, started, () -> started.complete(next));
+    streams.execute(started, () -> started.complete(next));
   }
 
   void lost(BalsaException cause) {
@@ -431,12 +427,12 @@ public final class Watcher implements AutoCloseable {
   }
 
   private void dispatch() {
-    streams.execute(depth, null, deliverAll);
+    streams.execute(null, deliverAll);
   }
 
   /** Called by a stream after {@link #events}, when it no longer holds the monitor. */
   void deliverQueued() {
-    if (depth != INLINE) {
+    if (!inline) {
       scheduleDelivery();
     } else if (beginDelivery()) {
       Recovery.guard(Deliveries::run, deliverAll, dispatchAgain);

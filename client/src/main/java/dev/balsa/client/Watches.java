@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import java.util.concurrent.Flow;
 
 /**
@@ -60,15 +59,15 @@ public final class Watches {
 
   /** Creates a watch without starting it. */
   Watcher prepare(Watch watch, WatchListener listener, long demand) {
-    return new Watcher(streams, keys, watch, listener, demand, CallbackExecutor.depthHere());
+    return new Watcher(streams, keys, watch, listener, demand, false);
   }
 
   /**
-   * Creates a watch on which any callback may depend. Its listener must not block, because it gets
+   * Creates a watch that needs no callback thread. Its listener must not block, because it gets
    * events on the thread that receives them.
    */
   Watcher prepareShared(Watch watch, WatchListener listener) {
-    return new Watcher(streams, keys, watch, listener, Long.MAX_VALUE, Watcher.INLINE);
+    return new Watcher(streams, keys, watch, listener, Long.MAX_VALUE, true);
   }
 
   /** See {@link Watch#whileInContact}. */

@@ -64,9 +64,10 @@
  *
  * <h2>Threads, monitors and callbacks</h2>
  *
- * <p>A client has a timer thread, up to four event loops, and threads for callbacks unless the
- * application provides an executor. All are daemons and end with {@link BalsaClient#close}. Up to
- * 255 callbacks may block, each of which delays the others by 20 ms at most.
+ * <p>A client has a timer thread, up to four event loops, and virtual threads for callbacks unless
+ * the application provides an executor. All are daemons and end with {@link BalsaClient#close},
+ * which neither waits for a callback nor interrupts it. Any number of callbacks may block. Renewals
+ * and logins run on the timer and the event loops, so they need no carrier thread.
  *
  * <ol>
  *   <li>The timer and the event loops wait neither for a server nor for the application. They hand

@@ -115,7 +115,7 @@ class GivenUpRequestTest {
   @Test
   void aLeaseGrantedAfterCancellationIsNotKeptAlive() throws Exception {
     BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
-    Engine engine = new Engine(settings(held::add), Reply::isAwaited);
+    Engine engine = new Engine(settings(held::add));
     LeaseRenewer keeper = new LeaseRenewer(engine);
     KeyPrefix keys = new KeyPrefix(Bytes.EMPTY);
     Leases leases = new Leases(new Calls(engine), keys, kvOf(engine), keeper);

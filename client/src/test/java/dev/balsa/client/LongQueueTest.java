@@ -55,7 +55,7 @@ class LongQueueTest {
             LeaseGrantRequest.getDefaultInstance(),
             RetrySafety.ONCE,
             LONG);
-    try (Engine engine = new Engine(settings(), Reply::isAwaited)) {
+    try (Engine engine = new Engine(settings())) {
       for (int i = 0; i < REQUESTS; i++) {
         Cancellable ignored = engine.dispatcher().send(grant.unlimited(), counts);
       }

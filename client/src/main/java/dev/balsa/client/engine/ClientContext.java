@@ -3,7 +3,6 @@ package dev.balsa.client.engine;
 import dev.balsa.client.engine.failure.Failure;
 import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.engine.settings.ClientSettings;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.ClientEnvironment;
 import java.util.concurrent.CompletableFuture;
@@ -26,14 +25,16 @@ public interface ClientContext {
   /**
    * Runs a user callback on the callback executor; again if it throws.
    *
-   * @param depth {@link CallbackExecutor#depthHere} where the operation began
    * @param reply what the callback completes; may be null
    */
-  void execute(int depth, CompletableFuture<?> reply, Runnable callback);
+  void execute(CompletableFuture<?> reply, Runnable callback);
+
+  /** Like {@link #execute}, for the report of a loss, which must not wait for a carrier thread. */
+  void executeUrgently(CompletableFuture<?> reply, Runnable callback);
 
   /**
    * Runs the application's code on the callback executor, but never on this thread while the client
-   * is open. Blocked callbacks of any depth may wait for it.
+   * is open.
    */
   void executeOutside(Runnable task);
 

@@ -16,7 +16,6 @@ import dev.balsa.client.engine.connection.GrpcCalls;
 import dev.balsa.client.engine.failure.Failure;
 import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.engine.settings.ClientSettings;
-import dev.balsa.client.engine.threads.CallbackExecutor;
 import dev.balsa.client.engine.threads.Callbacks;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.engine.threads.Deliveries;
@@ -24,7 +23,6 @@ import dev.balsa.client.env.ClientEnvironment;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 
 /** Creates, connects and closes the parts of a client's engine. Thread-safe. */
 public final class Engine implements ClientContext, AutoCloseable {
@@ -38,15 +36,11 @@ public final class Engine implements ClientContext, AutoCloseable {
   private final Dispatcher dispatcher;
   private volatile boolean closed;
 
-  /**
-   * Creates an engine, which connects in the background.
-   *
-   * @param isAwaited whether a thread may be blocked on a reply that is given to {@link #execute}
-   */
-  public Engine(ClientSettings settings, Predicate<CompletableFuture<?>> isAwaited) {
+  /** Creates an engine, which connects in the background. */
+  public Engine(ClientSettings settings) {
     this.settings = settings;
     timer = new ClientTimer(settings.environment());
-    callbacks = new Callbacks(settings, timer, isAwaited);
+    callbacks = new Callbacks(settings, timer);
     restores = new RestoreDetector(timer, this::readAt);
     tokens = new TokenCache(settings, this::fetchUrgently, callbacks);
     try {
@@ -91,9 +85,9 @@ public final class Engine implements ClientContext, AutoCloseable {
         Request.of(method, message, RetrySafety.READ, settings.requestTimeout()).at(target));
   }
 
-  /** Blocked callbacks of every depth may depend on a login or a check of the engine's own. */
+  /** Completes on the timer, because leases depend on logins, and the executor may be busy. */
   private <Q, A> CompletableFuture<A> fetchUrgently(Request<Q, A> request) {
-    return fetch(request, task -> callbacks.execute(CallbackExecutor.URGENT, null, task));
+    return fetch(request, task -> callbacks.pause(0, task));
   }
 
   private <Q, A> CompletableFuture<A> fetch(Request<Q, A> request, Executor completer) {
@@ -141,8 +135,13 @@ public final class Engine implements ClientContext, AutoCloseable {
   }
 
   @Override
-  public void execute(int depth, CompletableFuture<?> reply, Runnable callback) {
-    callbacks.execute(depth, reply, callback);
+  public void execute(CompletableFuture<?> reply, Runnable callback) {
+    callbacks.execute(reply, callback);
+  }
+
+  @Override
+  public void executeUrgently(CompletableFuture<?> reply, Runnable callback) {
+    callbacks.executeUrgently(reply, callback);
   }
 
   @Override

@@ -5,7 +5,7 @@ import dev.balsa.client.engine.connection.WaitingWork;
 import dev.balsa.client.engine.failure.Failure;
 import dev.balsa.client.engine.failure.Failure.Kind;
 import dev.balsa.client.engine.settings.Backoff;
-import dev.balsa.client.engine.threads.CallbackExecutor;
+import dev.balsa.client.engine.threads.Callback;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
@@ -92,22 +92,26 @@ public abstract class StreamOpener implements WaitingWork {
    * executor would, and the callback may need the lock of a thread that waits for the monitor. It
    * then runs when this thread calls {@link #runDeferred}.
    */
-  public final void execute(int depth, CompletableFuture<?> reply, Runnable callback) {
+  public final void execute(CompletableFuture<?> reply, Runnable callback) {
+    engine.execute(reply, outsideMonitor(reply, callback));
+  }
+
+  /** The same for {@link ClientContext#executeUrgently}. */
+  public final void executeUrgently(CompletableFuture<?> reply, Runnable callback) {
+    engine.executeUrgently(reply, outsideMonitor(reply, callback));
+  }
+
+  private Runnable outsideMonitor(CompletableFuture<?> reply, Runnable callback) {
     if (!Thread.holdsLock(this)) {
-      engine.execute(depth, reply, callback);
-      return;
+      return callback;
     }
-    engine.execute(
-        depth,
-        reply,
-        () -> {
-          if (Thread.holdsLock(this)) {
-            Runnable guarded = new CallbackExecutor.Callback(callback, depth, reply);
-            deferred.add(new Deferred(Thread.currentThread(), guarded));
-          } else {
-            callback.run();
-          }
-        });
+    return () -> {
+      if (Thread.holdsLock(this)) {
+        deferred.add(new Deferred(Thread.currentThread(), new Callback(callback, reply)));
+      } else {
+        callback.run();
+      }
+    };
   }
 
   /** Runs a step under the monitor, and then the callbacks that it has deferred. */

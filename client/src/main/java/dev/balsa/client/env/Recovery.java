@@ -83,12 +83,13 @@ public final class Recovery {
   }
 
   /**
-   * Compares two records. A JVM's first comparison initializes classes of the JDK, and if a full
-   * heap interrupts that, every later one throws.
+   * Compares two records, and creates a virtual thread. The first time, each initializes classes of
+   * the JDK, and if a full heap interrupts that, every later attempt throws.
    */
-  static void rehearseRecords() {
+  static void rehearseJdk() {
     record Sample(Object object, long number) {}
     boolean unused = new Sample("", 0).equals(new Sample("", 1));
+    Thread unusedThread = Thread.ofVirtual().unstarted(() -> {});
   }
 
   /** One lambda for all callers, so that the rehearsal links it. */
@@ -99,13 +100,18 @@ public final class Recovery {
   private static <T, A> void repeat(
       BiConsumer<T, A> handler, T subject, A argument, long pauseNanos) {
     int otherFailures = 0;
+    boolean full = false;
     while (true) {
       try {
+        if (full) {
+          full = false;
+          Waits.forMemory(pauseNanos);
+        }
         handler.accept(subject, argument);
         return;
       } catch (Throwable thrown) {
         if (thrown instanceof OutOfMemoryError || thrown.getCause() instanceof OutOfMemoryError) {
-          Waits.forMemory(pauseNanos);
+          full = true;
         } else if (++otherFailures == MAX_OTHER_FAILURES) {
           log(Recovery.class, "failed to recover from an error", thrown);
           return;

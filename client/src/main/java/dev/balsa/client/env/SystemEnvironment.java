@@ -83,7 +83,7 @@ public class SystemEnvironment implements ClientEnvironment {
     Recovery.rehearse();
     Scheduler timer = new ThreadScheduler(task -> newThread("balsa-client-timer", task));
     // Later, because it would add about 20 ms to the start of a short command.
-    Runnable unused = timer.after(TimeUnit.SECONDS.toNanos(1), Recovery::rehearseRecords);
+    Runnable unused = timer.after(TimeUnit.SECONDS.toNanos(1), Recovery::rehearseJdk);
     return timer;
   }
 

@@ -38,10 +38,16 @@ public final class Waits {
     void stall(long nanos);
   }
 
-  /** Pauses a thread that has run out of memory. It may hold monitors. */
+  /** Pauses a thread that has run out of memory. It may hold monitors, and run out again. */
   public static void forMemory(long nanos) {
     if (Thread.currentThread() instanceof ManagedThread thread) {
       thread.stall(nanos);
+    } else if (Thread.currentThread().isVirtual()) {
+      // The JDK needs memory to time a virtual thread's pause. Without it, the thread never wakes.
+      long end = System.nanoTime() + nanos;
+      do {
+        Thread.yield();
+      } while (end - System.nanoTime() > 0);
     } else {
       boolean interrupted = Thread.interrupted(); // or the thread would not pause
       LockSupport.parkNanos(nanos);

@@ -1,169 +1,73 @@
 package dev.balsa.client.engine.threads;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.balsa.client.env.Recovery;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
- * The client's default thread pool for user callbacks: watch listeners and what is chained to
- * replies.
+ * The client's default executor, which runs callbacks on virtual threads. Whenever a callback is
+ * queued, a thread is starting. So any number of callbacks may block, while a burst of short ones
+ * shares a few threads. Thread-safe.
  *
- * <p>Callbacks may block in any way: on a lock, a queue, another reply, a slow disk. The pool
- * replaces blocked threads. It starts with a few threads; when the oldest queued callback has
- * waited for {@link #STALL_NANOS} and every thread is in a callback, the pool grows by half, up to
- * {@link #MAX_THREADS}. So up to {@code MAX_THREADS - 1} callbacks may block at the same time, and
- * each of them delays the others by 20 ms at most. Idle threads end after {@link #IDLE_SECONDS}.
- *
- * <p>If all threads block, they may be waiting for callbacks that are queued behind them. So
- * callbacks that complete an awaited reply, or an operation that one of these threads began, move
- * to a reserve pool of the same kind. The rest stays queued, which bounds the number of threads.
- *
- * <p>A {@link java.util.concurrent.ForkJoinPool} does not work here: it only compensates for
- * threads that block in ways it knows, and it expects a busy worker to look for work again soon.
- * With one of two workers blocked on a latch, a task can stay queued while the other worker sleeps.
+ * <p>The JDK does not preempt virtual threads, so the application's may occupy all carriers for a
+ * long time. Caches, jobs and the release of locks must go on meanwhile. So platform threads stand
+ * in for as long as the starting thread is overdue.
  */
-public final class CallbackExecutor implements Executor, AutoCloseable {
+final class CallbackExecutor implements Executor, AutoCloseable {
 
-  /** The maximum number of callbacks that run or block at the same time. */
-  static final int MAX_THREADS = 256;
+  /** A thread that is still starting at the second check is overdue. */
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** If a callback has been queued for this long, all threads are considered blocked. */
-  static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  /** After this long a thread takes no further callback, so that others get its carrier. */
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The depth of callbacks that those of any other depth may be waiting for. */
-  public static final int URGENT = Integer.MAX_VALUE;
-
-  /** Limits the reserve pools of reserve pools. */
-  private static final int MAX_LEVELS = 8;
+  /** If all of these are blocked, each check adds only one more. */
+  private static final int MAX_STAND_INS = 256;
 
   private static final long IDLE_SECONDS = 10;
-  private static final int MIN_THREADS = 2;
+
+  /** The state of the newest virtual thread. */
+  private enum Start {
+    DONE,
+    PENDING,
+    LATE,
+    OVERDUE
+  }
 
   private final ClientTimer timer;
-  private final Predicate<CompletableFuture<?>> isAwaited;
-  private final int threads = Math.max(MIN_THREADS, Runtime.getRuntime().availableProcessors());
-  private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
-  private final ThreadPoolExecutor pool;
+  private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
+  private final AtomicLong threads = new AtomicLong();
+  private final Deque<Runnable> waiting = new ConcurrentLinkedDeque<>();
+  private final AtomicReference<Start> start = new AtomicReference<>(Start.DONE);
+  private final AtomicBoolean standInStarting = new AtomicBoolean();
+  private final AtomicBoolean checkScheduled = new AtomicBoolean();
+  private final ThreadPoolExecutor standIns =
+      new ThreadPoolExecutor(
+          0,
+          MAX_STAND_INS,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          this::newPlatformThread);
 
-  /** Whether a check of the queue is scheduled. */
-  private final AtomicBoolean watched = new AtomicBoolean();
+  // Created early, because the first use of a lambda needs memory. A check repeats a failed start.
+  private final Runnable startVirtual = this::startVirtual;
+  private final Consumer<Throwable> virtualFailed = _ -> start.set(Start.DONE);
+  private final Runnable startStandIn = () -> standIns.execute(this::standIn);
+  private final Consumer<Throwable> standInFailed = _ -> standInStarting.set(false);
+  private final Consumer<Runnable> run = Runnable::run;
 
-  /** 0 for the main pool, and one more for each reserve pool. */
-  private final int level;
-
-  /** The threads that are in a callback, as opposed to idle or waiting for a processor. */
-  private final AtomicInteger busy = new AtomicInteger();
-
-  @GuardedBy("this")
-  private CallbackExecutor reserve;
-
-  /**
-   * A callback with what is needed to tell whether blocked callbacks may depend on it. It starts
-   * once, also if an executor has thrown after queueing it. A task that throws is run again, so it
-   * must be safe to repeat.
-   */
-  public static final class Callback implements Runnable, Consumer<Throwable> {
-    private final Runnable task;
-    private final int depth;
-    private final CompletableFuture<?> reply;
-
-    @GuardedBy("this")
-    private boolean started;
-
-    /**
-     * @param depth {@link #depthHere} where its operation began
-     * @param reply what it completes; may be null
-     */
-    public Callback(Runnable task, int depth, CompletableFuture<?> reply) {
-      this.task = task;
-      this.depth = depth;
-      this.reply = reply;
-    }
-
-    private synchronized boolean start() {
-      boolean first = !started;
-      started = true;
-      return first;
-    }
-
-    @Override
-    public void run() {
-      if (start()) {
-        Recovery.guard(Deliveries::run, task, this);
-      }
-    }
-
-    @Override
-    public void accept(Throwable thrown) {
-      Deliveries.run(task);
-      if (reply != null && reply.isDone()) {
-        reply.complete(null); // runs the dependents that the first completion did not reach
-      }
-    }
-  }
-
-  private static final class Worker extends Thread {
-    private final int level;
-
-    Worker(Runnable task, String name, int level) {
-      super(task, name);
-      this.level = level;
-      setDaemon(true);
-    }
-  }
-
-  /** Returns 0 outside callbacks, and otherwise a number above the level of this thread's pool. */
-  public static int depthHere() {
-    return Thread.currentThread() instanceof Worker worker ? worker.level + 1 : 0;
-  }
-
-  CallbackExecutor(ClientTimer timer, Predicate<CompletableFuture<?>> isAwaited) {
-    this(timer, isAwaited, 0, UnaryOperator.identity());
-  }
-
-  /**
-   * @param scheduling wraps all that a thread does, so that tests can delay it
-   */
-  CallbackExecutor(
-      ClientTimer timer,
-      Predicate<CompletableFuture<?>> isAwaited,
-      int level,
-      UnaryOperator<Runnable> scheduling) {
+  CallbackExecutor(ClientTimer timer) {
     this.timer = timer;
-    this.isAwaited = isAwaited;
-    this.level = level;
-    String name = level == 0 ? "balsa-client-" : "balsa-client-reserve" + level + "-";
-    AtomicInteger started = new AtomicInteger();
-    pool =
-        new ThreadPoolExecutor(
-            threads,
-            MAX_THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            waiting,
-            task -> new Worker(scheduling.apply(task), name + started.getAndIncrement(), level)) {
-          @Override
-          protected void beforeExecute(Thread thread, Runnable callback) {
-            busy.incrementAndGet();
-          }
-
-          @Override
-          protected void afterExecute(Runnable callback, Throwable failure) {
-            busy.decrementAndGet();
-          }
-        };
-    pool.allowCoreThreadTimeOut(true);
   }
 
   /**
@@ -173,80 +77,112 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
    */
   @Override
   public void execute(Runnable callback) {
-    pool.execute(callback);
-    watch();
+    requireOpen();
+    waiting.addLast(callback);
+    startThread();
+    scheduleCheck();
   }
 
-  private void watch() {
-    if (!waiting.isEmpty() && watched.compareAndSet(false, true)) {
+  /** Runs a callback that cannot wait for a carrier, on a platform thread if one is left. */
+  void executeUrgently(Runnable callback) {
+    try {
+      standIns.execute(callback);
+    } catch (RejectedExecutionException allBusy) {
+      requireOpen();
+      waiting.addFirst(callback);
+      startThread();
+      scheduleCheck();
+    }
+  }
+
+  private void requireOpen() {
+    if (standIns.isShutdown()) {
+      throw new RejectedExecutionException("the client is closed");
+    }
+  }
+
+  private void startThread() {
+    Start newest = start.get();
+    if (newest == Start.DONE && start.compareAndSet(newest, Start.PENDING)) {
+      Recovery.guard(run, startVirtual, virtualFailed);
+    } else if (newest == Start.OVERDUE && standInStarting.compareAndSet(false, true)) {
+      Recovery.guard(run, startStandIn, standInFailed);
+    }
+  }
+
+  private void startVirtual() {
+    Runnable work =
+        () -> {
+          start.set(Start.DONE);
+          runWaiting();
+        };
+    newThread(Thread.ofVirtual(), work).start();
+  }
+
+  private void standIn() {
+    standInStarting.set(false);
+    runWaiting();
+  }
+
+  private Thread newPlatformThread(Runnable work) {
+    return newThread(Thread.ofPlatform().daemon(), work);
+  }
+
+  /** Any thread may start one, so it inherits nothing. */
+  private Thread newThread(Thread.Builder kind, Runnable work) {
+    kind.name("balsa-client-" + threads.getAndIncrement()).inheritInheritableThreadLocals(false);
+    Thread thread = kind.unstarted(work);
+    thread.setContextClassLoader(loader);
+    return thread;
+  }
+
+  private void runWaiting() {
+    long begun = System.nanoTime();
+    for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
+      if (!waiting.isEmpty()) {
+        startThread(); // first, because this callback may block
+      }
+      next.run();
+      boolean unused = Thread.interrupted(); // it was not meant for the next callback
+      boolean needed = start.get() == Start.OVERDUE && !Thread.currentThread().isVirtual();
+      if (!needed && System.nanoTime() - begun > SLICE_NANOS) {
+        return;
+      }
+    }
+  }
+
+  private void scheduleCheck() {
+    if (!checkScheduled.get() && checkScheduled.compareAndSet(false, true)) {
       try {
-        scheduleStallCheck(waiting.peek());
+        ClientTimer.Alarm ignored = timer.after(CHECK_NANOS, this::check);
       } catch (Throwable thrown) {
-        watched.set(false);
+        checkScheduled.set(false);
         throw thrown;
       }
     }
   }
 
-  private void scheduleStallCheck(Runnable first) {
-    ClientTimer.Alarm ignored = timer.after(STALL_NANOS, () -> checkForStall(first));
-  }
-
-  @SuppressWarnings("ReferenceEquality")
-  private void checkForStall(Runnable first) {
-    Runnable now = waiting.peek();
-    if (now == null) {
-      watched.set(false);
-      watch();
-    } else {
-      if (busy.get() >= MAX_THREADS) {
-        moveToReserve();
-      } else if (now == first && busy.get() >= pool.getPoolSize()) {
-        grow();
-      }
-      scheduleStallCheck(now);
-    }
-  }
-
-  private synchronized void moveToReserve() {
-    if (level + 1 == MAX_LEVELS || pool.isShutdown()) {
+  private void check() {
+    checkScheduled.set(false);
+    if (waiting.isEmpty()) {
       return;
     }
-    for (Runnable each : waiting) {
-      if (mayBeAwaited(each) && waiting.remove(each)) {
-        if (reserve == null) {
-          reserve = new CallbackExecutor(timer, isAwaited, level + 1, UnaryOperator.identity());
-        }
-        reserve.execute(each);
+    scheduleCheck();
+    if (!start.compareAndSet(Start.PENDING, Start.LATE)) {
+      start.compareAndSet(Start.LATE, Start.OVERDUE);
+      startThread();
+      if (start.get() != Start.PENDING && !standInStarting.get() && !waiting.isEmpty()) {
+        newPlatformThread(this::runWaiting).start();
       }
     }
   }
 
-  private boolean mayBeAwaited(Runnable queued) {
-    return queued instanceof Callback callback
-        && (callback.depth > level || (callback.reply != null && isAwaited.test(callback.reply)));
-  }
-
-  /**
-   * Starts more threads. The JDK's pool with an unbounded queue only starts threads up to its core
-   * size, so that is raised for a moment.
-   */
-  private void grow() {
-    int size = pool.getPoolSize();
-    pool.setCorePoolSize(Math.min(MAX_THREADS, size + size / 2 + 1));
-    pool.setCorePoolSize(threads);
-  }
-
-  /** Queued callbacks still run, even if all threads are blocked. */
+  /** Queued callbacks still run. Running ones are neither awaited nor interrupted. */
   @Override
-  public synchronized void close() {
-    if (busy.get() + waiting.size() > MAX_THREADS) {
-      moveToReserve();
+  public void close() {
+    standIns.shutdown();
+    if (!waiting.isEmpty()) { // no check will follow
+      Recovery.guard(run, () -> newPlatformThread(this::runWaiting).start(), standInFailed);
     }
-    if (reserve != null) {
-      reserve.close();
-    }
-    pool.setCorePoolSize(MAX_THREADS);
-    pool.shutdown();
   }
 }

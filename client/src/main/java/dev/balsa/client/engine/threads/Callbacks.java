@@ -9,7 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 
 /** Runs callbacks and delayed tasks, also while the client is being closed. Thread-safe. */
 public final class Callbacks implements AutoCloseable {
@@ -17,6 +16,7 @@ public final class Callbacks implements AutoCloseable {
   private final ClientTimer timer;
   private final Set<Pause> pauses;
   private final Executor executor;
+  private final Executor urgent;
 
   /**
    * The client's own threads, which start only when there is a task. They are the default executor,
@@ -29,21 +29,17 @@ public final class Callbacks implements AutoCloseable {
   /** Once is enough, because each waiting callback meets the same failure. */
   private volatile boolean executorFailureLogged;
 
-  /**
-   * Creates the client's own executor unless the settings have one.
-   *
-   * @param isAwaited whether a thread may be blocked on a reply
-   */
-  public Callbacks(
-      ClientSettings settings, ClientTimer timer, Predicate<CompletableFuture<?>> isAwaited) {
+  /** Uses the client's own executor unless the settings have one. */
+  public Callbacks(ClientSettings settings, ClientTimer timer) {
     this.timer = timer;
     pauses = settings.environment().newConcurrentSet();
-    own = new CallbackExecutor(timer, isAwaited);
+    own = new CallbackExecutor(timer);
     Executor given = settings.executor().orElse(own);
     executor =
         CommonPool.is(given)
             ? new CommonPoolExecutor(given, settings.environment(), timer, own)
             : given;
+    urgent = settings.executor().isPresent() ? executor : own::executeUrgently;
   }
 
   /** Whether callbacks may depend on a fork-join pool whose workers all wait for them. */
@@ -85,9 +81,14 @@ public final class Callbacks implements AutoCloseable {
     }
   }
 
-  /** Runs a callback on the executor; see {@link CallbackExecutor.Callback}. */
-  public void execute(int depth, CompletableFuture<?> reply, Runnable callback) {
-    submit(new CallbackExecutor.Callback(callback, depth, reply));
+  /** Runs a callback on the executor; see {@link Callback}. */
+  public void execute(CompletableFuture<?> reply, Runnable callback) {
+    submit(executor, new Callback(callback, reply));
+  }
+
+  /** Like {@link #execute}, but the client's own executor does not wait for a carrier thread. */
+  public void executeUrgently(CompletableFuture<?> reply, Runnable callback) {
+    submit(urgent, new Callback(callback, reply));
   }
 
   /** Like {@link #execute}, but not on this thread until this is closed. */
@@ -100,21 +101,21 @@ public final class Callbacks implements AutoCloseable {
             return;
           }
           try {
-            own.execute(new CallbackExecutor.Callback(task, CallbackExecutor.URGENT, null));
+            own.execute(new Callback(task, null));
           } catch (RejectedExecutionException shutDown) {
             task.run();
           }
         };
     try {
-      execute(CallbackExecutor.URGENT, null, unlessDirect);
+      execute(null, unlessDirect);
     } finally {
       submitter.set(null);
     }
   }
 
-  private void submit(Runnable delivery) {
+  private void submit(Executor target, Runnable delivery) {
     try {
-      executor.execute(delivery);
+      target.execute(delivery);
     } catch (RejectedExecutionException shutDown) {
       // The caller still needs the result.
       delivery.run();
@@ -126,7 +127,7 @@ public final class Callbacks implements AutoCloseable {
           executorFailureLogged =
               Recovery.log(Callbacks.class, "the callback executor failed; will retry", e);
         }
-        pause(Recovery.PAUSE_NANOS, () -> submit(delivery));
+        pause(Recovery.PAUSE_NANOS, () -> submit(target, delivery));
       }
     }
   }

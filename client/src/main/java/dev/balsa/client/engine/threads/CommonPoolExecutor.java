@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Runs callbacks on the common pool, and on the client's own threads while the pool can replace no
  * more blocked workers. All workers may then be waiting for these callbacks. A callback that
- * reaches both still starts only once; see {@link CallbackExecutor.Callback}. Thread-safe.
+ * reaches both still starts only once; see {@link Callback}. Thread-safe.
  */
 final class CommonPoolExecutor implements Executor, AutoCloseable {
 

@@ -48,7 +48,7 @@ class DispatchCoreTest {
   private final EndpointPool endpoints =
       new EndpointPool(settings, timer, () -> "", () -> {}, () -> {}, cluster -> {});
   private final TokenCache tokens =
-      new TokenCache(settings, this::issueToken, new Callbacks(settings, timer, any -> false));
+      new TokenCache(settings, this::issueToken, new Callbacks(settings, timer));
   private final WriteTickets tickets = new WriteTickets(0);
   private final DispatchCore core =
       new DispatchCore(

@@ -1,109 +1,109 @@
 package dev.balsa.client.engine.threads;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.programs.Eventually;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/** Callbacks that block do not delay others, up to a limit. */
+/** The threads of callbacks. {@code OccupiedCarriersTest} has the case that no carrier is free. */
+@Timeout(60)
 class CallbackExecutorTest {
 
-  private static final long TIMEOUT_SECONDS = 60;
+  private static final InheritableThreadLocal<String> TENANT = new InheritableThreadLocal<>();
 
   private final ClientTimer timer = new ClientTimer(ClientEnvironment.system());
-  private final CallbackExecutor callbacks = new CallbackExecutor(timer, reply -> false);
-  private final CountDownLatch released = new CountDownLatch(1);
+  private final CallbackExecutor callbacks = new CallbackExecutor(timer);
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
 
   @AfterEach
   void close() {
-    released.countDown();
+    released.complete(null);
     callbacks.close();
     timer.close();
   }
 
-  /** Starts callbacks that block in a way that no thread pool can detect. */
-  private void block(int count) throws InterruptedException {
+  private void block(Executor executor, int count) throws InterruptedException {
     CountDownLatch inside = new CountDownLatch(count);
     for (int i = 0; i < count; i++) {
-      callbacks.execute(
+      executor.execute(
           () -> {
             inside.countDown();
-            awaitQuietly(released);
+            released.join();
           });
     }
-    assertTrue(inside.await(TIMEOUT_SECONDS, TimeUnit.SECONDS), "not begun: " + inside);
+    inside.await();
   }
 
-  private static void awaitQuietly(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  private static Thread threadOf(Executor executor) {
+    return CompletableFuture.supplyAsync(Thread::currentThread, executor).join();
   }
 
   @Test
-  void callbacksRunWhileAllThreadsButOneAreBlocked() throws Exception {
-    block(CallbackExecutor.MAX_THREADS - 1);
-    CountDownLatch ran = new CountDownLatch(1_000);
+  void tenThousandBlockedCallbacksDelayNoOther() throws InterruptedException {
+    block(callbacks, 10_000);
+    Thread thread = threadOf(callbacks);
+    assertTrue(thread.getName().matches("balsa-client-\\d+"), thread.getName());
+    // On a very busy machine, a platform thread may stand in.
+    Eventually.until("a virtual thread", () -> threadOf(callbacks).isVirtual());
+  }
+
+  @Test
+  void anUrgentCallbackGetsAPlatformThreadAndStillRunsIfNoneIsLeft() throws InterruptedException {
+    Thread thread = threadOf(callbacks::executeUrgently);
+    assertFalse(thread.isVirtual());
+    assertTrue(thread.isDaemon());
+    block(callbacks::executeUrgently, 300);
+  }
+
+  @Test
+  void aCallbackInheritsNothingFromTheThreadThatQueuesIt() {
+    ClassLoader ofBuilder = Thread.currentThread().getContextClassLoader();
+    CompletableFuture<String> tenant = new CompletableFuture<>();
+    CompletableFuture<ClassLoader> loader = new CompletableFuture<>();
+    Thread.ofPlatform()
+        .start(
+            () -> {
+              TENANT.set("of another request");
+              Thread.currentThread().setContextClassLoader(null);
+              callbacks.execute(() -> tenant.complete(TENANT.get()));
+              callbacks.execute(
+                  () -> loader.complete(Thread.currentThread().getContextClassLoader()));
+            });
+    assertNull(tenant.join());
+    assertSame(ofBuilder, loader.join());
+  }
+
+  @Test
+  void aCallbacksInterruptDoesNotReachTheNextOne() {
+    List<CompletableFuture<Boolean>> interrupted = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
-      callbacks.execute(ran::countDown);
+      callbacks.execute(() -> Thread.currentThread().interrupt());
+      interrupted.add(CompletableFuture.supplyAsync(Thread::interrupted, callbacks));
     }
-    assertTrue(ran.await(TIMEOUT_SECONDS, TimeUnit.SECONDS), "not run: " + ran);
+    assertEquals(0, interrupted.stream().filter(CompletableFuture::join).count());
   }
 
   @Test
-  void beyondTheBoundCallbacksWaitUntilOneIsDone() throws Exception {
-    block(CallbackExecutor.MAX_THREADS);
-    AtomicInteger before = new AtomicInteger();
-    CountDownLatch ran = new CountDownLatch(1);
-    callbacks.execute(
-        () -> {
-          before.set(released.getCount() == 0 ? 1 : -1);
-          ran.countDown();
-        });
-    released.countDown();
-    assertTrue(ran.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
-    assertEquals(1, before.get());
-  }
-
-  @Test
-  void threadsStarvedOfCpuDoNotGrowThePool() throws Exception {
-    AtomicInteger started = new AtomicInteger();
-    UnaryOperator<Runnable> starved =
-        work -> {
-          started.incrementAndGet();
-          return () -> {
-            awaitQuietly(released);
-            work.run();
-          };
-        };
-    try (CallbackExecutor pool = new CallbackExecutor(timer, reply -> false, 0, starved)) {
-      for (int i = 0; i < 1_000; i++) {
-        pool.execute(() -> {});
-      }
-      // The timer runs its tasks in order, so the pool has checked its queue by then.
-      CountDownLatch checked = new CountDownLatch(1);
-      ClientTimer.Alarm unused = timer.after(5 * CallbackExecutor.STALL_NANOS, checked::countDown);
-      checked.await();
-      assertEquals(Math.max(2, Runtime.getRuntime().availableProcessors()), started.get());
-    }
-  }
-
-  @Test
-  void queuedCallbacksRunOnCloseEvenIfEveryThreadIsBlocked() throws Exception {
-    block(Math.max(2, Runtime.getRuntime().availableProcessors()));
-    CountDownLatch ran = new CountDownLatch(1);
-    // Close the timer first, so that the queue is no longer checked.
+  void closeRunsQueuedCallbacksAndLeavesBlockedOnesAlone() throws InterruptedException {
+    block(callbacks, 10);
     timer.close();
-    callbacks.execute(ran::countDown);
+    CompletableFuture<Void> queued = CompletableFuture.runAsync(() -> {}, callbacks);
     callbacks.close();
-    assertTrue(ran.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    queued.join();
+    assertThrows(RejectedExecutionException.class, () -> callbacks.execute(() -> {}));
   }
 }
