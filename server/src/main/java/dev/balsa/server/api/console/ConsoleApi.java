@@ -1,5 +1,6 @@
 package dev.balsa.server.api.console;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -89,7 +90,8 @@ final class ConsoleApi {
     try {
       Arguments arguments = Arguments.of(request.body());
       switch (name) {
-        case "about" -> reply.accept(ConsoleResponse.json(about()));
+        case "about" -> reply.accept(ConsoleResponse.json(about(credentials(request))));
+        case "logout" -> reply.accept(ConsoleResponse.json(logOut(credentials(request))));
         case "tree" -> tree(arguments, request, reply);
         case "changes" -> changes(arguments, request, reply);
         case "moment" -> moment(arguments, request, reply);
@@ -116,7 +118,7 @@ final class ConsoleApi {
     };
   }
 
-  private JsonObject about() {
+  private JsonObject about(Credentials credentials) {
     JsonObject json = new JsonObject();
     json.addProperty("member_id", Long.toUnsignedString(memberApi.cluster().memberId()));
     json.addProperty("cluster_id", Long.toUnsignedString(memberApi.cluster().clusterId()));
@@ -125,6 +127,19 @@ final class ConsoleApi {
     json.addProperty("auth_enabled", memberApi.authority().isEnabled());
     json.addProperty("observer", memberApi.cluster().status().observer());
     json.addProperty("zone", memberApi.cluster().zone());
+    json.add("caller", CallerJson.of(memberApi.authority(), credentials));
+    if (memberApi.authority().check(credentials, AuthSnapshot::mayAdminister) == null) {
+      json.add("shared_flags", new Gson().toJsonTree(settings.sharedFlags()));
+    }
+    return json;
+  }
+
+  private JsonObject logOut(Credentials credentials) {
+    Authority authority = memberApi.authority();
+    boolean valid = authority.check(credentials, AuthSnapshot::mustBeKnown) == null;
+    String token = credentials.token();
+    JsonObject json = new JsonObject();
+    json.addProperty("ended", valid && token != null && authority.tokens().endHere(token));
     return json;
   }
 
@@ -238,12 +253,18 @@ final class ConsoleApi {
     int limit = arguments.number("limit", 200, MAX_ENTRIES);
     byte[] contains = arguments.bytes("contains", "");
     long revision = arguments.revision("revision");
-    KeyRange range = KeyRange.prefix(prefix);
+    byte[] key = arguments.bytes("key", "");
+    KeyRange range =
+        key.length == 0
+            ? KeyRange.prefix(prefix)
+            : KeyRange.of(key, arguments.bytes("range_end", ""));
     Supplier<JsonElement> answer =
         () -> {
           KeyTree tree = new KeyTree(memberApi.reads().view(), prefix, separator, revision);
           KeyTree.Level level =
-              contains.length == 0 ? tree.read(from, limit) : tree.search(contains, from, limit);
+              key.length == 0 && contains.length == 0
+                  ? tree.read(from, limit)
+                  : tree.search(contains, range, from, limit);
           JsonArray entries = new JsonArray();
           level.entries().forEach(entry -> entries.add(entry(entry)));
           JsonObject json = revisions();

@@ -100,7 +100,7 @@ final class KeyTree {
    * @param from the key to start from; if it is before the prefix, the level is read from its start
    */
   Level read(byte[] from, int limit) {
-    return collect(from, limit, this::entryOf);
+    return collect(KeyRange.prefix(prefix), from, limit, this::entryOf);
   }
 
   private Entry entryOf(KeyValue first) {
@@ -110,29 +110,41 @@ final class KeyTree {
   }
 
   /**
-   * Finds keys below the prefix that contain a text, ignoring the case of ASCII letters. If the
-   * name of a branch contains the text, the result is the branch instead of all its keys.
+   * Finds the keys of a range that contain a text anywhere, ignoring the case of ASCII letters. If
+   * the name of a branch contains the text, the result is the branch instead of all its keys,
+   * unless it reaches out of the range: the caller may have no permission to count the keys there.
    *
    * @param from as for {@link #read}
    * @return up to {@code limit} entries; fewer, with a next page, if many keys had to be searched
    */
-  Level search(byte[] text, byte[] from, int limit) {
-    return collect(from, limit, each -> matchOf(text, each));
+  Level search(byte[] text, KeyRange range, byte[] from, int limit) {
+    KeyRange whole = range.isSingle() ? new KeyRange(range.key(), successor(range.key())) : range;
+    return whole.isEmpty()
+        ? new Level(List.of(), null, 0)
+        : collect(whole, from, limit, each -> matchOf(text, whole, each));
   }
 
   /** Null if the key does not contain the text. */
-  private Entry matchOf(byte[] text, KeyValue candidate) {
+  private Entry matchOf(byte[] text, KeyRange whole, KeyValue candidate) {
     byte[] key = candidate.key();
-    int found = indexOfIgnoringCase(text, key, prefix.length);
+    int found = indexOfIgnoringCase(text, key);
     if (found < 0) {
       return null;
     }
     int fork = indexOf(separator, key, found + Math.max(0, text.length - separator.length));
-    if (fork < 0) {
-      return new Leaf(candidate);
+    for (; fork >= 0; fork = indexOf(separator, key, fork + separator.length)) {
+      KeyRange branch = keysBelow(key, fork);
+      if (isInside(branch, whole)) {
+        return new Branch(branch.key(), branch, count(branch));
+      }
     }
-    KeyRange branch = keysBelow(key, fork);
-    return new Branch(branch.key(), branch, count(branch));
+    return new Leaf(candidate);
+  }
+
+  private static boolean isInside(KeyRange part, KeyRange whole) {
+    return whole.contains(part.key())
+        && (whole.isUnbounded()
+            || (!part.isUnbounded() && Arrays.compareUnsigned(part.end(), whole.end()) <= 0));
   }
 
   private KeyRange keysBelow(byte[] key, int fork) {
@@ -144,11 +156,10 @@ final class KeyTree {
    *
    * @param entryOf the entry that begins with a key; null for none
    */
-  private Level collect(byte[] from, int limit, Function<KeyValue, Entry> entryOf) {
-    KeyRange whole = KeyRange.prefix(prefix);
+  private Level collect(KeyRange whole, byte[] from, int limit, Function<KeyValue, Entry> entryOf) {
     List<Entry> entries = new ArrayList<>();
     long bytes = 0;
-    byte[] at = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
+    byte[] at = Arrays.compareUnsigned(from, whole.key()) > 0 ? from : whole.key();
     Iterator<KeyValue> keys = Collections.emptyIterator();
     int page = 1;
     for (int scanned = 0; at != null; scanned++) {
@@ -221,8 +232,8 @@ final class KeyTree {
     return -1;
   }
 
-  private static int indexOfIgnoringCase(byte[] wanted, byte[] text, int from) {
-    for (int i = from; i <= text.length - wanted.length; i++) {
+  private static int indexOfIgnoringCase(byte[] wanted, byte[] text) {
+    for (int i = 0; i <= text.length - wanted.length; i++) {
       int same = 0;
       while (same < wanted.length && lower(text[i + same]) == lower(wanted[same])) {
         same++;

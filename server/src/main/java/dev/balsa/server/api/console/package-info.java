@@ -14,12 +14,17 @@
  *
  * <pre>
  *   /balsa/about     {}
- *     {"member_id":"..","cluster_id":"..","version":"..","read_only":false,"auth_enabled":false}
+ *     {"member_id":"..","cluster_id":"..","version":"..","read_only":false,"auth_enabled":false,
+ *     "caller":{"user":"ann","root":false,"permissions":[{"permType":"READ","key":"..","range_end":".."}]},
+ *     "shared_flags":{"balsa-join":".."}}     for root: the flags that a new member needs
+ *   /balsa/logout    {}
+ *     {"ended":true} if this member refuses the token from now on; see TokenProvider.endHere
  *   /balsa/tree      {"prefix":"L2Ev","separator":"Lw==","from":"","limit":200,"revision":"0"}
  *     one level below a prefix: {"revision":"9","compact_revision":"-1","keys":"12",
  *     "entries":[{"prefix":"L2EvYi8=","keys":"11"},{"key":"L2EvYw==","mod_revision":"7",..}],
  *     "next":".."}         the rest of the level: call again with it as "from"
- *     with "contains":"c2hvcA==" the branches and keys whose names contain that text
+ *     with "contains":"c2hvcA==" the branches and keys whose names contain that text;
+ *     "key" and "range_end" then select the keys instead of "prefix"
  *   /balsa/changes   {"key":"L2Ev","range_end":"L2Ew","before":"0","limit":50,"preview":256}
  *     changes of a key or a range, newest first: {.., "changes":[{"type":"PUT","kv":{..},
  *     "size":"3","preview":"YmFy","lease":"0","time_ms":".."}],

@@ -52,6 +52,7 @@ final class SimpleTokens implements TokenProvider {
   private final RandomGenerator secrets;
   private final long ttlNanos;
   private final TokenHolders holders;
+  private final EndedTokens ended = new EndedTokens();
 
   /** The letters of the tokens whose report is due. */
   private final NavigableSet<String> unreported = new ConcurrentSkipListSet<>();
@@ -117,6 +118,16 @@ final class SimpleTokens implements TokenProvider {
   }
 
   @Override
+  public boolean endHere(String token) {
+    String letters = lettersOf(token);
+    if (holders.get(letters) == null) {
+      return false;
+    }
+    ended.add(letters);
+    return true;
+  }
+
+  @Override
   public void clear() {
     holders.clear();
   }
@@ -136,7 +147,7 @@ final class SimpleTokens implements TokenProvider {
   private Holder use(String token) {
     String letters = lettersOf(token);
     Holder holder = holders.get(letters);
-    if (holder == null) {
+    if (holder == null || ended.contains(letters)) {
       return null;
     }
     long now = clock.nanoTime();
@@ -197,7 +208,9 @@ final class SimpleTokens implements TokenProvider {
     long now = clock.wallMillis();
     // A clock that was far ahead must not make a token last.
     long idleNanos = MILLISECONDS.toNanos(Math.abs(now - last.getUsedMillis()));
-    if (now <= last.getExpiresMillis() && idleNanos <= ttlNanos) {
+    if (now <= last.getExpiresMillis()
+        && idleNanos <= ttlNanos
+        && !ended.contains(lettersOf(token))) {
       long nanos = clock.nanoTime();
       long end = nanos + ttlNanos - idleNanos;
       holders.add(

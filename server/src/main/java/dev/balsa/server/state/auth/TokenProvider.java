@@ -58,6 +58,17 @@ public interface TokenProvider {
   /** Revokes all tokens of a user. */
   default void revoke(String user) {}
 
+  /**
+   * Makes this member refuse a token until it restarts. The log has no entry that ends one token,
+   * so other members accept it until it expires. A signed token cannot be ended: a user who logs in
+   * twice within a second may get the same one.
+   *
+   * @return whether the token was valid, and is refused from now on
+   */
+  default boolean endHere(String token) {
+    return false;
+  }
+
   /** Revokes all tokens. */
   default void clear() {}
 

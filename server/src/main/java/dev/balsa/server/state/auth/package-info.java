@@ -51,6 +51,7 @@
  *       warning names that user.
  *   <li>After you delete a role, its users' tokens do not survive a restart of a member until they
  *       have been used again.
+ *   <li>A log-out in the console ends a token only at that member, and only until it restarts.
  *   <li>Tokens survive restarts only from cluster format 3 on.
  * </ul>
  *

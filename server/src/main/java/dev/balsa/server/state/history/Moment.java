@@ -43,7 +43,7 @@ public sealed interface Moment {
     }
     Matcher revision = Ago.REVISION.matcher(plain);
     if (revision.matches()) {
-      return revision(revision.group(1), input);
+      return revision(revision.group(1).replace(" ", ""), input);
     }
     try {
       Instant instant = Ago.instant(plain, now);
@@ -81,7 +81,10 @@ public sealed interface Moment {
     private static final Pattern NO_SUCH_FIELD =
         Pattern.compile("Invalid value for (\\p{Lu}\\p{Ll}+)\\w* \\(valid values .*?\\): (.*)");
 
-    private static final Pattern REVISION = Pattern.compile("(?:r|rev|revision)? ?([0-9]+)");
+    /** The console shows revisions in groups of three digits. */
+    private static final Pattern REVISION =
+        Pattern.compile("(?:r|rev|revision)? ?([0-9]+|[0-9]{1,3}(?: [0-9]{3}){1,6})");
+
     private static final Pattern EPOCH = Pattern.compile("@([0-9]{1,13})(?:\\.[0-9]+)?");
     private static final Pattern SPAN = Pattern.compile("([-+]?) ?((?:[0-9.,]+ ?[a-z]+[, ]*)+)");
     private static final Pattern PART =

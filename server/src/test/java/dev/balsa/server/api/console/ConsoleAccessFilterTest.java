@@ -12,7 +12,8 @@ class ConsoleAccessFilterTest {
 
   @Test
   void aReadOnlyConsoleRejectsChanges() {
-    ConsoleAccessFilter strict = new ConsoleAccessFilter(new ConsoleSettings(true, "", "", 0));
+    ConsoleAccessFilter strict =
+        new ConsoleAccessFilter(new ConsoleSettings(true, "", "", 0, Map.of()));
     assertTrue(strict.isForbiddenChange(gateway("/v3/kv/put", "http://a:1")));
     assertTrue(strict.isForbiddenChange(gateway("/v3/kv/txn", "http://a:1")));
     assertTrue(strict.isForbiddenChange(gateway("/v3beta/kv/put", "http://a:1")));

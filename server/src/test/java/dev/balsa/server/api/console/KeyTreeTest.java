@@ -3,6 +3,7 @@ package dev.balsa.server.api.console;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class KeyTreeTest {
 
+  private static final KeyRange ALL = KeyRange.prefix(new byte[0]);
   private static final byte[] SLASH = {'/'};
 
   @Test
@@ -53,13 +55,13 @@ class KeyTreeTest {
     try (Store store = store(keys)) {
       KeyTree tree = new KeyTree(store.view(), bytes(""), SLASH);
       assertEquals(3, tree.read(bytes(""), 1_000).entries().size());
-      assertEquals(3, tree.search(bytes("k"), bytes(""), 1_000).entries().size());
-      assertEquals(keys[19], text(tree.search(bytes("t"), bytes(""), 1_000).entries().get(0)));
+      assertEquals(3, tree.search(bytes("k"), ALL, bytes(""), 1_000).entries().size());
+      assertEquals(keys[19], text(tree.search(bytes("t"), ALL, bytes(""), 1_000).entries().get(0)));
     }
   }
 
   @Test
-  void aSearchFindsEveryKeyThatContainsTheTextOnceAndNoOther() {
+  void aSearchFindsEveryKeyOfItsRangeThatContainsTheTextOnceAndNoOther() {
     for (long seed = 1; seed <= 400; seed++) {
       Random random = new Random(seed);
       TreeSet<String> keys = new TreeSet<>();
@@ -67,13 +69,20 @@ class KeyTreeTest {
         keys.add(word(random));
       }
       String text = word(random).substring(0, 1) + (random.nextBoolean() ? "b" : "");
+      KeyRange range =
+          switch (random.nextInt(4)) {
+            case 0 -> ALL;
+            case 1 -> KeyRange.prefix(bytes(word(random)));
+            case 2 -> KeyRange.single(bytes(keys.last()));
+            default -> KeyRange.of(bytes(word(random)), bytes(word(random)));
+          };
       Store store = store(keys.toArray(new String[0]));
       List<String> found = new ArrayList<>();
       byte[] next = {};
       while (next != null) {
         KeyTree.Level part =
             new KeyTree(store.view(), bytes(""), SLASH)
-                .search(bytes(text.toUpperCase(Locale.ROOT)), next, 1 + random.nextInt(5));
+                .search(bytes(text.toUpperCase(Locale.ROOT)), range, next, 1 + random.nextInt(5));
         for (KeyTree.Entry entry : part.entries()) {
           String name = text(entry).replaceFirst(" \\d+$", "");
           keys.stream()
@@ -83,7 +92,7 @@ class KeyTreeTest {
         next = part.next();
       }
       assertEquals(
-          keys.stream().filter(key -> key.contains(text)).toList(),
+          keys.stream().filter(key -> key.contains(text) && range.contains(bytes(key))).toList(),
           found,
           "seed " + seed + " '" + text + "' in " + keys);
       store.close();

@@ -103,6 +103,7 @@ class MomentTest {
   void aBareNumberIsARevision() {
     assertEquals(new Moment.Revision(57), Moment.parse("57", NOW));
     assertEquals(new Moment.Revision(57), Moment.parse("rev 57", NOW));
+    assertEquals(new Moment.Revision(1_234_567), Moment.parse("1\u202f234 567", NOW));
     assertEquals(new Moment.Now(), Moment.parse("NOW", NOW));
   }
 
