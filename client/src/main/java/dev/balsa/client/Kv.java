@@ -66,25 +66,21 @@ public final class Kv {
   }
 
   /**
-   * <<<<<<< HEAD Returns the records under a prefix, such as {@code "items/"}, as a typed map.
-   * Every key with the prefix is a record, so the client refuses a lock, election, counter, job or
-   * group whose keys would have it. For that, it remembers its first 10,000 maps, and as many of
-   * the others.
+   * Returns the records under a prefix as a typed map that stores JSON in Balsa's own format. The
+   * prefix is as in {@link #map(String, ValueCodec)}, and classes may change as {@link
+   * ValueCodec#ofJson} describes.
    *
-   * @throws IllegalArgumentException if the prefix ends in a letter or digit, or if this client has
-   *     a lock, election, counter, job or group whose keys have the prefix ======= Returns the
-   *     records under a prefix as a typed map that stores JSON in Balsa's own format. The prefix is
-   *     as in {@link #map(String, ValueCodec)}, and classes may change as {@link ValueCodec#ofJson}
-   *     describes.
-   *     <p>A record or plain class is stored by its fields, except the transient ones. A field may
-   *     be a primitive or its box, a string, an enum, an array, a collection or map of the JDK, an
-   *     {@code Optional}, {@code BigDecimal}, {@code BigInteger}, {@code UUID}, {@code URI}, {@code
-   *     Currency} or {@code Locale}, a value of {@code java.time}, or another such class. Gson's
-   *     {@code SerializedName} gives a field or constant its stored name and its aliases. The map
-   *     also reads what a default {@code Gson} has written. On the module path, open the package of
-   *     your classes to {@code balsa.client}.
-   *     <p>A write fails if its value would not read back: with an object of a subclass, a cycle, a
-   *     comparator in a sorted collection, or null for an {@code Optional} or the key of a map.
+   * <p>A record or plain class is stored by its fields, except the transient ones. A field may be a
+   * primitive or its box, a string, an enum, an array, a collection or map of the JDK, an {@code
+   * Optional}, {@code BigDecimal}, {@code BigInteger}, {@code UUID}, {@code URI}, {@code Currency}
+   * or {@code Locale}, a value of {@code java.time}, or another such class. Gson's {@code
+   * SerializedName} gives a field or constant its stored name and its aliases. The map also reads
+   * what a default {@code Gson} has written. On the module path, open the package of your classes
+   * to {@code balsa.client}.
+   *
+   * <p>A write fails if its value would not read back: with an object of a subclass, a cycle, a
+   * comparator in a sorted collection, or null for an {@code Optional} or the key of a map.
+   *
    * @throws IllegalArgumentException if the class would not read back, as with a field whose type
    *     is {@code Object} or an interface; the message names the field
    */
@@ -93,8 +89,12 @@ public final class Kv {
   }
 
   /**
-   * Returns the records under a prefix as a typed map. End the prefix with a separator, as in
-   * {@code "items/"}, so that it does not cover other keys. >>>>>>> 82677c86a (wip)
+   * Returns the records under a prefix, such as {@code "items/"}, as a typed map. Every key with
+   * the prefix is a record, so the client refuses a lock, election, counter, job or group whose
+   * keys would have it. For that, it remembers its first 10,000 maps, and as many of the others.
+   *
+   * @throws IllegalArgumentException if the prefix ends in a letter or digit, or if this client has
+   *     a lock, election, counter, job or group whose keys have the prefix
    */
   public <V> SharedMap<V> map(String prefix, ValueCodec<V> codec) {
     if (!prefix.isEmpty() && Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
