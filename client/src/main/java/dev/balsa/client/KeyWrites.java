@@ -10,6 +10,7 @@ import dev.balsa.client.engine.connection.GrpcCalls;
 import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.Recovery;
 import dev.balsa.client.env.StmScope;
+import dev.balsa.client.env.WinStreaks;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class KeyWrites {
   private static final int WRITES_AT_ONCE = 1_000;
 
   // Constants, because the first use of a lambda needs memory.
-  private static final BiConsumer<KeyWrites, QueuedWrite<?>> PROCEED = KeyWrites::proceed;
+  private static final Consumer<KeyWrites> PROCEED = KeyWrites::proceed;
   private static final BiConsumer<KeyWrites, Turn<?>> END_TURN = KeyWrites::endTurn;
   private static final BiConsumer<KeyWrites, Batch<Turn<?>>> SEND = KeyWrites::send;
 
@@ -41,7 +42,7 @@ final class KeyWrites {
   final ClientContext context;
   final Kv kv;
   final WriteTimeouts timeouts;
-  final WinStreaks streaks = new WinStreaks();
+  final WinStreaks<Bytes> streaks = new WinStreaks<>();
   final CounterRound.LastCells lastCells = new CounterRound.LastCells();
 
   /** It learns of each change before the change's caller does. */
@@ -117,7 +118,7 @@ final class KeyWrites {
         writes.forEach(core::submitted);
       }
     } finally {
-      Recovery.run(PROCEED, this, writes.get(0));
+      Recovery.run(PROCEED, this);
     }
     if (context.isClosed()) {
       clientClosed();
@@ -165,7 +166,7 @@ final class KeyWrites {
       each.fail(closed);
       each.deliver();
     }
-    Recovery.run(PROCEED, this, null);
+    Recovery.run(PROCEED, this);
   }
 
   // --- For the turns. ---
@@ -179,7 +180,7 @@ final class KeyWrites {
     synchronized (this) {
       core.offered(turn);
     }
-    Recovery.run(PROCEED, this, null);
+    Recovery.run(PROCEED, this);
   }
 
   void changed(Bytes key, long revision) {
@@ -195,17 +196,13 @@ final class KeyWrites {
     synchronized (this) {
       core.turnEnded(turn.key, turn);
     }
-    proceed(null);
+    proceed();
   }
 
   // --- Effects. ---
 
-  /**
-   * Throws only for lack of memory, and is then repeated.
-   *
-   * @param own the write whose call this thread is in; null outside one
-   */
-  private void proceed(QueuedWrite<?> own) {
+  /** Throws only for lack of memory, and is then repeated. */
+  private void proceed() {
     for (boolean again = true; again; ) {
       WriteCore.Step<Turn<?>> step = new WriteCore.Step<>();
       try {
@@ -213,13 +210,13 @@ final class KeyWrites {
           core.proceed(step);
         }
       } finally {
-        again = perform(step, own);
+        again = perform(step);
       }
     }
   }
 
   /** Returns whether a transaction has ended at once, which makes room for another. */
-  private boolean perform(WriteCore.Step<Turn<?>> step, QueuedWrite<?> own) {
+  private boolean perform(WriteCore.Step<Turn<?>> step) {
     if (step.room != null) {
       step.room.complete(null);
     }
@@ -228,17 +225,8 @@ final class KeyWrites {
       Recovery.run(SEND, this, step.batches.get(i));
       answered |= step.batches.get(i).isAnswered();
     }
-    Turn<?> inCall = null;
     for (int i = 0; i < step.turns.size(); i++) {
-      Turn<?> each = step.turns.get(i);
-      if (each.first == own) {
-        inCall = each;
-      } else {
-        each.start(false);
-      }
-    }
-    if (inCall != null) { // last, because the caller's function may run in it
-      inCall.start(true);
+      step.turns.get(i).start();
     }
     return answered;
   }
@@ -300,7 +288,7 @@ final class KeyWrites {
         core.answered(batch);
       }
       if (sender != Thread.currentThread()) {
-        Recovery.run(PROCEED, KeyWrites.this, null);
+        Recovery.run(PROCEED, KeyWrites.this);
       }
     }
 

@@ -295,11 +295,12 @@ public final class SharedMap<V> {
    * throw the exceptions of {@link Reply#await}, and it holds no nulls.
    *
    * <p>It compares values with {@code equals}. Iterators read page by page, and are weakly
-   * consistent. The functions of {@code compute}, {@code computeIfPresent} and {@code merge} run as
-   * those of {@link #compute}. Like {@code replace}, these methods keep a time to live, while
-   * {@code put} removes it. If the codec cannot read the value that {@code put} or {@code remove}
-   * has replaced, they log that and return null. {@code clear} does not wait for earlier writes. It
-   * is one delete of the prefix, or several if that is too large for a member's heap.
+   * consistent. The functions of {@code compute}, {@code computeIfPresent}, {@code merge} and
+   * {@code replaceAll} run as those of {@link #compute}, and that of {@code computeIfAbsent} on the
+   * calling thread. Like {@code replace}, these methods keep a time to live, while {@code put}
+   * removes it. If the codec cannot read the value that {@code put} or {@code remove} has replaced,
+   * they log that and return null. {@code clear} does not wait for earlier writes. It is one delete
+   * of the prefix, or several if that is too large for a member's heap.
    */
   public ConcurrentMap<String, V> asMap() {
     return new MapView<>(this);
@@ -398,8 +399,9 @@ public final class SharedMap<V> {
    *
    * <p>The update takes effect once, but <b>the function may run several times</b>, also with a
    * value that is out of date. Only the last run counts, for its result as for its exception, with
-   * which the reply then fails. It runs on the calling thread or on the client's executor; if that
-   * rejects it or runs tasks directly, on a thread of the client's own. Other writes of the key
+   * which the reply then fails. It runs on the client's executor; if that rejects it or runs tasks
+   * directly, on a thread of the client's own. So <b>it never sees the caller's {@code
+   * ScopedValue}s or {@code ThreadLocal}s</b>: read them before the call. Other writes of the key
    * wait for it, however long it takes, and may then time out. So it should be quick, wait for no
    * request, and have no side effects. Writing a record through a map of this client fails there
    * with {@link IllegalStateException}.

@@ -47,9 +47,6 @@ abstract class Turn<W extends QueuedWrite<?>>
 
   private final AtomicBoolean ended = new AtomicBoolean();
 
-  /** The caller of the first write while it is still in its call; otherwise null. */
-  private volatile Thread caller;
-
   Turn(KeyWrites host, W first, Succession succession, boolean compares) {
     this.host = host;
     this.first = first;
@@ -92,17 +89,8 @@ abstract class Turn<W extends QueuedWrite<?>>
     return host.timeouts.mayShare(last().sinceNanos, other.last().sinceNanos);
   }
 
-  /**
-   * @param inCall whether this thread is in the call of the first write
-   */
-  final void start(boolean inCall) {
-    caller = inCall ? Thread.currentThread() : null;
+  final void start() {
     Recovery.guard(Turn::begin, this, succession.known, this);
-    caller = null;
-  }
-
-  final boolean isInCall() {
-    return caller == Thread.currentThread();
   }
 
   /** Returns the write whose timeout applies. */

@@ -93,21 +93,15 @@ final class UpdateRound extends Turn<Update<?>> {
     // One of several members may lack even this client's last write, and a conflict costs a commit.
     read(
         host.kv.calls.usesOneMember() ? Get.key(key).serializable() : Get.key(key),
-        found -> {
-          if (isInCall()) { // that thread runs no function but its own
-            apply(State.of(found), List.of(first));
-          } else {
-            applyWaiting(State.of(found));
-          }
-        });
+        found -> applyWaiting(State.of(found)));
   }
 
+  /** Never on the caller's thread, where a function would see its context, but only at times. */
   private void applyWaiting(State state) {
-    outsideEngine(() -> apply(state, host.leading(key, Update.class, policy.limit())));
+    outsideEngine(() -> apply(state));
   }
 
-  @SuppressWarnings("rawtypes") // a class literal has no type arguments
-  private void apply(State state, List<? extends Update> waiting) {
+  private void apply(State state) {
     if (context.isClosed()) { // the executors have ended, so this may be any thread
       fail(new ClientClosedException("the client was closed", null));
       return;
@@ -118,7 +112,7 @@ final class UpdateRound extends Turn<Update<?>> {
     leased = state.leased();
     host.computing.add(Thread.currentThread());
     try {
-      for (Update<?> each : waiting) {
+      for (Update<?> each : host.leading(key, Update.class, policy.limit())) {
         if (!each.hasEnded() && !(mayJoin(each) && apply(each))) {
           break;
         }

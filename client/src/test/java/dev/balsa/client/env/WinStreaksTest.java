@@ -1,7 +1,8 @@
-package dev.balsa.client;
+package dev.balsa.client.env;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.client.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ class WinStreaksTest {
 
   private static final Bytes KEY = Bytes.of("k");
 
-  private final WinStreaks streaks = new WinStreaks();
+  private final WinStreaks<Bytes> streaks = new WinStreaks<>();
   private long revision;
   private long now;
 

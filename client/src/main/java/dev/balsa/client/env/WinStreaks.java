@@ -1,4 +1,4 @@
-package dev.balsa.client;
+package dev.balsa.client.env;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -10,8 +10,10 @@ import java.util.Map;
  * compare-and-set, and it cannot see the clients that lose. A pause of two round trips gives them a
  * turn. While no other client takes it, the pauses become rarer, so a key without rivals loses
  * little.
+ *
+ * @param <K> the type of the keys
  */
-final class WinStreaks {
+public final class WinStreaks<K> {
 
   private static final int FIRST_PAUSE_AFTER = 8;
 
@@ -25,16 +27,16 @@ final class WinStreaks {
       long revision, long wins, int firstPause, long roundTripNanos, long pauseEndNanos) {}
 
   /** The keys that were changed last, oldest first. Guarded by this. */
-  private final Map<Bytes, Streak> streaks = new LinkedHashMap<>();
+  private final Map<K, Streak> streaks = new LinkedHashMap<>();
 
   /** Returns how long the next update of a key has to wait; not positive if it need not. */
-  synchronized long pauseNanos(Bytes key, long nowNanos) {
+  public synchronized long pauseNanos(K key, long nowNanos) {
     Streak streak = streaks.get(key);
     return streak == null ? 0 : streak.pauseEndNanos() - nowNanos;
   }
 
   /** Notes a compare-and-set that has taken a key from one revision to another. */
-  synchronized void won(Bytes key, long from, long to, long sentNanos, long nowNanos) {
+  public synchronized void won(K key, long from, long to, long sentNanos, long nowNanos) {
     Streak last = streaks.remove(key);
     boolean continues = last != null && last.revision() == from;
     long wins = continues ? last.wins() + 1 : 1;
