@@ -7,12 +7,14 @@ package dev.balsa.client;
  *   <li>{@link UnavailableException}: the request had no effect, because no server could be reached
  *       in time. Retry, perhaps on another cluster.
  *   <li>{@link RetryLaterException}: the request had no effect, because the server is overloaded,
- *       out of space or not ready. Retry later.
+ *       out of space or not ready. Retry later. {@code Stm.ConflictException} means that a
+ *       transaction has lost to others.
  *   <li>{@link OutcomeUnknownException}: the request may have taken effect. Read the data before
  *       you retry.
  *   <li>{@link InvalidRequestException}: the request is invalid or does not fit the stored data, so
  *       a retry does not help. {@link CompactedException} means that the requested revision has
- *       been compacted.
+ *       been compacted, and {@code Stm.ConditionFailedException} that a required condition is
+ *       false.
  *   <li>{@link NotAllowedException}: the user has no permission, or authentication failed.
  *   <li>{@link LeaseLostException}: the lease has expired or was revoked. Grant a new one.
  *   <li>{@link ClientClosedException}: the client was closed before the response arrived.

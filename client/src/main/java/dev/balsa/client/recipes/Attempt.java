@@ -6,18 +6,21 @@ import dev.balsa.client.Delete;
 import dev.balsa.client.Get;
 import dev.balsa.client.GetResult;
 import dev.balsa.client.KeyRange;
-import dev.balsa.client.KeyValue;
 import dev.balsa.client.Kv;
 import dev.balsa.client.Op;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
+import dev.balsa.client.recipes.StmQueues.Access;
+import dev.balsa.client.recipes.StmSnapshot.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** One execution of an STM function, with its reads and its pending writes. */
@@ -28,10 +31,13 @@ abstract class Attempt {
 
   private final Kv kv;
   private final Rules rules;
-  private final Map<Bytes, Optional<KeyValue>> reads = new LinkedHashMap<>();
+  private final Map<Bytes, Optional<Version>> reads = new LinkedHashMap<>();
   private final Map<Bytes, Write> writes = new LinkedHashMap<>();
   private final List<Compare> required = new ArrayList<>();
-  private final Snapshot earlier;
+  private final StmQueues.Ticket ticket;
+
+  /** Keys that need no request, from a failed commit or from the transaction before this one. */
+  private StmSnapshot earlier;
 
   /** The revision of the first read, which all later reads use. */
   private long snapshot;
@@ -40,12 +46,8 @@ abstract class Attempt {
   private record Write(
       Optional<Bytes> value, long lease, boolean keepsLease, Optional<Duration> ttl, Op op) {}
 
-  /** Keys as a failed commit has read them, at one revision. */
-  record Snapshot(Map<Bytes, Optional<KeyValue>> keys, long revision) {
-    static final Snapshot NONE = new Snapshot(Map.of(), 0);
-  }
-
-  Attempt(Kv kv, Rules rules, Snapshot earlier) {
+  Attempt(Kv kv, Rules rules, StmQueues.Ticket ticket, StmSnapshot earlier) {
+    this.ticket = ticket;
     this.kv = kv;
     this.earlier = earlier;
     this.rules = rules;
@@ -53,16 +55,19 @@ abstract class Attempt {
 
   public Optional<Bytes> getBytes(Bytes key) {
     Write written = writes.get(key);
-    return written != null ? written.value() : read(key).map(KeyValue::value);
+    return written != null ? written.value() : read(key).map(Version::value);
   }
 
   public long leaseOfBytes(Bytes key) {
     Write written = writes.get(key);
-    return written != null ? written.lease() : read(key).map(KeyValue::lease).orElse(0L);
+    return written != null ? written.lease() : read(key).map(Version::lease).orElse(0L);
   }
 
-  Optional<KeyValue> read(Bytes key) {
-    Optional<KeyValue> known = reads.get(key);
+  Optional<Version> read(Bytes key) {
+    Optional<Version> known = reads.get(key);
+    if (known == null && rules.checksReads()) {
+      ticket.beforeRead(key).ifPresent(handed -> catchUp(handed, key));
+    }
     if (known == null
         && earlier.keys().containsKey(key)
         && (snapshot == 0 || snapshot == earlier.revision())) {
@@ -74,16 +79,36 @@ abstract class Attempt {
       if (rules.oneRevision() && snapshot == 0) {
         snapshot = result.revision();
       }
-      known = result.first();
+      known = Version.of(result);
       reads.put(key, known);
     }
     return known;
   }
 
+  /**
+   * Goes on after a wait for a key, which has changed meanwhile. If nothing that was read before
+   * has changed, those reads are just as much from the newer revision.
+   */
+  private void catchUp(StmSnapshot handed, Bytes key) {
+    earlier = handed;
+    if (snapshot == 0) {
+      return;
+    }
+    if (!handed.keys().keySet().containsAll(reads.keySet())) {
+      Set<Bytes> keys = new LinkedHashSet<>(reads.keySet());
+      keys.add(key);
+      Txn all = Txn.of(keys.stream().map(Get::key).toArray(Op[]::new));
+      earlier = StmSnapshot.of(keys, kv.commit(all).await());
+    }
+    if (!isOutdatedBy(earlier)) {
+      snapshot = earlier.revision();
+    }
+  }
+
   public void putBytes(Bytes key, Bytes value, long lease) {
     Put put = Put.of(key, value);
     // A put that names a lease needs the permission for all of that lease's keys.
-    long stored = reads.getOrDefault(key, Optional.empty()).map(KeyValue::lease).orElse(0L);
+    long stored = reads.getOrDefault(key, Optional.empty()).map(Version::lease).orElse(0L);
     boolean keeps = lease != 0 && lease == stored;
     writes.put(
         key,
@@ -98,15 +123,15 @@ abstract class Attempt {
   /** Puts what a function makes of a key's value. Without a new time to live, it keeps its own. */
   void update(Bytes key, Optional<Duration> newTtl, Function<Optional<Bytes>, Bytes> function) {
     Write written = writes.get(key);
-    Optional<KeyValue> stored = written == null ? read(key) : Optional.empty();
-    Bytes value = function.apply(written == null ? stored.map(KeyValue::value) : written.value());
+    Optional<Version> stored = written == null ? read(key) : Optional.empty();
+    Bytes value = function.apply(written == null ? stored.map(Version::value) : written.value());
     Optional<Duration> ttl = written == null ? newTtl : newTtl.or(written::ttl);
     if (ttl.isPresent()) {
       Put put = Put.of(key, value).withTtl(ttl.get());
       writes.put(key, new Write(Optional.of(value), 0, false, ttl, put));
     } else {
       putBytes(
-          key, value, written == null ? stored.map(KeyValue::lease).orElse(0L) : written.lease());
+          key, value, written == null ? stored.map(Version::lease).orElse(0L) : written.lease());
     }
   }
 
@@ -125,8 +150,8 @@ abstract class Attempt {
   Txn commit() {
     Txn commit = Txn.when().then(writes.values().stream().map(Write::op).toArray(Op[]::new));
     if (rules.checksReads()) {
-      for (Map.Entry<Bytes, Optional<KeyValue>> read : reads.entrySet()) {
-        long revision = read.getValue().map(KeyValue::modRevision).orElse(0L);
+      for (Map.Entry<Bytes, Optional<Version>> read : reads.entrySet()) {
+        long revision = read.getValue().map(Version::modRevision).orElse(0L);
         commit = commit.and(Compare.modRevision(KeyRange.key(read.getKey())).equalTo(revision));
       }
     } else {
@@ -160,26 +185,59 @@ abstract class Attempt {
   }
 
   /** Returns what a failed commit has read. */
-  Snapshot readBy(TxnResult failed) {
-    Map<Bytes, Optional<KeyValue>> keys = new LinkedHashMap<>();
-    for (Bytes key : readAgain()) {
-      keys.put(key, failed.get(keys.size()).first());
-    }
-    return new Snapshot(keys, failed.revision());
+  StmSnapshot readBy(TxnResult failed) {
+    return StmSnapshot.of(readAgain(), failed);
   }
 
   /** Whether a required condition was false, and the function has not chosen it on stale reads. */
   boolean missedCondition(TxnResult failed) {
     return !required.isEmpty()
         && !failed.txn(failed.results().size() - 1).succeeded()
-        && firstChanged(readBy(failed)).isEmpty();
+        && !isOutdatedBy(readBy(failed));
   }
 
-  /** Returns the first key that has changed since this attempt read it. */
-  Optional<Bytes> firstChanged(Snapshot now) {
-    return now.keys().entrySet().stream()
-        .filter(each -> !each.getValue().equals(reads.get(each.getKey())))
-        .map(Map.Entry::getKey)
-        .findFirst();
+  /** Whether a later snapshot shows a change of a key that the commit would compare. */
+  boolean isOutdatedBy(StmSnapshot later) {
+    return comparedReads().entrySet().stream()
+        .anyMatch(
+            read ->
+                !read.getValue().equals(later.keys().getOrDefault(read.getKey(), read.getValue())));
+  }
+
+  private Map<Bytes, Optional<Version>> comparedReads() {
+    return rules.checksReads() ? reads : Map.of();
+  }
+
+  /** Waits until the commit overtakes no other transaction; see {@link StmQueues.Ticket#claim}. */
+  Optional<StmSnapshot> awaitTurnToCommit() {
+    return ticket.beforeCommit(writes.keySet(), this::accesses);
+  }
+
+  /** Returns the keys on which the transaction can conflict with another. */
+  Map<Bytes, Access> accesses() {
+    Map<Bytes, Access> all = new LinkedHashMap<>();
+    comparedReads().keySet().forEach(key -> all.put(key, Access.READ));
+    writes.keySet().forEach(key -> all.put(key, Access.WRITE));
+    return all;
+  }
+
+  /** Leaves the keys as they are after a successful commit to the next transaction in line. */
+  void handOver(long revision) {
+    if (!ticket.competes() || writes.isEmpty()) { // then a member that lags may have answered
+      return;
+    }
+    Map<Bytes, Optional<Version>> after = new LinkedHashMap<>(comparedReads());
+    Map<Bytes, Long> replaced = new LinkedHashMap<>();
+    writes.forEach(
+        (key, write) -> {
+          Optional<Version> before = after.remove(key);
+          if (write.ttl().isEmpty()) { // otherwise its lease is unknown
+            after.put(key, write.value().map(value -> new Version(value, revision, write.lease())));
+          }
+          if (before != null) {
+            replaced.put(key, before.map(Version::modRevision).orElse(0L));
+          }
+        });
+    ticket.committed(new StmSnapshot(after, revision), replaced);
   }
 }

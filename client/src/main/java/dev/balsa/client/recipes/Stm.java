@@ -4,14 +4,19 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
 import dev.balsa.client.Compare;
-import dev.balsa.client.KeyValue;
+import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.Kv;
+import dev.balsa.client.OutcomeUnknownException;
+import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.TxnResult;
+import dev.balsa.client.UnavailableException;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.StmScope;
-import dev.balsa.client.recipes.Attempt.Snapshot;
+import dev.balsa.client.recipes.StmSnapshot.Version;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +33,20 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
- * <p>The function must have no side effects, because it may run many times. The number of different
- * keys that it reads or writes is limited by the servers' maximum of operations per transaction
- * (default: 128). It reaches records through {@link Tx}; a map's own reads and writes throw there.
+ * <p>The function runs on the calling thread. It must have no side effects, because it may run many
+ * times. The number of different keys that it reads or writes is limited by the servers' maximum of
+ * operations per transaction (default: 128). It reaches records through {@link Tx}; a map's own
+ * reads and writes throw there.
  *
- * <p>After a conflict, the function is run again at once, on the values that the failed commit has
- * read. If other transactions of this client compete for the same key, or after many conflicts, it
- * backs off instead, until one of them has ended or for a random time of up to a second, and reads
- * again. For one key that many threads change, {@link SharedMap#compute} is far faster.
+ * <p>A client's transactions that have conflicted on a key take turns, in the order in which they
+ * met. Each starts from what the one before has committed, so its function rarely runs more than
+ * twice. The wait may happen in a read of {@link Tx}. A function that takes a quarter of a second
+ * longer than twice its last run, or 10 s, lets the others pass, and is next in line if it then
+ * conflicts. Transactions that do not compete never wait.
+ *
+ * <p>After a conflict with another client, the function is run again at once, on the values that
+ * the failed commit has read; after many, it backs off for up to a second. Each commit takes a
+ * round trip, so for one key that many threads change, {@link SharedMap#compute} is far faster.
  */
 public final class Stm {
 
@@ -62,6 +73,14 @@ public final class Stm {
   public record Committed<T extends @Nullable Object>(T value, long revision) {}
 
   private static final int ATTEMPTS = 1_000;
+
+  /** Other clients' transactions are in no queue of this one, so many conflicts cause a pause. */
+  private static final int CONFLICTS_PER_PAUSE = 16;
+
+  /** The longest pause, as a multiple of the time of an attempt. */
+  private static final int ATTEMPTS_PER_PAUSE = 12;
+
+  private static final double MAX_PAUSE_NANOS = 1e9;
 
   private final BalsaClient client;
   private final Isolation isolation;
@@ -92,54 +111,94 @@ public final class Stm {
    * Runs a function until its writes are committed, and waits for that.
    *
    * @return what the function returned in the successful attempt
-   * @throws ConflictException if every attempt conflicted with writes of other clients
+   * @throws ConflictException if every attempt conflicted with other writes, or if the thread was
+   *     interrupted while it waited for its turn
    * @throws ConditionFailedException if a condition of {@link Tx#require} is false
-   * @throws dev.balsa.client.OutcomeUnknownException if the commit may have taken effect
+   * @throws OutcomeUnknownException if the commit may have taken effect
    */
   public <T extends @Nullable Object> T run(Function<Tx, T> body) {
     return commit(body).value();
   }
 
+  /**
+   * Like {@link #run}, for a function without a result.
+   *
+   * @return the revision of the writes, for which a cache can wait
+   */
+  public long execute(Consumer<Tx> body) {
+    return commit(
+            tx -> {
+              body.accept(tx);
+              return true;
+            })
+        .revision();
+  }
+
   /** Like {@link #run}, and also returns the revision. */
   public <T extends @Nullable Object> Committed<T> commit(Function<Tx, T> body) {
+    StmQueues queues =
+        ClientEnvironment.shared(
+            client, StmQueues.class, () -> new StmQueues(ClientEnvironment.of(client)));
+    StmQueues.Ticket ticket = queues.new Ticket();
+    try {
+      return commit(body, ticket);
+    } catch (UnavailableException | OutcomeUnknownException | RetryLaterException failure) {
+      boolean outage =
+          !(failure instanceof ConflictException || Thread.currentThread().isInterrupted());
+      if (outage && ticket.competes()) {
+        queues.releaseAll();
+      }
+      throw failure;
+    } finally {
+      ticket.leave();
+    }
+  }
+
+  private <T extends @Nullable Object> Committed<T> commit(
+      Function<Tx, T> body, StmQueues.Ticket ticket) {
     ClientEnvironment environment = ClientEnvironment.of(client);
     StmScope scope = ClientEnvironment.shared(client, StmScope.class, StmScope::new);
-    Snapshot known = Snapshot.NONE;
+    StmSnapshot known = StmSnapshot.NONE;
     long quickestNanos = Long.MAX_VALUE;
-    Bytes contended = null;
-    try {
-      for (int attempt = 0; attempt < maxAttempts; attempt++) {
-        if (contended != null && contention().pause(contended, attempt, quickestNanos)) {
-          known = Snapshot.NONE; // the winners have changed it meanwhile
+    AttemptTx lost = null;
+    for (int attempt = 0; attempt < maxAttempts; attempt++) {
+      if (lost != null) {
+        known = ticket.claim(lost.accesses()).orElse(known);
+        if (attempt % CONFLICTS_PER_PAUSE == 0) {
+          backOff(environment, quickestNanos);
+          known = StmSnapshot.NONE; // the winners have changed it meanwhile
         }
-        long beganNanos = environment.nanoTime();
-        AttemptTx tx = new AttemptTx(client.kv(), rules(), known);
-        try {
-          T result = scope.run(() -> body.apply(tx));
+      }
+      long beganNanos = environment.nanoTime();
+      AttemptTx tx = new AttemptTx(client.kv(), rules(), ticket, known);
+      try {
+        T result = ticket.run(() -> scope.run(() -> body.apply(tx)));
+        known = tx.awaitTurnToCommit().orElse(StmSnapshot.NONE);
+        if (!tx.isOutdatedBy(known)) {
           TxnResult committed = client.kv().commit(tx.commit()).await();
           if (committed.succeeded()) {
+            tx.handOver(committed.revision());
             return new Committed<>(result, committed.revision());
           } else if (tx.missedCondition(committed)) {
             throw new ConditionFailedException();
           }
           known = tx.readBy(committed);
-          if (contended == null) {
-            contended = tx.firstChanged(known).orElse(null);
-            if (contended != null) {
-              contention().enter(contended);
-            }
-          }
-        } catch (CompactedException tooOld) {
-          known = Snapshot.NONE; // the next attempt uses a newer snapshot
         }
-        quickestNanos = Math.min(quickestNanos, environment.nanoTime() - beganNanos);
+        lost = tx;
+      } catch (CompactedException tooOld) {
+        known = StmSnapshot.NONE; // the next attempt uses a newer snapshot
       }
-    } finally {
-      if (contended != null) {
-        contention().leave(contended);
-      }
+      quickestNanos = Math.min(quickestNanos, environment.nanoTime() - beganNanos);
     }
-    throw new ConflictException(maxAttempts);
+    throw new ConflictException(
+        "the transaction conflicted with concurrent changes in all " + maxAttempts + " attempts");
+  }
+
+  /** An interrupt ends the pause, and the next request reports it. */
+  private static void backOff(ClientEnvironment environment, long attemptNanos) {
+    double longest = Math.min(MAX_PAUSE_NANOS, (double) attemptNanos * ATTEMPTS_PER_PAUSE);
+    environment.await(
+        new CompletableFuture<>(), (long) (environment.random().nextDouble() * longest));
   }
 
   private Attempt.Rules rules() {
@@ -148,11 +207,6 @@ public final class Stm {
         isolation != Isolation.READ_COMMITTED,
         snapshot || isolation == Isolation.SERIALIZABLE,
         snapshot);
-  }
-
-  private Contention contention() {
-    return ClientEnvironment.shared(
-        client, Contention.class, () -> new Contention(ClientEnvironment.of(client)));
   }
 
   /**
@@ -242,8 +296,8 @@ public final class Stm {
     /** A key whose binary value was read as text; null if there is none. */
     private Bytes readLossily;
 
-    AttemptTx(Kv kv, Rules rules, Snapshot earlier) {
-      super(kv, rules, earlier);
+    AttemptTx(Kv kv, Rules rules, StmQueues.Ticket ticket, StmSnapshot earlier) {
+      super(kv, rules, ticket, earlier);
     }
 
     @Override
@@ -257,7 +311,7 @@ public final class Stm {
 
     @Override
     public long modRevision(String key) {
-      return read(Bytes.of(key)).map(KeyValue::modRevision).orElse(0L);
+      return read(Bytes.of(key)).map(Version::modRevision).orElse(0L);
     }
 
     @Override
@@ -288,22 +342,26 @@ public final class Stm {
   }
 
   /** Thrown when a condition of {@link Tx#require} is false. Nothing was written. */
-  public static final class ConditionFailedException extends RuntimeException {
+  public static final class ConditionFailedException extends InvalidRequestException {
 
     private static final long serialVersionUID = 1L;
 
     ConditionFailedException() {
-      super("a condition that the transaction requires is false, such as that a lock is held");
+      super(
+          "a condition that the transaction requires is false, such as that a lock is held", null);
     }
   }
 
-  /** Thrown when every attempt conflicted with writes of other clients. */
-  public static final class ConflictException extends RuntimeException {
+  /**
+   * Thrown when every attempt conflicted with other writes, or when an interrupt ended the wait for
+   * other transactions. Nothing was written.
+   */
+  public static final class ConflictException extends RetryLaterException {
 
     private static final long serialVersionUID = 1L;
 
-    ConflictException(int attempts) {
-      super("the transaction conflicted with concurrent changes in all " + attempts + " attempts");
+    ConflictException(String message) {
+      super(message, null);
     }
   }
 }

@@ -18,6 +18,7 @@ enum WorkloadKind {
   JOB(JobWorkload::new),
   PARTITIONS(PartitionWorkload::new),
   MAP(MapWorkload::new),
+  STM(StmWorkload::new),
   WRITES(WriteWorkload::new);
 
   @SuppressWarnings("ImmutableEnumChecker") // stateless

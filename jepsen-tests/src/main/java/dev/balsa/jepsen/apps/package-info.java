@@ -42,6 +42,9 @@
  *       caller's write or a later one; an update keeps its record's time to live.
  *   <li>{@code counted-twice}, {@code counter-result}: an addition counts at most once, and its
  *       result includes it.
+ *   <li>{@code stm-update-lost}, {@code stm-snapshot}, {@code stm-stale}: a transaction commits on
+ *       what it has read; every run of its function reads from one revision, if its isolation level
+ *       says so, and sees what was written before the call.
  *   <li>{@code expired-early}, {@code counter-splits}: no key expires before its time, and the keys
  *       of a counter expire together.
  *   <li>{@code ownerless-key}, {@code ownerless-lease}: in the end, every key in a queue and every

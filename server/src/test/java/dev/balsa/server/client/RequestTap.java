@@ -28,6 +28,7 @@ final class RequestTap implements ClientInterceptor {
   private final AtomicReference<Status> lostResponse = new AtomicReference<>();
   private final AtomicReference<Status> readFailure = new AtomicReference<>();
   private final AtomicReference<BlockingQueue<Runnable>> delayedRead = new AtomicReference<>();
+  private final AtomicReference<BlockingQueue<Runnable>> delayedTxn = new AtomicReference<>();
   private volatile Status refusal;
   private volatile Status everyResponse;
   private volatile BlockingQueue<Runnable> delayedWatches;
@@ -97,6 +98,13 @@ final class RequestTap implements ClientInterceptor {
     return delayed;
   }
 
+  /** Like {@link #delayNextReadResponse}, for a transaction. */
+  BlockingQueue<Runnable> delayNextTransactionResponse() {
+    BlockingQueue<Runnable> delayed = new LinkedBlockingQueue<>();
+    delayedTxn.set(delayed);
+    return delayed;
+  }
+
   /** The next read of a range of keys ends with this status. */
   void failNextRead(Status status) {
     readFailure.set(status);
@@ -121,7 +129,10 @@ final class RequestTap implements ClientInterceptor {
     Status refused = name.equals("Txn") ? refusal : null;
     Status lost = name.equals("Txn") && refused == null ? nextResponse() : refused;
     boolean reads = name.equals("Range");
-    BlockingQueue<Runnable> delayedEnd = reads ? delayedRead.getAndSet(null) : null;
+    BlockingQueue<Runnable> delayedEnd =
+        reads
+            ? delayedRead.getAndSet(null)
+            : name.equals("Txn") ? delayedTxn.getAndSet(null) : null;
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
       private volatile Status replaced = lost;
       private long lastWatchId;

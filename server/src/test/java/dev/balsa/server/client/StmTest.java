@@ -1,7 +1,7 @@
 package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,20 +9,19 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.Compare;
 import dev.balsa.client.Get;
+import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Lease;
+import dev.balsa.client.Reply;
+import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.env.SystemEnvironment;
 import dev.balsa.client.recipes.Stm;
 import dev.balsa.embedded.EmbeddedBalsa;
-import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -104,59 +103,6 @@ class StmTest {
     assertEquals(List.of("4 reads, 1 pauses"), attempts.subList(16, attempts.size()));
   }
 
-  @Test
-  void aRetryPausesOnlyForRivalsOnTheSameKey(EmbeddedBalsa balsa) {
-    AtomicInteger pauses = new AtomicInteger();
-    try (BalsaClient client = counting(pauses, balsa.clientBuilder())) {
-      conflictOnce(client, "a", () -> conflictOnce(client, "b", () -> {}));
-      assertEquals(0, pauses.get());
-      conflictOnce(client, "a", () -> conflictOnce(client, "a", () -> {}));
-      assertEquals(1, pauses.get());
-    }
-  }
-
-  @Test
-  void aTransactionThatEndsWakesARivalThatPauses(EmbeddedBalsa balsa) {
-    CompletableFuture<CompletableFuture<?>> pause = new CompletableFuture<>();
-    BalsaClient.Builder builder = balsa.clientBuilder();
-    new SystemEnvironment() {
-      @Override
-      public void await(CompletableFuture<?> future, long nanos) {
-        pause.complete(future);
-        future.join(); // as if the pause were endless
-      }
-    }.applyTo(builder);
-    try (BalsaClient client = builder.build()) {
-      CompletableFuture<Void> ended = new CompletableFuture<>();
-      Thread rival =
-          new Thread(
-              () -> {
-                conflictOnce(client, "a", () -> {});
-                ended.complete(null);
-              });
-      Runnable giveUp =
-          () -> {
-            rival.start();
-            assertFalse(pause.join().isDone());
-            throw new IllegalStateException("thrown by the test");
-          };
-      assertThrows(IllegalStateException.class, () -> conflictOnce(client, "a", giveUp));
-      Eventually.until("the rival's commit", ended::isDone);
-    }
-  }
-
-  private static void conflictOnce(BalsaClient client, String key, Runnable duringTheRetry) {
-    Queue<Runnable> steps =
-        new ArrayDeque<>(List.of(() -> client.kv().put(key, "").await(), duringTheRetry));
-    Stm.with(client)
-        .run(
-            tx -> {
-              tx.put(key, tx.get(key).orElse(""));
-              Optional.ofNullable(steps.poll()).ifPresent(Runnable::run);
-              return null;
-            });
-  }
-
   private static BalsaClient counting(AtomicInteger pauses, BalsaClient.Builder builder) {
     new SystemEnvironment() {
       @Override
@@ -165,6 +111,35 @@ class StmTest {
       }
     }.applyTo(builder);
     return builder.build();
+  }
+
+  @Test
+  void aFunctionWithoutAResultGivesTheRevisionOfItsWrites(BalsaClient client) {
+    long revision = Stm.with(client).execute(tx -> tx.put("k", "v"));
+    assertEquals(client.kv().get("k").await().orElseThrow().modRevision(), revision);
+  }
+
+  @Test
+  void itsExceptionsAreBalsasAndKeepTheirTypeThroughAReply(BalsaClient client) {
+    Stm once = Stm.with(client).attempts(1);
+    Runnable conflict =
+        () ->
+            once.execute(
+                tx -> {
+                  client.kv().put("k", tx.get("k").orElse("")).await();
+                  tx.delete("k");
+                });
+    Runnable missed = () -> once.execute(tx -> tx.require(Compare.exists("none")));
+    assertInstanceOf(
+        RetryLaterException.class,
+        assertThrows(Stm.ConflictException.class, () -> inReply(client, conflict)));
+    assertInstanceOf(
+        InvalidRequestException.class,
+        assertThrows(Stm.ConditionFailedException.class, () -> inReply(client, missed)));
+  }
+
+  private static void inReply(BalsaClient client, Runnable work) {
+    ((Reply<?>) client.kv().get("k").thenRun(work)).await();
   }
 
   @Test
