@@ -7,12 +7,13 @@
 data-dir: /var/lib/balsa
 
 # As installed, the server is a cluster of one on the loopback interface. To form a cluster, set these two on every machine; the name
-# and the URLs then follow by themselves.
+# and the URLs then follow by themselves. Create the secret once, for the service alone, and copy it with that owner and mode:
+#   (umask 077; openssl rand -hex 32 > /etc/balsa/secret) && chown balsa /etc/balsa/secret
 # balsa-join: 10.0.0.1,10.0.0.2,10.0.0.3
 # balsa-join-secret-file: /etc/balsa/secret
 
-# The client URLs. To serve other machines, listen on https://0.0.0.0:2379,http://127.0.0.1:2379, advertise an https URL that they
-# can reach, and set balsa-join-secret-file or certificates.
+# The client URLs. To serve other machines, listen on https://0.0.0.0:2379, advertise an https URL that they can reach, and set
+# balsa-join-secret-file or certificates. An http URL serves everyone who can reach it, also with a secret.
 # listen-client-urls: http://127.0.0.1:2379
 # advertise-client-urls: http://127.0.0.1:2379
 

@@ -1,5 +1,5 @@
 # Three members on one machine, after `mvn -q -DskipTests package`:
-#   openssl rand -hex 32 > secret
+#   (umask 077; openssl rand -hex 32 > secret)
 #   JOIN_SECRET=$(cat secret) docker compose -f tools/deploy/docker-compose.yml up
 #   balsactl --secret-file secret --endpoints 127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379 endpoint status -w table
 name: balsa
@@ -17,9 +17,9 @@ x-member: &member
 
 x-variables: &variables
   ETCD_DATA_DIR: /var/lib/balsa
-  # Members and clients need the secret. Only commands inside a container do without it.
+  # Members and clients need the secret, also inside a container.
   ETCD_BALSA_JOIN_SECRET: ${JOIN_SECRET:?set it to the output of openssl rand -hex 32}
-  ETCD_LISTEN_CLIENT_URLS: https://0.0.0.0:2379,http://127.0.0.1:2379
+  ETCD_LISTEN_CLIENT_URLS: https://0.0.0.0:2379
   ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
   # The members manage their membership: one whose volume is deleted joins anew, and further ones need no change here.
   ETCD_BALSA_JOIN: m1,m2,m3

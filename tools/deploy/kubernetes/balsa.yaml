@@ -88,7 +88,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "balsa"
     app.kubernetes.io/instance: "balsa"
-  annotations: {pod-checksum: "cce7d1acc9b368f050f0793c019fdb5d5577542932ba858c614e9c587724a8a9"}
+  annotations: {pod-checksum: "ff7a96a7192c42ccf244ff868986799089a039b50b9aa41c1d8d67ac4e9ede33"}
 spec:
   serviceName: balsa-peers
   replicas: 3
@@ -148,6 +148,7 @@ spec:
             - name: ETCD_BALSA_ZONE
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+            - {name: ETCDCTL_SECRET_FILE, value: "/etc/balsa/join/join-secret"}
             - {name: ETCD_ADVERTISE_CLIENT_URLS, value: "https://$(POD_NAME).balsa-peers.$(POD_NAMESPACE).svc.cluster.local:2379"}
             - {name: ETCD_AUTO_COMPACTION_MODE, value: "periodic"}
             - {name: ETCD_AUTO_COMPACTION_RETENTION, value: "48h"}
@@ -155,9 +156,10 @@ spec:
             - {name: ETCD_BALSA_JOIN_SECRET_FILE, value: "/etc/balsa/join/join-secret"}
             - {name: ETCD_BALSA_OBSERVER_TIMEOUT, value: "10m"}
             - {name: ETCD_DATA_DIR, value: "/var/lib/balsa/data"}
+            - {name: ETCD_HOST_WHITELIST, value: "*,balsa-peers.$(POD_NAMESPACE).svc.cluster.local,*.balsa-peers.$(POD_NAMESPACE).svc.cluster.local,localhost,balsa,balsa.$(POD_NAMESPACE),balsa.$(POD_NAMESPACE).svc,balsa.$(POD_NAMESPACE).svc.cluster.local"}
             - {name: ETCD_INITIAL_ADVERTISE_PEER_URLS, value: "http://$(POD_NAME).balsa-peers:2380"}
             - {name: ETCD_INITIAL_CLUSTER_TOKEN, value: "balsa"}
-            - {name: ETCD_LISTEN_CLIENT_URLS, value: "https://0.0.0.0:2379,http://127.0.0.1:2379"}
+            - {name: ETCD_LISTEN_CLIENT_URLS, value: "https://0.0.0.0:2379"}
             - {name: ETCD_LISTEN_METRICS_URLS, value: "http://0.0.0.0:2381"}
             - {name: ETCD_LISTEN_PEER_URLS, value: "http://0.0.0.0:2380"}
             - {name: ETCD_LOG_LEVEL, value: "info"}

@@ -61,7 +61,7 @@ auth:
     # clients, those need the secret, too.
     joinSecret:
       enabled: true
-      # With the key join-secret. Default: a random one.
+      # With the key join-secret, such as from openssl rand -hex 32. Default: a random one.
       existingSecret: ""
   certManager:
     enabled: false

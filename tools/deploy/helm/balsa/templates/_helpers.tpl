@@ -65,13 +65,13 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- (get $root.Values.auth (last .)).existingSecret | default (printf "%s-%s-tls" (include "balsa.name" $root) (last .)) -}}
 {{- end -}}
 
-{{/* The names in a certificate, as a JSON array; takes the same. The wildcard makes it independent of replicaCount. */}}
+{{/* The names in a certificate, as a JSON array; takes the same, and optionally a namespace. The wildcard makes it independent of replicaCount. */}}
 {{- define "balsa.dnsNames" -}}
 {{- $root := first . -}}
-{{- $namespace := $root.Release.Namespace -}}
+{{- $namespace := slice . 2 | first | default $root.Release.Namespace -}}
 {{- $headless := printf "%s.%s.svc.%s" (include "balsa.headless" $root) $namespace $root.Values.clusterDomain -}}
 {{- $names := list $headless (printf "*.%s" $headless) -}}
-{{- if eq (last .) "client" -}}
+{{- if eq (index . 1) "client" -}}
 {{- $name := include "balsa.name" $root -}}
 {{- $service := printf "%s.%s.svc" $name $namespace -}}
 {{- $short := list "localhost" $name (printf "%s.%s" $name $namespace) $service (printf "%s.%s" $service $root.Values.clusterDomain) -}}

@@ -7,8 +7,8 @@
 {{- $qualified := printf "%s.$(POD_NAMESPACE).svc.%s" (include "balsa.headless" .) $values.clusterDomain -}}
 {{- /* Certificates need the full name. Without them, peer URLs are those that the plain manifest has always had. */ -}}
 {{- $peers := ternary $qualified (include "balsa.headless" .) $peer.secureTransport -}}
-{{- /* For commands inside the pod, unless it would bypass the check of clients' certificates. */ -}}
-{{- $plainOnLoopback := and (eq (include "balsa.clientScheme" .) "https") (not $client.enableAuthentication) -}}
+{{- /* For commands inside the pod, unless it would bypass the check of clients' certificates or of the secret. */ -}}
+{{- $plainOnLoopback := and (eq (include "balsa.clientScheme" .) "https") (not $client.enableAuthentication) (not (include "balsa.clientsNeedSecret" .)) -}}
 ETCD_NAME: $(POD_NAME)
 ETCD_DATA_DIR: /var/lib/balsa/data
 ETCD_BALSA_JOIN: {{ $peers | quote }}
@@ -58,6 +58,12 @@ ETCD_PEER_CERT_ALLOWED_CN: {{ include "balsa.name" . }}-peer
 {{- end }}
 {{- else if $peer.joinSecret.enabled }}
 ETCD_BALSA_JOIN_SECRET_FILE: /etc/balsa/join/join-secret
+{{- end }}
+{{- if include "balsa.clientsNeedSecret" . }}
+# For balsactl inside the pod.
+ETCDCTL_SECRET_FILE: /etc/balsa/join/join-secret
+# Adds the names of the services to the secret's certificate.
+ETCD_HOST_WHITELIST: {{ prepend (include "balsa.dnsNames" (list . "client" "$(POD_NAMESPACE)") | fromJsonArray) "*" | join "," | quote }}
 {{- end }}
 {{- if or $backup.url $backup.existingClaim }}
 ETCD_BALSA_BACKUP_DIR: {{ $backup.url | default "/backups" | quote }}

@@ -14,6 +14,8 @@
 {{- fail "auth.client.enableAuthentication needs auth.client.secureTransport" -}}
 {{- else if and $values.auth.rbac.create (not $values.auth.peer.secureTransport) (not $values.auth.peer.joinSecret.enabled) -}}
 {{- fail "a cluster with users admits no new member without auth.peer.secureTransport or auth.peer.joinSecret.enabled" -}}
+{{- else if and (include "balsa.hasTls" (list . "client")) $values.auth.peer.joinSecret.enabled (not (or $values.auth.peer.secureTransport $values.auth.rbac.create $values.auth.client.enableAuthentication $values.auth.insecure)) -}}
+{{- fail "auth.client.secureTransport would serve clients without the join secret: leave it out, because the secret encrypts their traffic, or set auth.client.enableAuthentication" -}}
 {{- else if not (or $values.auth.peer.secureTransport $values.auth.peer.joinSecret.enabled $values.auth.insecure) -}}
 {{- fail "any pod could join the cluster: set auth.peer.secureTransport or auth.peer.joinSecret.enabled, or else auth.insecure" -}}
 {{- end -}}

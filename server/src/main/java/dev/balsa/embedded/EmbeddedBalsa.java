@@ -269,8 +269,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
     /**
      * Sets the port for etcd clients, and for other instances whose member is down: 0 for a free
      * one, -1 for none. The default is 2379 if the peer port is 2380, and otherwise a free port.
-     * With a join secret, clients need that secret; if you set the port, those on the loopback
-     * interface do not. With certificates for members but not for clients, the default is none.
+     * With a join secret, clients need that secret, also on the loopback interface. With
+     * certificates for members but not for clients, the default is none.
      */
     public Builder clientPort(int port) {
       draft.clientPort = checked("clientPort", port, -1);

@@ -5,6 +5,7 @@ import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.DerivedSettings;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MemorySettings;
 import dev.balsa.server.platform.memory.JvmHeap;
 import dev.balsa.server.platform.memory.MemoryPlan;
@@ -140,12 +141,24 @@ record EmbeddedSettings(
   }
 
   /**
-   * The URL scheme of the client ports: https if there is a certificate or the member will create
-   * one.
+   * The URL scheme of the client ports: https if there is a certificate, the member will create
+   * one, or clients need the join secret.
    */
   String clientScheme() {
     boolean certificate = flags.containsKey("cert-file") || "true".equals(flags.get("auto-tls"));
-    return certificate ? "https" : "http";
+    return certificate || (!ports.isEmpty() && requiresSecret()) ? "https" : "http";
+  }
+
+  private boolean requiresSecret() {
+    Map<String, String> deciding = new LinkedHashMap<>(flags);
+    deciding
+        .keySet()
+        .retainAll(
+            List.of(
+                JoinSettings.SECRET.name(),
+                JoinSettings.SECRET_FILE.name(),
+                JoinSettings.INSECURE.name()));
+    return JoinSettings.requiresSecret(parse(deciding).config());
   }
 
   /** Whether the members communicate through peer ports rather than within the JVM. */

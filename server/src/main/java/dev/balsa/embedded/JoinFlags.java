@@ -56,10 +56,10 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
       all.put(DerivedSettings.LISTEN_ADDRESS.name(), "true");
     }
     boolean console = has("balsa-console") && !derived.get(HttpSettings.CONSOLE).equals("off");
-    // Other programs on an application's host get in without the secret only on request.
-    boolean onlySecret =
+    // By default, a member with the secret takes no port on its host's loopback interface as well.
+    boolean oneAddress =
         JoinSettings.securesClients(derived)
-            && !derived.get(JoinSettings.INSECURE)
+            && JoinSettings.requiresSecret(derived)
             && clientPort.isEmpty()
             && !console;
     int forClients = clientPort.orElse(defaultClientPort(derived));
@@ -68,14 +68,8 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
       all.put(
           EmbeddedSettings.LISTEN_CLIENT_URLS,
           clientUrls(derived).stream()
-              .filter(url -> !onlySecret || url.equals(derived.listenClientUrls().get(0)))
-              .map(
-                  url ->
-                      (onlySecret ? "https" : url.getScheme())
-                          + "://"
-                          + url.getHost()
-                          + ":"
-                          + chosen)
+              .limit(oneAddress ? 1 : Long.MAX_VALUE)
+              .map(url -> url.getScheme() + "://" + url.getHost() + ":" + chosen)
               .collect(Collectors.joining(",")));
     } else if (!has(EmbeddedSettings.LISTEN_CLIENT_URLS)) {
       all.put(EmbeddedSettings.ADVERTISE_CLIENT_URLS, "");
@@ -102,10 +96,14 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
   private static List<URI> clientUrls(BalsaConfig derived) {
     List<URI> urls = derived.listenClientUrls();
     URI peer = derived.listenPeerUrls().get(0);
-    return UrlList.isLoopback(UrlList.hostOf(urls.get(0)))
-            && !UrlList.isLoopback(UrlList.hostOf(peer))
-        ? List.of(URI.create("http://" + peer.getAuthority()), urls.get(0))
-        : urls;
+    if (!UrlList.isLoopback(UrlList.hostOf(urls.get(0)))
+        || UrlList.isLoopback(UrlList.hostOf(peer))) {
+      return urls;
+    }
+    URI remote = URI.create(urls.get(0).getScheme() + "://" + peer.getAuthority());
+    return UrlList.isSecure(remote) && UrlList.isWildcard(UrlList.hostOf(remote))
+        ? List.of(remote)
+        : List.of(remote, urls.get(0));
   }
 
   /** Returns the name and the addresses that a standalone member would have. May query DNS. */

@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The join secret opens an embedded member's client port, and nothing else does. */
 class EmbeddedSecretTest {
@@ -91,9 +93,17 @@ class EmbeddedSecretTest {
     }
   }
 
-  @Test
-  void theDefaultClientPortNeedsTheSecretEvenOnLoopback() {
-    try (EmbeddedBalsa balsa = instance(0).start()) {
+  @ParameterizedTest
+  @ValueSource(strings = {"default", "clientPort", "listen", "console"})
+  void everyClientPortNeedsTheSecretEvenOnLoopback(String way) {
+    EmbeddedBalsa.Builder builder =
+        switch (way) {
+          case "clientPort" -> instance(0).clientPort(0);
+          case "listen" -> instance(0).listen();
+          case "console" -> instance(0).flag("balsa-console", "on");
+          default -> instance(0);
+        };
+    try (EmbeddedBalsa balsa = builder.start()) {
       String endpoint = balsa.endpoints().get(0);
       assertTrue(endpoint.startsWith("https://"), endpoint);
       BalsaClient.Builder plain =
@@ -102,7 +112,9 @@ class EmbeddedSecretTest {
       try (BalsaClient without = plain.copy().requestTimeout(Duration.ofMillis(500)).build();
           BalsaClient with = plain.copy().tls(Tls.secret(SECRET)).build()) {
         assertEquals(2, with.kv().put("key", "value").await().revision());
-        assertThrows(BalsaException.class, without.kv().get("key")::await);
+        Eventually.contains(
+            "ETCDCTL_SECRET",
+            () -> assertThrows(BalsaException.class, without.kv().get("key")::await).getMessage());
       }
     }
   }

@@ -189,7 +189,9 @@ public final class JoinDefaults {
       return current(given.listenClientUrls());
     }
     boolean tls =
-        !given.get(ClientTlsSettings.CERT_FILE).isEmpty() || given.get(ClientTlsSettings.AUTO_TLS);
+        !given.get(ClientTlsSettings.CERT_FILE).isEmpty()
+            || given.get(ClientTlsSettings.AUTO_TLS)
+            || JoinSettings.requiresSecret(given);
     String scheme = tls ? "https" : "http";
     int port = clientPort;
     if (given.isGiven(ClusterSettings.ADVERTISE_CLIENT_URLS)
@@ -200,12 +202,8 @@ public final class JoinDefaults {
       return List.of(url(scheme, bindHost, port));
     }
     URI local = url(scheme, "127.0.0.1", port);
-    if (!tls && !given.get(JoinSettings.INSECURE)) {
-      if (JoinSettings.hasSecret(given)) {
-        return List.of(url("https", bindHost, port), local);
-      } else if (JoinSettings.usesTls(given)) {
-        return List.of(local); // certificates for members keep no client out
-      }
+    if (!tls && !given.get(JoinSettings.INSECURE) && JoinSettings.usesTls(given)) {
+      return List.of(local); // certificates for members keep no client out
     }
     URI remote = url(scheme, bindHost, port);
     return UrlList.isWildcard(bindHost) ? List.of(remote) : List.of(remote, local);

@@ -5,6 +5,7 @@ import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.server.cluster.join.JoinSecret;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.tls.SecretTls;
@@ -64,7 +65,12 @@ final class SecretSetup {
         JoinSettings.addresses(config).stream()
             .map(HostPort::host)
             .filter(host -> !host.startsWith("[") && !UrlList.isAddress(host));
-    return Stream.of(own, shared, Stream.of("localhost", "127.0.0.1", "::1"))
+    // Such as the name of a load balancer, which is no URL of this member alone.
+    Stream<String> listed =
+        config.words(HttpSettings.HOST_WHITELIST).stream()
+            .map(host -> UrlList.isAddress(host) ? host : host.replaceFirst(":[0-9]+$", ""))
+            .filter(host -> UrlList.isAddress(host) || host.matches("(\\*\\.)?[\\w.-]+"));
+    return Stream.of(own, shared, listed, Stream.of("localhost", "127.0.0.1", "::1"))
         .flatMap(each -> each)
         .filter(Objects::nonNull)
         .filter(host -> !UrlList.isWildcard(host))

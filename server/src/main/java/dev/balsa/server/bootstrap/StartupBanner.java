@@ -2,6 +2,7 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.logging.LineFormat;
@@ -120,7 +121,11 @@ public final class StartupBanner {
     if (!endpoint.equals(DEFAULT_ENDPOINT)) {
       flags.append(" --endpoints=").append(endpoint);
     }
-    if (endpoint.startsWith("https:")) {
+    if (endpoint.startsWith("https:") && JoinSettings.securesClients(config)) {
+      String file = config.get(JoinSettings.SECRET_FILE);
+      flags.append(
+          file.isEmpty() ? " --secret=SECRET" : " --secret-file=" + Path.of(file).toAbsolutePath());
+    } else if (endpoint.startsWith("https:")) {
       flags.append(" --cacert=CA.pem");
       if (config.get(ClientTlsSettings.CLIENT_CERT_AUTH)) {
         flags.append(" --cert=CLIENT.pem --key=CLIENT.key");

@@ -14,6 +14,7 @@ import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MonitoringSettings;
 import dev.balsa.server.config.PeerTlsSettings;
+import dev.balsa.server.config.SecretRules;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.config.TlsSettings;
 import dev.balsa.server.config.UrlList;
@@ -62,6 +63,7 @@ public final class TlsConfigFactory {
       throws IOException {
     TlsConfigFactory factory = new TlsConfigFactory(config, clock);
     List<String> suites = factory.cipherSuites(); // reports an invalid name even if TLS is not used
+    SecretRules.checkClients(config);
     if (JoinSettings.securesClients(config)) {
       return secret.orElseThrow().forClients();
     }
@@ -90,8 +92,10 @@ public final class TlsConfigFactory {
         config.get(PeerTlsSettings.PEER_TRUSTED_CA_FILE).isEmpty()
             ? config.get(DiscoverySettings.DISCOVERY_SRV)
             : "";
-    if (config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()
-        && !config.get(PeerTlsSettings.PEER_AUTO_TLS)) {
+    // Unverified TLS gets here only with http URLs, and must not be used for calls either.
+    if (SecretRules.hasUnverifiedPeerTls(config)
+        || (config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()
+            && !config.get(PeerTlsSettings.PEER_AUTO_TLS))) {
       return new PeerTls(null, null, serverName, encryption);
     }
     TlsConfig tls = new TlsConfigFactory(config, clock).peer(config.listenPeerUrls());

@@ -124,9 +124,15 @@ public final class BalsaConfig {
     return dir.isEmpty() ? memberDir().resolve("wal") : Path.of(dir);
   }
 
-  /** Returns the URLs on which clients are served. */
+  /** Returns the URLs on which clients are served; with a join secret, the default has TLS. */
   public List<URI> listenClientUrls() {
-    return get(MemberSettings.LISTEN_CLIENT_URLS);
+    return clientUrls(MemberSettings.LISTEN_CLIENT_URLS);
+  }
+
+  private List<URI> clientUrls(Setting<List<URI>> setting) {
+    return isGiven(setting) || !JoinSettings.requiresSecret(this)
+        ? get(setting)
+        : get(setting).stream().map(url -> URI.create("https://" + url.getAuthority())).toList();
   }
 
   /** Returns the URLs on which the other members are served. */
@@ -136,7 +142,9 @@ public final class BalsaConfig {
 
   /** Returns the URLs that are advertised to clients. */
   public List<URI> advertiseClientUrls() {
-    return get(ClusterSettings.ADVERTISE_CLIENT_URLS);
+    return listenClientUrls().stream().allMatch(UrlList::isSecure)
+        ? clientUrls(ClusterSettings.ADVERTISE_CLIENT_URLS)
+        : get(ClusterSettings.ADVERTISE_CLIENT_URLS);
   }
 
   /** Returns the URLs that are advertised to the other members. */

@@ -36,7 +36,8 @@ public final class HttpSettings {
           "host-whitelist",
           ValueTypes.text("HOST,..."),
           "*",
-          "Host names accepted in plaintext HTTP requests; * allows all, but not for browsers.");
+          "Host names accepted in plaintext HTTP requests; * allows all, but not for browsers."
+              + " The join secret's certificate is valid for them, too.");
 
   /** Not in etcd. */
   public static final Setting<String> CONSOLE =

@@ -104,6 +104,11 @@ public final class JoinSettings {
     return !config.get(SECRET_FILE).isEmpty() || !config.get(SECRET).isEmpty();
   }
 
+  /** Whether callers need the secret, except at URLs for which the operator has chosen http. */
+  public static boolean requiresSecret(BalsaConfig config) {
+    return hasSecret(config) && !config.get(INSECURE);
+  }
+
   /** Whether the TLS of the client ports comes from the join secret, for lack of a certificate. */
   public static boolean securesClients(BalsaConfig config) {
     return hasSecret(config)

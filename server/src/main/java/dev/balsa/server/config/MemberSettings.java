@@ -35,7 +35,8 @@ public final class MemberSettings {
           "listen-client-urls",
           ValueTypes.urls(),
           "http://localhost:2379",
-          "Where to listen for clients: IP addresses or localhost, each with a port.");
+          "Where to listen for clients: IP addresses or localhost, each with a port. With a join"
+              + " secret, the default has https.");
 
   public static final Setting<List<URI>> LISTEN_PEER_URLS =
       Setting.of(

@@ -198,8 +198,7 @@ final class SettingsReader {
     } else if (config.get(JoinSettings.INSECURE)) {
       builder.parse(MemberSettings.LISTEN_CLIENT_URLS, "http://0.0.0.0:2379");
     } else if (JoinSettings.securesClients(config)) {
-      builder.parse(
-          MemberSettings.LISTEN_CLIENT_URLS, "https://0.0.0.0:2379,http://127.0.0.1:2379");
+      builder.parse(MemberSettings.LISTEN_CLIENT_URLS, "https://0.0.0.0:2379");
     } else {
       warn(
           "only programs in this container can reach the client port: set ETCD_BALSA_JOIN_SECRET to"

@@ -36,6 +36,7 @@ final class TlsRules {
         PeerTlsSettings.PEER_CERT_ALLOWED_CN, PeerTlsSettings.PEER_CERT_ALLOWED_HOSTNAME);
     rules.checkClientUrls();
     rules.checkPeerUrls();
+    SecretRules.checkPeers(config);
     return rules.warnings;
   }
 
@@ -110,7 +111,9 @@ final class TlsRules {
   private void checkClientUrls() {
     boolean given = has(ClientTlsSettings.CERT_FILE, ClientTlsSettings.AUTO_TLS);
     boolean auth = config.get(ClientTlsSettings.CLIENT_CERT_AUTH);
-    List<URI> urls = new ArrayList<>(listenUrls(MemberSettings.LISTEN_CLIENT_URLS));
+    List<URI> urls =
+        new ArrayList<>(
+            isDerived(MemberSettings.LISTEN_CLIENT_URLS) ? List.of() : config.listenClientUrls());
     urls.addAll(config.get(HttpSettings.LISTEN_CLIENT_HTTP_URLS));
     for (URI url : urls) {
       if (UrlList.isSecure(url) && !given && !JoinSettings.hasSecret(config)) {
@@ -133,7 +136,8 @@ final class TlsRules {
   private void checkPeerUrls() {
     boolean given = has(PeerTlsSettings.PEER_CERT_FILE, PeerTlsSettings.PEER_AUTO_TLS);
     boolean auth = config.get(PeerTlsSettings.PEER_CLIENT_CERT_AUTH);
-    for (URI url : listenUrls(MemberSettings.LISTEN_PEER_URLS)) {
+    for (URI url :
+        isDerived(MemberSettings.LISTEN_PEER_URLS) ? List.<URI>of() : config.listenPeerUrls()) {
       if (UrlList.isSecure(url) && !given) {
         throw new ConfigException(
             "cannot listen on TLS for "
@@ -146,8 +150,8 @@ final class TlsRules {
   }
 
   /** With {@code --balsa-join}, the default is replaced by a URL that fits the certificates. */
-  private List<URI> listenUrls(Setting<List<URI>> setting) {
-    return JoinSettings.isOn(config) && !config.isGiven(setting) ? List.of() : config.get(setting);
+  private boolean isDerived(Setting<List<URI>> setting) {
+    return JoinSettings.isOn(config) && !config.isGiven(setting);
   }
 
   private void warnAboutPlaintext(

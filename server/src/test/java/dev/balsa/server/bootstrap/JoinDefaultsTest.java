@@ -87,13 +87,13 @@ class JoinDefaultsTest {
   }
 
   @Test
-  void otherMachinesReachTheDefaultClientPortOnlyWithTheSecret() throws IOException {
+  void callersReachTheDefaultClientPortOnlyWithTheSecret() throws IOException {
     BalsaConfig secured = onANetwork("http", "--balsa-join-secret-file=secret");
     assertEquals(
-        "[http://0.0.0.0:80] [http://m.test:80] [https://0.0.0.0:2379, http://127.0.0.1:2379] [https://m.test:2379]",
+        "[http://0.0.0.0:80] [http://m.test:80] [https://0.0.0.0:2379] [https://m.test:2379]",
         urls(secured));
     assertEquals(
-        List.of(new Listener(new InetSocketAddress("0.0.0.0", 2379), false, true, true)),
+        List.of(new Listener(new InetSocketAddress("0.0.0.0", 2379), false, true)),
         ListenAddresses.forClients(secured));
 
     BalsaConfig changing =

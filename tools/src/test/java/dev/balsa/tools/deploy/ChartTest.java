@@ -152,9 +152,32 @@ class ChartTest {
       throws Exception {
     Map<String, String> variables = render(values).variables("balsa-0");
     assertEquals(
-        scheme + "://0.0.0.0:2379" + (scheme.equals("https") ? ",http://127.0.0.1:2379" : ""),
+        scheme + "://0.0.0.0:2379" + (certificate ? ",http://127.0.0.1:2379" : ""),
         variables.get("ETCD_LISTEN_CLIENT_URLS"));
     assertEquals(certificate, variables.containsKey("ETCD_CERT_FILE"));
+  }
+
+  @Test
+  void theSecretsCertificateIsValidForTheServiceAndTheExtraNames() throws Exception {
+    Map<String, String> variables =
+        render(
+                "auth.peer.secureTransport=false,auth.rbac.create=false,auth.extraDnsNames={kv.example.com}")
+            .variables("balsa-0");
+    List<String> names = List.of(variables.get("ETCD_HOST_WHITELIST").split(",", -1));
+    assertTrue(
+        names.containsAll(
+            List.of("*", "balsa", "balsa.default.svc.cluster.local", "kv.example.com")),
+        names.toString());
+    assertEquals(
+        variables.get("ETCD_BALSA_JOIN_SECRET_FILE"), variables.get("ETCDCTL_SECRET_FILE"));
+  }
+
+  @Test
+  void aCertificateThatChecksNoClientDoesNotReplaceTheSecret() throws Exception {
+    Output refused =
+        template(
+            "auth.peer.secureTransport=false,auth.rbac.create=false,auth.client.secureTransport=true");
+    assertTrue(refused.err().contains("without the join secret"), refused.err());
   }
 
   @Test

@@ -229,7 +229,7 @@ class DeployFilesTest {
     "ETCD_NAME, m1, http://localhost:2379",
     "ETCD_ROOT_PASSWORD, password, http://localhost:2379",
     "ETCD_BALSA_JOIN_SECRET, '', http://localhost:2379",
-    "ETCD_BALSA_JOIN_SECRET_FILE, secret, 'https://0.0.0.0:2379, http://127.0.0.1:2379'",
+    "ETCD_BALSA_JOIN_SECRET_FILE, secret, https://0.0.0.0:2379",
     "ETCD_BALSA_INSECURE, true, http://0.0.0.0:2379",
     "ETCD_LISTEN_CLIENT_URLS, http://0.0.0.0:1, http://0.0.0.0:1"
   })
@@ -369,7 +369,9 @@ class DeployFilesTest {
               assertFalse(config.get(JoinSettings.INSECURE), name);
               for (URI url : config.listenClientUrls()) {
                 boolean needsSecret = JoinSettings.hasSecret(config) && UrlList.isSecure(url);
-                assertTrue(needsSecret || UrlList.isLoopback(url.getHost()), name + ": " + url);
+                boolean local =
+                    !JoinSettings.hasSecret(config) && UrlList.isLoopback(url.getHost());
+                assertTrue(needsSecret || local, name + ": " + url);
               }
             });
   }

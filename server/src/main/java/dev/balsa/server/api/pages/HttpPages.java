@@ -14,12 +14,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Routes HTTP requests of one server to its pages. Thread-safe. */
 public final class HttpPages {
 
   private static final String GET = "GET";
   private static final int UNAVAILABLE = 503;
+  private static final Pattern MONITORING =
+      Pattern.compile("/metrics|/health|/(livez|readyz)(/\\w+)?");
   private static final String NOT_READY = "[-]serving failed: the client ports are not open\n";
   private static final String NOT_HEALTHY =
       "{\"health\":\"false\",\"reason\":\"NOT SERVING CLIENTS\"}";
@@ -129,14 +132,7 @@ public final class HttpPages {
    * @param waitingFor what a starting member waits for; empty if it does not wait
    */
   public HttpPages forMonitoring(BooleanSupplier serving, Supplier<String> waitingFor) {
-    HttpPages monitoring =
-        new HttpPages(
-            this,
-            path ->
-                path.equals("/metrics")
-                    || path.equals("/health")
-                    || path.startsWith("/livez")
-                    || path.startsWith("/readyz"));
+    HttpPages monitoring = new HttpPages(this, HttpPages::isForMonitoring);
     monitoring.pages.put(
         "/readyz",
         (query, reply) -> {
@@ -156,6 +152,11 @@ public final class HttpPages {
                     query,
                     HealthPage.isLocal(query) ? reply : unless(serving, NOT_HEALTHY, reply)));
     return monitoring;
+  }
+
+  /** Whether a path is that of the metrics or of a probe, which show no data. */
+  public static boolean isForMonitoring(String path) {
+    return MONITORING.matcher(path).matches();
   }
 
   /** Replaces a good answer with a failure while clients are not served. */

@@ -21,19 +21,24 @@ import java.util.function.BiConsumer;
  * @param gateway null if it is disabled
  * @param maxBodyBytes the largest body of a request
  * @param unread the unread responses of all clients; each HTTP request counts as a connection
+ * @param exceptMonitoring the response to all requests but probes and metrics; null to serve them
  */
 record Http1Settings(
     HttpPages pages,
     Gateway gateway,
     HttpPolicy policy,
     int maxBodyBytes,
-    UnreadResponseLimit.Total unread) {
+    UnreadResponseLimit.Total unread,
+    PageResponse exceptMonitoring) {
 
   /**
    * Converts the size limit of a request to JSON: base64 adds a third, and a transaction of many
    * small operations has more field names than values.
    */
   private static final int BODY_FACTOR = 4;
+
+  /** Probes and scrapes have at most a small body. */
+  static final int MAX_PROBE_BODY_BYTES = 64 << 10;
 
   /** What the decoder puts in the place of bytes that are not UTF-8. */
   private static final char REPLACEMENT = '\ufffd';
@@ -50,7 +55,14 @@ record Http1Settings(
         policy.gateway() ? new Gateway(api) : null,
         policy,
         bodyLimit(api.settings().maxReceiveBytes()),
-        api.memory().unread());
+        api.memory().unread(),
+        null);
+  }
+
+  /** Returns a copy that serves only probes and metrics, and refuses the rest with this reason. */
+  Http1Settings onlyMonitoring(String reason) {
+    return new Http1Settings(
+        pages, null, policy, MAX_PROBE_BODY_BYTES, unread, PageResponse.error(400, reason));
   }
 
   private static int bodyLimit(int maxReceiveBytes) {
@@ -134,6 +146,9 @@ record Http1Settings(
 
   /** The response to a request that its sender may not make, also as a WebSocket; else null. */
   PageResponse refusal(HttpRequestIn request) {
+    if (exceptMonitoring != null && !HttpPages.isForMonitoring(request.query().path())) {
+      return exceptMonitoring;
+    }
     PageResponse refusal = policy.refusal(request.query(), request.headers(), request.secure());
     if (refusal == null && ownsPath(request.query().path()) && pages.isForbiddenChange(request)) {
       return PageResponse.error(403, "this server's console is read-only: --balsa-console");

@@ -33,9 +33,6 @@ import java.util.List;
 @SuppressWarnings("FutureReturnValueIgnored") // a channel that fails to close is closed anyway
 public final class HttpPort implements AutoCloseable {
 
-  /** Probes and scrapes have at most a small body. */
-  private static final int MAX_PROBE_BODY_BYTES = 64 << 10;
-
   /** Monitoring has a little memory of its own, in a plan's base, so clients cannot keep it out. */
   private static final int MONITORING_BYTES = 1 << 20;
 
@@ -68,7 +65,12 @@ public final class HttpPort implements AutoCloseable {
         listeners,
         tls,
         new Http1Settings(
-            pages, null, HttpPolicy.forMonitoring(config), MAX_PROBE_BODY_BYTES, memory.unread()),
+            pages,
+            null,
+            HttpPolicy.forMonitoring(config),
+            Http1Settings.MAX_PROBE_BODY_BYTES,
+            memory.unread(),
+            null),
         new Connections(null, memory));
   }
 

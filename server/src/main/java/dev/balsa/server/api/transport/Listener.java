@@ -31,10 +31,11 @@ public record Listener(
 
   /** Whether a connection to this address of the machine may do without TLS. */
   boolean servesPlain(SocketAddress local) {
-    return plain
-        || (plainOnLoopback
-            && local instanceof InetSocketAddress tcp
-            && tcp.getAddress().isLoopbackAddress());
+    return plain || (plainOnLoopback && isLoopback(local));
+  }
+
+  static boolean isLoopback(SocketAddress local) {
+    return local instanceof InetSocketAddress tcp && tcp.getAddress().isLoopbackAddress();
   }
 
   /**

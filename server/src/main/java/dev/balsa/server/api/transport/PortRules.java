@@ -22,4 +22,10 @@ record PortRules(
     Http1Settings http,
     Connections connections,
     FastMethodRegistry fastMethods,
-    SpareBuffers spares) {}
+    SpareBuffers spares) {
+
+  /** Whether this machine's programs get probes and metrics at a port that needs the secret. */
+  boolean servesPlainProbes(SocketAddress local) {
+    return http != null && tls != null && tls.config().isOfSecret() && Listener.isLoopback(local);
+  }
+}

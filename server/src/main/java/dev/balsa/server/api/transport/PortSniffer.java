@@ -209,7 +209,7 @@ final class PortSniffer extends ByteToMessageDecoder {
       ctx.close(); // no HTTP method starts like this; probably random bytes
       return;
     }
-    if (!isAllowed(ctx)) {
+    if (!isAllowed(ctx) && !rules.servesPlainProbes(ctx.channel().localAddress())) {
       log(ctx, HandshakeErrors.NO_TLS);
       refuse(ctx, in, WrongProtocolReply.ofPlainHttp(rules.tls()));
       return;
@@ -218,6 +218,10 @@ final class PortSniffer extends ByteToMessageDecoder {
       refuse(ctx, in, WrongProtocolReply.ofHttp());
       return;
     }
+    Http1Settings http =
+        isAllowed(ctx)
+            ? rules.http()
+            : rules.http().onlyMonitoring(WrongProtocolReply.toPlain(rules.tls()));
     ChannelPipeline pipeline = ctx.pipeline();
     while (pipeline.last() != this) {
       pipeline.removeLast(); // gRPC's buffer, which waits for a handshake that will not happen
@@ -231,8 +235,8 @@ final class PortSniffer extends ByteToMessageDecoder {
         timeouts,
         admission,
         HttpCodecFactory.create(),
-        new RequestAggregator(rules.http().maxBodyBytes(), admission),
-        new HttpConnection(rules.http(), timeouts, admission, security));
+        new RequestAggregator(http.maxBodyBytes(), admission),
+        new HttpConnection(http, timeouts, admission, security));
     pipeline.remove(this);
   }
 }

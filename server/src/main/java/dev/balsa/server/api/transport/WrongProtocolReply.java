@@ -20,7 +20,9 @@ final class WrongProtocolReply {
   private static final byte[] EMPTY_SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
   private static final String TO_PLAIN = "Client sent an HTTP request to an HTTPS server.";
   private static final String NO_SECRET =
-      " Give the client the cluster's join secret, or a certificate from it.";
+      " Give the client the cluster's join secret, such as in ETCDCTL_SECRET, or a certificate from"
+          + " it; for a browser, run balsactl console. Only an http:// URL in --listen-client-urls"
+          + " serves clients without it.";
   private static final String TO_TLS = "Client sent a TLS handshake to an HTTP server.";
   private static final String NO_HTTP2 = "This port serves HTTP/1.1 only.";
   private static final String NO_HTTP = "This port serves gRPC only.";
@@ -55,7 +57,8 @@ final class WrongProtocolReply {
     return http2(HTTP_1_1_REQUIRED, NO_HTTP2);
   }
 
-  private static String toPlain(TlsServer tls) {
+  /** Returns what a client without TLS is told. */
+  static String toPlain(TlsServer tls) {
     return tls != null && tls.config().isOfSecret() ? TO_PLAIN + NO_SECRET : TO_PLAIN;
   }
 
