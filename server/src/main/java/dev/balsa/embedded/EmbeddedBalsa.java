@@ -364,6 +364,35 @@ public final class EmbeddedBalsa implements AutoCloseable {
       return flag("balsa-encryption-key-file", file.toString());
     }
 
+    /**
+     * Founds the cluster from a backup if no member has data, and otherwise does nothing, so the
+     * setting can stay. Revisions and fencing tokens continue above those of the lost cluster.
+     *
+     * <p>With {@link #join}, one instance restores and the others join it. It is enough that one of
+     * them has this setting and the backup. They never start empty instead: if the backup is
+     * missing or unreadable, or if they have different ones, they wait and log why. Without {@code
+     * join}, the start fails with that reason.
+     *
+     * <p>If a restored cluster takes scheduled backups and later loses all its data, the members do
+     * not go back to this backup: they wait, or with the flag {@code balsa-backup-restore} restore
+     * the newest one.
+     *
+     * @param backup a snapshot of Balsa or etcd, as from {@link ClusterAdmin#saveSnapshot}; or a
+     *     directory of scheduled backups, whose newest state is restored with the archived log
+     */
+    public Builder restoreFrom(Path backup) {
+      // An empty path is the working directory, and must not turn the restore off.
+      return flag("balsa-restore-from", backup.toAbsolutePath().toString());
+    }
+
+    /**
+     * Sets the file with the age private key that opens encrypted backups for a restore. Also set
+     * {@link #encryptionKey}, or allow plain data with the flag {@code balsa-restore-unencrypted}.
+     */
+    public Builder backupIdentity(Path file) {
+      return flag("balsa-backup-identity", file.toString());
+    }
+
     /** Sets the user as whom clients log in once authentication is enabled in the cluster. */
     public Builder user(String name, String password) {
       draft.login = client -> client.user(name, password);

@@ -84,6 +84,9 @@ final class FlagCheck {
               } else if (onHeap && needsFiles(flag)) {
                 throw refused(
                     flag, "has no effect on an in-memory member: also set directory(path)");
+              } else if (flag.equals("balsa-restore-from")
+                  && (settings.size() > 1 || settings.observed().isPresent())) {
+                throw refused(flag, "cannot be combined with members() or observerOf()");
               } else if (needsPort(flag, value, settings) && !settings.listens()) {
                 throw refused(flag, "has no effect without a client port: also set listen()");
               } else if (!settings.usesPeerPorts() && namesPeers(flag, value)) {
@@ -137,6 +140,7 @@ final class FlagCheck {
   private static boolean needsFiles(String flag) {
     return flag.equals("wal-dir")
         || flag.equals("balsa-backup-dir")
+        || flag.equals("balsa-restore-from")
         || flag.startsWith("balsa-encryption-");
   }
 

@@ -44,6 +44,8 @@ enum SettingNames {
           new Named("balsa-finish-upgrade", "finishUpgrade", "balsa.embedded.finish-upgrade"),
           new Named("balsa-join-secret-file", "joinSecret", "balsa.embedded.join-secret"),
           new Named("balsa-join-secret", "joinSecretValue", "balsa.embedded.join-secret-value"),
+          new Named("balsa-restore-from", "restoreFrom", "balsa.embedded.restore-from"),
+          new Named("balsa-backup-identity", "backupIdentity", "balsa.embedded.backup-identity"),
           new Named("balsa-insecure", "insecure", "balsa.embedded.insecure"),
           new Named("balsa-encryption-key-file", "encryptionKey", "balsa.embedded.encryption-key"));
 

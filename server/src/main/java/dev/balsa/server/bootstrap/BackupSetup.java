@@ -9,6 +9,7 @@ import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MemorySettings;
+import dev.balsa.server.config.Setting;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.HeapProbe;
@@ -179,7 +180,7 @@ public final class BackupSetup implements AutoCloseable {
     if (config.get(BackupSettings.RESTORE)
         && (!JoinSettings.isOn(config) || config.get(BackupSettings.DIRECTORY).isEmpty())) {
       throw new ConfigException(
-          "--balsa-backup-restore needs --balsa-join and --balsa-backup-dir; otherwise use balsautl snapshot restore");
+          "--balsa-backup-restore needs --balsa-join and --balsa-backup-dir; otherwise use --balsa-restore-from");
     }
     if (BackupSettings.lacksChoice(config)) {
       throw new ConfigException("--balsa-backup-dir is set, and " + CHOICE);
@@ -219,11 +220,14 @@ public final class BackupSetup implements AutoCloseable {
   }
 
   static BackupStore store(BalsaConfig config, Environment environment) {
+    return store(BackupSettings.DIRECTORY, config, environment);
+  }
+
+  static BackupStore store(Setting<String> place, BalsaConfig config, Environment environment) {
     try {
-      return BackupLocation.open(
-          config.get(BackupSettings.DIRECTORY), ArchiveDirectory.disk(environment));
+      return BackupLocation.open(config.get(place), ArchiveDirectory.disk(environment));
     } catch (IOException e) {
-      throw new ConfigException("--balsa-backup-dir: " + e.getMessage());
+      throw new ConfigException(place + ": " + e.getMessage());
     }
   }
 

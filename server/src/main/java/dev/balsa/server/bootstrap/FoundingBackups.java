@@ -1,24 +1,25 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.client.pem.FileErrors;
 import dev.balsa.server.cluster.join.Backups;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
-import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.EncryptionSettings;
-import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.config.Setting;
 import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
-import dev.balsa.server.storage.archive.ArchiveDirectory;
-import dev.balsa.server.storage.archive.BackupName;
-import dev.balsa.server.storage.archive.BackupStore;
-import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.backup.ClusterLabel;
+import dev.balsa.server.storage.directory.DataMoves;
 import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.encryption.DataEncryption;
-import dev.balsa.server.storage.restore.NewestState;
+import dev.balsa.server.storage.restore.BackupListing;
+import dev.balsa.server.storage.restore.RestorableState;
 import dev.balsa.server.storage.restore.RestoreConfig;
+import dev.balsa.server.storage.restore.RestoreRecord;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import dev.balsa.server.storage.restore.UnrelatedClustersException;
 import dev.balsa.wal.disk.Disk;
@@ -28,49 +29,57 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Tells a self-managing member without data whether its cluster has backups, and restores them.
- * Backups without a {@link ClusterLabel} may be this cluster's, so they prevent an empty cluster,
+ * Tells a member without data whether it has a backup to found its cluster from, and restores it:
+ * that of {@code --balsa-restore-from}, or else the newest in its own backup directory. Backups
+ * there without a {@link ClusterLabel} may be this cluster's, so they prevent an empty cluster,
  * too; but only an operator restores them.
  */
 final class FoundingBackups implements Backups, AutoCloseable {
 
   private static final Log LOG = Log.of(FoundingBackups.class);
 
-  /** Enough for any time in milliseconds. */
-  private static final int MILLIS_BITS = 44;
-
   private final BalsaConfig config;
   private final Environment environment;
-  private final String clusterName;
-  private final Identities identities;
-  private final BackupStore store;
 
-  /** The files that {@link #newest} was found in: reading all their headers again is expensive. */
-  private List<String> files;
+  /** The place of {@code --balsa-restore-from}. */
+  private final Optional<RestoreSource> given;
 
-  private NewestState newest;
+  /** The member's own backup directory. */
+  private final Optional<RestoreSource> own;
+
+  /** Null unless the last search has found something to restore. */
+  private Found found;
+
+  /** The versions of the places in that search, which is too expensive to repeat. */
+  private List<List<?>> versions;
+
+  private boolean warnedOfEmptyDirectory;
+
+  private record Found(RestorableState state, RestoreSource source, Finding finding) {}
 
   FoundingBackups(BalsaConfig config, Environment environment) {
     this.config = config;
     this.environment = environment;
-    this.clusterName = config.get(ClusterSettings.INITIAL_CLUSTER_TOKEN);
-    this.identities = identities(config.get(BackupSettings.IDENTITY));
-    this.store = BackupSetup.store(config, environment);
+    this.given = source(BackupSettings.RESTORE_FROM);
+    this.own = source(BackupSettings.DIRECTORY);
   }
 
-  private static Identities identities(String file) {
-    try {
-      return file.isEmpty() ? Identities.NONE : Identities.read(Path.of(file));
-    } catch (IOException e) {
-      throw new ConfigException(BackupSettings.IDENTITY + ": " + e.getMessage());
-    }
+  private Optional<RestoreSource> source(Setting<String> place) {
+    return config.get(place).isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new RestoreSource(config, environment, BackupSetup.store(place, config, environment)));
+  }
+
+  private List<RestoreSource> sources() {
+    return Stream.of(given, own).flatMap(Optional::stream).toList();
   }
 
   @Override
@@ -78,80 +87,155 @@ final class FoundingBackups implements Backups, AutoCloseable {
     try {
       return inspect();
     } catch (IOException e) {
-      return Finding.waitFor(
-          "cannot tell whether this cluster has backups, so no empty one is founded: "
-              + e.getMessage());
+      // What this member cannot read may differ from what another one would restore.
+      return given.isPresent()
+          ? Finding.disputed(cannotRestore(FileErrors.say(e)))
+          : Finding.waitFor(
+              "cannot tell whether this cluster has backups, so no empty one is founded: "
+                  + FileErrors.say(e));
     }
   }
 
+  private String cannotRestore(String reason) {
+    return "cannot restore %s, so no cluster is founded: %s"
+        .formatted(given.orElseThrow().store(), reason);
+  }
+
   private Finding inspect() throws IOException {
-    List<String> present = store.list();
-    if (newest != null && present.equals(files)) {
-      return restorable();
+    List<List<?>> present = new ArrayList<>();
+    for (RestoreSource source : sources()) {
+      present.add(source.version());
     }
-    newest = null;
-    Set<Long> own = new TreeSet<>();
-    Set<Long> foreign = new TreeSet<>();
-    Set<Long> writers =
-        new ArchiveDirectory(store, identities)
-            .backups().stream().map(BackupName::memberId).collect(Collectors.toSet());
-    for (long member : new TreeSet<>(writers)) {
-      Optional<String> label = ClusterLabel.read(store, member);
-      label.ifPresent(name -> (name.equals(clusterName) ? own : foreign).add(member));
+    if (found != null && present.equals(versions)) {
+      return found.finding();
     }
-    if (foreign.equals(writers)) {
-      return Finding.NONE;
-    } else if (own.isEmpty()) {
+    found = null;
+    versions = present;
+    return given.isPresent() ? inspectGiven(given.get()) : inspectOwn(own.orElseThrow());
+  }
+
+  private Finding inspectGiven(RestoreSource source) throws IOException {
+    Optional<RestorableState> state = source.find();
+    if (state.isEmpty()) { // another member may have the backup
+      return Finding.waitFor(
+          cannotRestore(
+              "it does not exist or is empty; to start without a backup, remove "
+                  + BackupSettings.RESTORE_FROM));
+    }
+    Optional<RestoreRecord> earlier = continuedRestore(state.get());
+    if (earlier.isPresent()) {
+      RestoreSource later = own.orElseThrow();
+      if (config.get(BackupSettings.RESTORE)) {
+        return restorable(later.newest(later.list()), later, true);
+      }
+      throw new IOException(
+          ("it has been restored before, and %s has later backups. To restore those, set %s to"
+                  + " that directory; to go back once more, delete %s there")
+              .formatted(later.store(), BackupSettings.RESTORE_FROM, earlier.get().fileName()));
+    }
+    return restorable(state.get(), source, false);
+  }
+
+  /**
+   * Finds an earlier restore of a state whose cluster has taken backups since. The setting may have
+   * stayed for years, and must not undo them when all disks are lost.
+   */
+  private Optional<RestoreRecord> continuedRestore(RestorableState state) throws IOException {
+    if (!BackupSettings.isOn(config)) {
+      return Optional.empty();
+    }
+    long highest = own.orElseThrow().list().highestRevision();
+    return RestoreRecord.readAll(own.orElseThrow().store()).stream()
+        .filter(record -> record.stateId() == state.id() && record.firstRevision() <= highest)
+        .findFirst();
+  }
+
+  private Finding inspectOwn(RestoreSource source) throws IOException {
+    BackupListing listing = source.list();
+    if (listing.isEmpty()) {
+      return config.get(BackupSettings.RESTORE) ? nothingToRestore(source, listing) : Finding.NONE;
+    } else if (listing.own().isEmpty()) {
       return waitFor(
           "has backups that do not name their cluster",
           "set " + BackupSettings.DIRECTORY + " to another place",
           "");
     }
-    String found = "has backups of the cluster \"" + clusterName + "\"";
+    String has =
+        "has backups of the cluster \"%s\""
+            .formatted(config.get(ClusterSettings.INITIAL_CLUSTER_TOKEN));
     String startEmpty = "choose another " + ClusterSettings.INITIAL_CLUSTER_TOKEN;
     if (!config.get(BackupSettings.RESTORE)) {
-      return waitFor(found, startEmpty, "start with " + BackupSettings.RESTORE + ", or ");
+      return waitFor(has, startEmpty, "start with " + BackupSettings.RESTORE + ", or ");
     }
     try {
-      Path scratch = config.dataDir().toAbsolutePath();
-      newest = NewestState.find(store, identities, own, foreign, restorer(), scratch, now());
+      return restorable(source.newest(listing), source, true);
     } catch (IOException e) {
       Finding wait =
-          waitFor(found + " that cannot be restored (" + e.getMessage() + ")", startEmpty, "");
+          waitFor(has + " that cannot be restored (" + e.getMessage() + ")", startEmpty, "");
       return e instanceof UnrelatedClustersException ? Finding.disputed(wait.reason()) : wait;
     }
-    files = present;
-    return restorable();
   }
 
-  /** Members with directories of their own compare descent first, and only then their clocks. */
-  private Finding restorable() {
-    return Finding.restorable(
-        ((long) newest.generation() << MILLIS_BITS) + newest.time().toEpochMilli(),
-        newest.foundings());
+  /** The flag may be set from a cluster's first start on, so an empty directory is no error. */
+  private Finding nothingToRestore(RestoreSource source, BackupListing listing) {
+    if (!listing.unknownEntries().isEmpty()) {
+      return Finding.waitFor(
+          ("%s has no scheduled backups of this cluster, but %s, so no empty cluster is founded. To"
+                  + " restore a snapshot or a folder, name it with %s. To start empty, move them"
+                  + " away, or start once without %s")
+              .formatted(
+                  source.store(),
+                  listing.unknownEntries(),
+                  BackupSettings.RESTORE_FROM,
+                  BackupSettings.RESTORE));
+    } else if (!warnedOfEmptyDirectory) {
+      warnedOfEmptyDirectory = true;
+      LOG.warn(
+          "found no backups of this cluster to restore; unless another member has data or backups,"
+              + " the cluster starts empty",
+          "directory",
+          source.store().toString());
+    }
+    return Finding.NONE;
   }
 
-  private NewestState.Restorer restorer() {
-    return new NewestState.Restorer(
-        config.get(JoinSettings.JOIN).replaceAll("\\s", ""),
-        config.initialAdvertisePeerUrls().stream().map(URI::toString).toList());
+  /**
+   * @param scheduled whether the state is from the member's own backup directory
+   */
+  private Finding restorable(RestorableState state, RestoreSource source, boolean scheduled)
+      throws IOException {
+    // A member that encrypts its own backups and not its files has made this choice already.
+    boolean mayBePlain =
+        config.get(BackupSettings.RESTORE_UNENCRYPTED)
+            || (scheduled && !config.get(BackupSettings.RECIPIENT).isEmpty());
+    if (state.isEncrypted() && !BackupSettings.hasKey(config) && !mayBePlain) {
+      throw new IOException(
+          "this would write an encrypted backup to disk in plain text: set %s, or else %s"
+              .formatted(EncryptionSettings.KEY_FILE, BackupSettings.RESTORE_UNENCRYPTED));
+    }
+    List<Long> foundings = new ArrayList<>(state.foundings());
+    if (!scheduled) { // also tells apart the backups of releases that recorded no founding
+      foundings.set(0, state.id());
+    }
+    found = new Found(state, source, Finding.restorable(state.freshness(), List.copyOf(foundings)));
+    return found.finding();
   }
 
-  private Finding waitFor(String found, String startEmpty, String otherWay) {
+  private Finding waitFor(String has, String startEmpty, String otherWay) {
     boolean walElsewhere = !config.walDir().startsWith(config.memberDir());
     String key = keyFlag();
     // An encrypted member has already written its keys, and a restore overwrites nothing.
-    String own = config.memberDir() + (walElsewhere ? " and " + config.walDir() : "");
+    String files = config.memberDir() + (walElsewhere ? " and " + config.walDir() : "");
     return Finding.waitFor(
         ("%s %s, so no empty cluster is founded. To restore them, %sstop one member, %srun balsautl"
                 + " snapshot restore --backup-dir '%s' --data-dir %s%s%s --name %s"
                 + " --initial-advertise-peer-urls %s, and"
                 + " start it again. To start empty, %s")
             .formatted(
-                store,
-                found,
+                own.orElseThrow().store(),
+                has,
                 otherWay,
-                key.isEmpty() ? "" : "move everything in " + own + " away, ",
+                key.isEmpty() ? "" : "move everything in " + files + " away, ",
                 config.get(BackupSettings.DIRECTORY),
                 config.dataDir(),
                 walElsewhere ? " --wal-dir " + config.walDir() : "",
@@ -186,6 +270,22 @@ final class FoundingBackups implements Backups, AutoCloseable {
         + (keyFlag().isEmpty() ? " --unencrypted" : "");
   }
 
+  /**
+   * Restores a member without {@code --balsa-join}, and orders that its next start use the result.
+   * Only an operator can help it, so it does not wait.
+   */
+  void restoreAlone() throws IOException {
+    Finding finding = check();
+    if (!finding.restorable()) {
+      throw new StartException(finding.reason());
+    }
+    long id = MemberIds.ofOther(environment.secrets("restored-id").nextLong() | 1);
+    List<String> urls = found.source().restorer().peerUrls();
+    DataMoves moves = new DataMoves(MemberFiles.of(environment.disk(), config));
+    restore(new MemberInfo(id, config.name(), urls, List.of(), false), moves.prepareRestore());
+    moves.orderMoveIn();
+  }
+
   @Override
   public Origin restore(MemberInfo self, Path dataDir) throws IOException {
     Finding finding = inspect();
@@ -193,8 +293,12 @@ final class FoundingBackups implements Backups, AutoCloseable {
       throw new IOException(
           finding.reason().isEmpty() ? "the backups have disappeared" : finding.reason());
     }
-    LOG.info("all members are empty; restoring the newest backup", "directory", store.toString());
-    Duration age = Duration.between(newest.time(), now()).truncatedTo(ChronoUnit.SECONDS);
+    RestorableState state = found.state();
+    LOG.info("no member has data; restoring a backup", "from", found.source().store().toString());
+    if (state.isEncrypted() && !BackupSettings.hasKey(config)) {
+      LOG.warn("the backup is encrypted, but this member's files are not");
+    }
+    Duration age = Duration.between(state.time(), now()).truncatedTo(ChronoUnit.SECONDS);
     RestoreConfig restore =
         new RestoreConfig(
             self.name(),
@@ -202,14 +306,15 @@ final class FoundingBackups implements Backups, AutoCloseable {
             MemberFiles.of(environment.disk(), dataDir).walDir(),
             revision -> List.of(self),
             this::encryption);
-    NewestState.Restored restored =
-        newest.restore(store, identities, restore, environment.clock().wallMicros());
+    long issued = own.isEmpty() ? 0 : own.get().list().highestRevision();
+    RestorableState.Restored restored =
+        state.restore(restore, environment.clock().wallMicros(), issued);
     RestoredMemberWriter.Result result = restored.result();
     recordDescent(restored);
     LOG.warn(
         "restored the cluster from its backups; writes after that state are lost",
         "state-of",
-        newest.time().truncatedTo(ChronoUnit.SECONDS).toString(),
+        state.time().truncatedTo(ChronoUnit.SECONDS).toString(),
         "age",
         age.toSeconds() + "s",
         "keys",
@@ -220,12 +325,14 @@ final class FoundingBackups implements Backups, AutoCloseable {
   }
 
   /** A full or read-only bucket must not keep a lost cluster down. */
-  private void recordDescent(NewestState.Restored restored) {
-    if (config.get(BackupSettings.READ_ONLY)) {
+  private void recordDescent(RestorableState.Restored restored) {
+    if (!BackupSettings.isOn(config)) {
       return;
     }
+    RestoreSource backups = own.orElseThrow();
     try {
-      newest.recordDescent(store, restored);
+      RestoreRecord.of(found.state(), restored, backups.restorer().joinList())
+          .write(backups.store());
     } catch (IOException e) {
       LOG.warn(
           "cannot record the restore beside the backups; the next one may need an operator", e);
@@ -246,6 +353,6 @@ final class FoundingBackups implements Backups, AutoCloseable {
   /** Also ends a call that waits for a bucket. */
   @Override
   public void close() {
-    store.close();
+    sources().forEach(source -> source.store().close());
   }
 }

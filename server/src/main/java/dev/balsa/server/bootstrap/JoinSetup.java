@@ -131,7 +131,8 @@ final class JoinSetup implements AutoCloseable {
   }
 
   private Backups backups() {
-    if (config.get(BackupSettings.DIRECTORY).isEmpty()) {
+    if (config.get(BackupSettings.DIRECTORY).isEmpty()
+        && config.get(BackupSettings.RESTORE_FROM).isEmpty()) {
       return Backups.NONE;
     }
     backups = new FoundingBackups(config, platform.environment());

@@ -1,8 +1,11 @@
 package dev.balsa.server.bootstrap;
 
 import dev.balsa.server.api.audit.AuditLog;
+import dev.balsa.server.cluster.join.RestartRequiredException;
+import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.etcdcompat.peer.EtcdCluster;
 import dev.balsa.server.etcdcompat.takeover.EtcdTakeover;
@@ -123,6 +126,10 @@ final class MemberSetup {
       throws IOException {
     if (joins()) {
       probes.answer(join::waitingFor);
+    } else if (first == Action.FOUND
+        && !config.get(BackupSettings.RESTORE_FROM).isEmpty()
+        && !IdentityResolver.joins(config)) {
+      restoreAlone(probes);
     }
     MemberConfig memberConfig = MemberConfigFactory.of(config, platform.log());
     PeerLink.Network network;
@@ -158,6 +165,25 @@ final class MemberSetup {
     lifecycle.run(member, platform.store());
     var unused = environment.failure().thenAccept(member.failure()::complete);
     return member;
+  }
+
+  /** Restores a cluster of one, and ends this start so that the next one moves the files in. */
+  private void restoreAlone(WaitingProbes probes) throws IOException {
+    if (IdentityResolver.expectsPeers(config)) {
+      // A member that has lost its disk could not tell whether the others still have their data.
+      throw new ConfigException(
+          "--balsa-restore-from needs --balsa-join or a single member; restore each member of a"
+              + " fixed list with balsautl snapshot restore");
+    }
+    prepareFiles((others, self) -> "");
+    // Only its keys show whether an encrypted store without a log is empty.
+    if (prepare() == Action.FOUND) {
+      probes.answer(() -> "restoring a backup");
+      try (FoundingBackups backups = new FoundingBackups(config, environment)) {
+        backups.restoreAlone();
+      }
+      throw new RestartRequiredException("a backup was restored");
+    }
   }
 
   /** Finds out who a member with a peer port is: from its files, the flags or the other members. */

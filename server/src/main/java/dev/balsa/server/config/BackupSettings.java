@@ -74,6 +74,19 @@ public final class BackupSettings {
           "With --balsa-join: if all members have lost their data, restore the newest backup and"
               + " archived log.");
 
+  /** Empty for none. */
+  public static final Setting<String> RESTORE_FROM =
+      Setting.text(
+          "balsa-restore-from",
+          "FILE|DIR|URL",
+          "If no member has data, found the cluster from this snapshot or backup directory.");
+
+  /** Whether an encrypted backup may become plain data. */
+  public static final Setting<Boolean> RESTORE_UNENCRYPTED =
+      Setting.off(
+          "balsa-restore-unencrypted",
+          "Let a member without an encryption key restore an encrypted backup.");
+
   /** Whether the backups belong to another cluster, which this one only restores. */
   public static final Setting<Boolean> READ_ONLY =
       Setting.off(
@@ -85,7 +98,7 @@ public final class BackupSettings {
       Setting.text(
           "balsa-backup-identity",
           "FILE",
-          "File with the age private key for --balsa-backup-restore.");
+          "File with the age private key for restoring encrypted backups.");
 
   /** Whether a value of {@link #DIRECTORY} is a URL and not a path. */
   public static boolean isUrl(String location) {
@@ -99,10 +112,13 @@ public final class BackupSettings {
 
   /** Whether the member is encrypted, and the user has not asked for plain backups. */
   public static boolean requiresEncryption(BalsaConfig config) {
-    boolean encrypts =
-        !config.get(EncryptionSettings.KEY_FILE).isEmpty()
-            || !config.get(EncryptionSettings.COMMAND).isEmpty();
-    return encrypts && !config.get(UNENCRYPTED);
+    return hasKey(config) && !config.get(UNENCRYPTED);
+  }
+
+  /** Whether the member encrypts its files. */
+  public static boolean hasKey(BalsaConfig config) {
+    return !config.get(EncryptionSettings.KEY_FILE).isEmpty()
+        || !config.get(EncryptionSettings.COMMAND).isEmpty();
   }
 
   /** Whether the user has yet to choose between encrypted and plain scheduled backups. */
@@ -124,6 +140,8 @@ public final class BackupSettings {
             COMMAND,
             COMMAND_TIMEOUT,
             RESTORE,
+            RESTORE_FROM,
+            RESTORE_UNENCRYPTED,
             READ_ONLY,
             IDENTITY));
   }

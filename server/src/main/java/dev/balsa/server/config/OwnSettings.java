@@ -66,8 +66,7 @@ final class OwnSettings {
                   BackupSettings.LAG,
                   BackupSettings.COMMAND,
                   BackupSettings.COMMAND_TIMEOUT,
-                  BackupSettings.READ_ONLY,
-                  BackupSettings.IDENTITY)),
+                  BackupSettings.READ_ONLY)),
           new Dependency(
               AuditSettings.AUDIT_LOG,
               List.of(
@@ -132,7 +131,7 @@ final class OwnSettings {
   /** Refuses a setting that would have no effect with the others, or name an unintended file. */
   static void check(BalsaConfig config) {
     for (Setting<?> setting : Settings.all()) {
-      if (has(setting) && setting.placeholder().matches("FILE|DIR\\|URL")) {
+      if (has(setting) && setting.placeholder().matches("FILE|.*DIR\\|URL")) {
         checkPath(setting, (String) config.get(setting));
       }
     }
@@ -146,6 +145,11 @@ final class OwnSettings {
         && !BackupSettings.requiresEncryption(config)) {
       refuse(config, BackupSettings.RECIPIENT, BackupSettings.DIRECTORY);
     }
+    if (config.get(BackupSettings.DIRECTORY).isBlank()
+        && config.get(BackupSettings.RESTORE_FROM).isBlank()) {
+      refuse(config, BackupSettings.IDENTITY, BackupSettings.RESTORE_FROM);
+      refuse(config, BackupSettings.RESTORE_UNENCRYPTED, BackupSettings.RESTORE_FROM);
+    }
     // Otherwise no client is asked for a certificate, and all are admitted.
     if (config.get(ClientTlsSettings.CERT_FILE).isEmpty()) {
       refuse(config, ClientTlsSettings.CLIENT_CERT_ALLOWED_CN, ClientTlsSettings.CERT_FILE);
@@ -156,7 +160,7 @@ final class OwnSettings {
   }
 
   private static void checkPath(Setting<?> setting, String path) {
-    boolean takesUrl = setting == BackupSettings.DIRECTORY;
+    boolean takesUrl = setting.placeholder().endsWith("URL");
     if (UNEXPANDED.matcher(path).find()) {
       throw new ConfigException(setting + " expands neither ~ nor variables: give the full path");
     } else if (SCHEME.matcher(path).lookingAt() && !(takesUrl && BackupSettings.isUrl(path))) {

@@ -48,6 +48,8 @@ class SettingsTest {
       balsa-backup-identity ""
       balsa-backup-read-only false
       balsa-backup-restore false
+      balsa-restore-from ""
+      balsa-restore-unencrypted false
       balsa-backup-interval 24h
       balsa-backup-lag 10s
       balsa-backup-recipient ""

@@ -1,6 +1,5 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.state.apply.AppliedEntry;
 import dev.balsa.server.state.history.Moment;
@@ -8,11 +7,10 @@ import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchiveReplay;
 import dev.balsa.server.storage.archive.BackupStore;
-import dev.balsa.server.storage.archive.Chunk;
-import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.TimestampSearch;
 import dev.balsa.server.storage.archive.UnreadableFileException;
 import dev.balsa.server.storage.restore.BackupFile;
+import dev.balsa.server.storage.restore.BackupReader;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import dev.balsa.server.storage.restore.RevisionPolicy;
@@ -46,7 +44,7 @@ final class ArchiveRestore {
   private static final int MAX_ATTEMPTS = 3;
 
   private final BackupStore backups;
-  private final Identities identities;
+  private final BackupReader reader;
   private final ArchiveDirectory directory;
   private final String cluster;
   private final PrintWriter err;
@@ -54,25 +52,16 @@ final class ArchiveRestore {
   /** Starting with the newest backup's. */
   private List<Archive.RestorePath> restorePaths = List.of();
 
-  private ArchiveRestore(
-      BackupStore backups, Identities identities, String cluster, PrintWriter err) {
-    this.backups = backups;
-    this.identities = identities;
-    this.directory = new ArchiveDirectory(backups, identities);
-    this.err = err;
-    this.cluster = cluster;
-  }
-
   /**
-   * Opens a directory of backups.
-   *
-   * @param identities keys for encrypted files
    * @param cluster whose backups; null if there is only one cluster
    * @param err receives warnings
    */
-  static ArchiveRestore of(
-      BackupStore directory, Identities identities, String cluster, PrintWriter err) {
-    return new ArchiveRestore(directory, identities, cluster, err);
+  ArchiveRestore(BackupReader reader, String cluster, PrintWriter err) {
+    this.reader = reader;
+    this.backups = reader.store();
+    this.directory = reader.directory();
+    this.err = err;
+    this.cluster = cluster;
   }
 
   /**
@@ -117,7 +106,7 @@ final class ArchiveRestore {
     List<Archive.RestorePath> left = new ArrayList<>(candidates(moment));
     while (!left.isEmpty()) {
       Archive.RestorePath restorePath = left.remove(0);
-      if (isOvertaken(restorePath, left, moment, config)) {
+      if (isOvertaken(restorePath, left, moment)) {
         err.println(restorePath.backup().text() + " is behind the archived log; skipping it");
         continue;
       }
@@ -159,15 +148,9 @@ final class ArchiveRestore {
 
   /** Log indexes decide, because a member that was cut off takes new backups of an old state. */
   private boolean isOvertaken(
-      Archive.RestorePath path, List<Archive.RestorePath> others, Moment end, RestoreConfig config)
-      throws IOException {
+      Archive.RestorePath path, List<Archive.RestorePath> others, Moment end) throws IOException {
     long reached = others.stream().mapToLong(each -> each.indexAt(endMillis(end))).max().orElse(0);
-    if (reached == 0 || path.lastIndex() > 0) {
-      return path.lastIndex() < reached;
-    }
-    try (BackupFile unmentioned = open(path, config)) {
-      return unmentioned.index() < reached;
-    }
+    return reader.endsBefore(path, reached);
   }
 
   private Goal goal(Moment moment, Archive.RestorePath restorePath) throws IOException {
@@ -219,7 +202,7 @@ final class ArchiveRestore {
     Goal from = goal;
     for (int i = restorePaths.indexOf(goal.restorePath()); ; i++) {
       Goal searched = from;
-      try (BackupFile backup = open(searched.restorePath(), config)) {
+      try (BackupFile backup = reader.open(searched.restorePath())) {
         new RestoredMemberWriter(config, ProgressReporter.on(err), true)
             .dryRun(backup, store -> replay(searched, store, change::onApplied));
       }
@@ -242,15 +225,9 @@ final class ArchiveRestore {
     }
   }
 
-  private BackupFile open(Archive.RestorePath restorePath, RestoreConfig config)
-      throws IOException {
-    return BackupFile.open(
-        backups, restorePath.backup(), identities, config.dataDir().toAbsolutePath());
-  }
-
   private RestoredMemberWriter.Result found(
       Goal goal, RestoreConfig config, RevisionPolicy revisions) throws IOException {
-    try (BackupFile backup = open(goal.restorePath(), config)) {
+    try (BackupFile backup = reader.open(goal.restorePath())) {
       return new RestoredMemberWriter(config, ProgressReporter.on(err), true)
           .run(backup, revisions, store -> replay(goal, store, (index, applied) -> {}));
     }
@@ -273,11 +250,7 @@ final class ArchiveRestore {
       try (ProgressReporter progress =
           new ProgressReporter(
               err, "applying", "entries", goal.lastIndex() - restorePath.firstIndex())) {
-        for (Archive.LogSegment piece : restorePath.segments()) {
-          if (replay.index() < goal.lastIndex() && !replay.isDone()) {
-            apply(piece, goal, replay, progress);
-          }
-        }
+        reader.replay(restorePath, replay, goal.lastIndex(), progress);
       }
       if (goal.byTime() && replay.isMoveUnfinished()) {
         throw new UtlException(
@@ -295,40 +268,6 @@ final class ArchiveRestore {
                   time(restorePath.lastMillis()))
               .strip());
     }
-  }
-
-  private void apply(
-      Archive.LogSegment piece, Goal goal, ArchiveReplay replay, ProgressReporter progress)
-      throws IOException {
-    try {
-      for (Chunk chunk : directory.read(piece.name())) {
-        if (chunk.header().lastIndex() > replay.index()) {
-          replay.apply(chunk.header(), directory.entries(chunk), goal.lastIndex());
-          progress.accept(replay.index() - goal.restorePath().firstIndex());
-        }
-      }
-    } catch (UnreadableFileException e) {
-      throw new UtlException(e.getMessage() + until(piece, goal), e);
-    } catch (IllegalStateException | MvccException e) {
-      throw new UtlException(
-          directory.file(piece.name())
-              + " cannot be applied: "
-              + e.getMessage()
-              + until(piece, goal),
-          e);
-    }
-  }
-
-  private static String until(Archive.LogSegment piece, Goal goal) {
-    return "; a restore is possible until --at " + time(beginMillis(piece, goal));
-  }
-
-  /** The time of the last change before a piece of the log, or of the backup. */
-  private static long beginMillis(Archive.LogSegment piece, Goal goal) {
-    int at = goal.restorePath().segments().indexOf(piece);
-    return at == 0
-        ? goal.restorePath().backup().at().toEpochMilli()
-        : goal.restorePath().segments().get(at - 1).lastMillis();
   }
 
   /** The backup contains more than the requested point in time. */

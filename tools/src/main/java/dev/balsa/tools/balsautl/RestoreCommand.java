@@ -2,11 +2,10 @@ package dev.balsa.tools.balsautl;
 
 import dev.balsa.server.state.apply.RevisionClock;
 import dev.balsa.server.state.history.Moment;
-import dev.balsa.server.storage.archive.ArchiveDirectory;
-import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
-import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.restore.BackupFile;
+import dev.balsa.server.storage.restore.BackupListing;
+import dev.balsa.server.storage.restore.BackupReader;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import dev.balsa.server.storage.restore.RevisionPolicy;
@@ -153,10 +152,10 @@ final class RestoreCommand implements Callable<Integer>, Program.Action {
     }
     try (BackupStore store = BackupStores.open(moment.backupDir())) {
       // The backups of earlier restores count even if this machine's clock is behind theirs.
-      long issued =
-          new ArchiveDirectory(store, Identities.NONE)
-              .backups().stream().mapToLong(BackupName::revision).max().orElse(0);
-      return ArchiveRestore.of(store, identity.identities(), moment.cluster(), err)
+      long issued = BackupListing.ofAll(store.list()).highestRevision();
+      BackupReader reader =
+          new BackupReader(store, identity.identities(), config.dataDir().toAbsolutePath());
+      return new ArchiveRestore(reader, moment.cluster(), err)
           .run(at, before, config, revisions(config, issued));
     }
   }

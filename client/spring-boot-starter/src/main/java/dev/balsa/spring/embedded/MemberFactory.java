@@ -42,6 +42,12 @@ final class MemberFactory {
       builder.insecure();
     }
     text(properties.encryptionKey()).map(Path::of).ifPresent(builder::encryptionKey);
+    // As text, because a path would spoil the URL of a bucket.
+    text(OperatorProperties.get(binder, "restore-from", String.class))
+        .ifPresent(backup -> builder.flag("balsa-restore-from", backup));
+    text(OperatorProperties.get(binder, "backup-identity", String.class))
+        .map(Path::of)
+        .ifPresent(builder::backupIdentity);
     secure(builder, properties.tls());
     Optional.ofNullable(properties.startTimeout()).ifPresent(builder::startTimeout);
     // Two sources may spell one flag differently. The one that takes precedence is bound first.

@@ -16,6 +16,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     afterwards you cannot roll back
  * @param snapshotDirectory where the Actuator endpoint balsa saves backups; without it, the
  *     endpoint takes none
+ * @param restoreFrom a snapshot or a backup directory from which the cluster is founded if no
+ *     member has data
+ * @param backupIdentity a file with the age private key for restoring encrypted backups
  * @param prometheus whether /actuator/prometheus has the metrics of a server, which the alerts and
  *     the dashboard need
  */
@@ -25,6 +28,8 @@ record OperatorProperties(
     String leaderPriority,
     Boolean finishUpgrade,
     String snapshotDirectory,
+    String restoreFrom,
+    String backupIdentity,
     @DefaultValue("true") boolean prometheus) {
 
   /** Returns one of them, or null. The placeholders of the others may have no values yet. */

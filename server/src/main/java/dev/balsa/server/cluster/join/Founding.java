@@ -90,8 +90,8 @@ final class Founding {
     return others.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            ("several clusters of this name may each have writes that the others lack: the backups"
-                    + " of %s are of another founding than those of %s. Move away those that you give up")
+            ("%s and %s have different backups: several clusters of this name may each have writes"
+                    + " that the others lack. Move away those that you give up")
                 .formatted(others, Reports.describe(restorer.getSelf())));
   }
 

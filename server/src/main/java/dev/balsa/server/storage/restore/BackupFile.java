@@ -32,6 +32,8 @@ public final class BackupFile implements Closeable {
 
   private static final byte[] SEALED = "age-encryption.org/".getBytes(StandardCharsets.US_ASCII);
 
+  private static final byte[] GZIP = {0x1f, (byte) 0x8b};
+
   private final Path path;
 
   /** The readable content: the file itself, or a downloaded or decrypted copy. */
@@ -74,6 +76,9 @@ public final class BackupFile implements Closeable {
     if (path.toString().startsWith("s3:") && !Files.exists(path)) {
       throw new IOException(
           "expected a local file; for a bucket, use --backup-dir s3://BUCKET/PREFIX");
+    }
+    if (startsWith(path, GZIP)) {
+      throw new IOException(path + " is compressed; unpack it with gunzip");
     }
     if (!isSealed(path)) {
       return new BackupFile(
@@ -143,8 +148,12 @@ public final class BackupFile implements Closeable {
 
   /** Whether a file is encrypted, in age's format. */
   public static boolean isSealed(Path path) throws IOException {
+    return startsWith(path, SEALED);
+  }
+
+  private static boolean startsWith(Path path, byte[] magic) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
-      return Arrays.equals(in.readNBytes(SEALED.length), SEALED);
+      return Arrays.equals(in.readNBytes(magic.length), magic);
     }
   }
 
@@ -188,6 +197,13 @@ public final class BackupFile implements Closeable {
       throw new IOException(
           path + " is damaged: its content does not match the SHA-256 at its end");
     }
+  }
+
+  /** The first eight bytes of the checksum, which must be there. */
+  long checksumPrefix() throws IOException {
+    ByteBuffer prefix = ByteBuffer.allocate(Long.BYTES);
+    plain.read(prefix, sizeBytes - SHA_BYTES);
+    return prefix.getLong(0);
   }
 
   /**

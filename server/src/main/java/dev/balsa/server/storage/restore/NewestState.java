@@ -11,13 +11,11 @@ import dev.balsa.server.storage.archive.Archive.RestorePath;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchiveReplay;
 import dev.balsa.server.storage.archive.ArchivedCluster;
-import dev.balsa.server.storage.archive.BackupStore;
-import dev.balsa.server.storage.archive.Chunk;
-import dev.balsa.server.storage.archive.Identities;
+import dev.balsa.server.storage.archive.BackupClaim;
+import dev.balsa.server.storage.archive.ChunkHeader;
 import dev.balsa.server.storage.archive.UnreadableFileException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,8 +28,11 @@ import java.util.stream.Stream;
  * The newest state that the backups and the archived log of a cluster hold. It is restored without
  * an operator, so anything doubtful is refused instead of choosing an older state.
  */
-public final class NewestState {
+public final class NewestState implements RestorableState {
   private static final Log LOG = Log.of(NewestState.class);
+
+  /** Enough for any time in milliseconds. */
+  private static final int MILLIS_BITS = 44;
 
   /**
    * The member that restores.
@@ -40,18 +41,7 @@ public final class NewestState {
    */
   public record Restorer(String joinList, List<String> peerUrls) {}
 
-  /**
-   * A finished restore.
-   *
-   * @param fromCluster the ID of the lost cluster; 0 if it has no archived log
-   * @param fromRevision the revision of the state before it was raised
-   * @param sourceUrls the peer URLs in the backup
-   */
-  public record Restored(
-      RestoredMemberWriter.Result result,
-      long fromCluster,
-      long fromRevision,
-      List<String> sourceUrls) {}
+  private final BackupReader reader;
 
   /** All ways to that state, the one with the shortest log first. */
   private final List<RestorePath> paths;
@@ -59,7 +49,9 @@ public final class NewestState {
   private final Descent descent;
   private final ClusterSpan source;
 
-  private NewestState(List<RestorePath> paths, Descent descent, ClusterSpan source) {
+  private NewestState(
+      BackupReader reader, List<RestorePath> paths, Descent descent, ClusterSpan source) {
+    this.reader = reader;
     this.paths = paths;
     this.descent = descent;
     this.source = source;
@@ -68,23 +60,15 @@ public final class NewestState {
   /**
    * Finds the state.
    *
-   * @param own the members whose backups have this cluster's name; at least one has a backup
-   * @param foreign the members whose backups have another name
-   * @param scratch a downloaded or decrypted copy goes into this directory, or one above it
+   * @param listing has at least one backup of its own
    * @throws IOException if it cannot be restored
    */
   public static NewestState find(
-      BackupStore store,
-      Identities identities,
-      Set<Long> own,
-      Set<Long> foreign,
-      Restorer restorer,
-      Path scratch,
-      Instant now)
+      BackupReader reader, BackupListing listing, Restorer restorer, Instant now)
       throws IOException {
-    ArchiveDirectory directory = new ArchiveDirectory(store, identities);
+    ArchiveDirectory directory = reader.directory();
     Archive outline = Archive.outline(directory, Instant.MAX);
-    NewestState state = in(outline, store, identities, own, foreign, restorer, scratch, now);
+    NewestState state = among(outline.clusters(now), reader, listing, restorer);
     try {
       // The members choose the one that restores, so it must know now whether it can.
       for (Archive.LogSegment segment : state.paths.get(0).segments()) {
@@ -94,36 +78,18 @@ public final class NewestState {
       }
       return state;
     } catch (UnreadableFileException | NoSuchFileException e) {
-      return in(Archive.of(directory), store, identities, own, foreign, restorer, scratch, now);
+      return among(Archive.of(directory).clusters(now), reader, listing, restorer);
     }
   }
 
-  private static NewestState in(
-      Archive archive,
-      BackupStore store,
-      Identities identities,
-      Set<Long> own,
-      Set<Long> foreign,
-      Restorer restorer,
-      Path scratch,
-      Instant now)
-      throws IOException {
-    return among(archive.clusters(now), store, identities, own, foreign, restorer, scratch);
-  }
-
   private static NewestState among(
-      List<ArchivedCluster> clusters,
-      BackupStore store,
-      Identities identities,
-      Set<Long> own,
-      Set<Long> foreign,
-      Restorer restorer,
-      Path scratch)
+      List<ArchivedCluster> clusters, BackupReader reader, BackupListing listing, Restorer restorer)
       throws IOException {
+    Set<Long> own = listing.own();
     List<ArchivedCluster> all =
         clusters.stream()
             .filter(each -> !each.restorePaths().isEmpty())
-            .filter(each -> hasAny(each, own) || !hasAny(each, foreign))
+            .filter(each -> hasAny(each, own) || !hasAny(each, listing.foreign()))
             .toList();
     List<ArchivedCluster> named = all.stream().filter(each -> hasAny(each, own)).toList();
     if (named.isEmpty()) {
@@ -131,24 +97,34 @@ public final class NewestState {
     }
     List<ClusterSpan> spans = named.stream().map(ClusterSpan::of).toList();
     Descent descent =
-        new Descent(spans, RestoreRecord.readAll(store), restorer.joinList(), restorer.peerUrls());
+        new Descent(
+            spans, RestoreRecord.readAll(reader.store()), restorer.joinList(), restorer.peerUrls());
     ClusterSpan source = descent.last();
     ArchivedCluster cluster = named.get(spans.indexOf(source));
     if (all.stream().anyMatch(each -> !hasAny(each, own) && endMillis(each) > source.endMillis())) {
       throw new IOException("the newest backups do not name their cluster");
     }
-    NewestState state = new NewestState(pathsToEnd(cluster.restorePaths()), descent, source);
+    NewestState state =
+        new NewestState(reader, pathsToEnd(cluster.restorePaths()), descent, source);
     RestorePath best = state.paths.get(0);
     if (!best.obstacle().isEmpty()) {
       throw new IOException(best.obstacle());
-    } else if (best.backup().sealed() && identities.isEmpty()) {
+    } else if (best.backup().sealed() && reader.identities().isEmpty()) {
       throw new IOException("they are encrypted, and --balsa-backup-identity is not set");
-    } else if (new OutdatedBackups(store, identities, scratch).includes(best, source)) {
-      List<ArchivedCluster> rest =
-          clusters.stream().map(each -> OutdatedBackups.without(best, each)).toList();
-      return among(rest, store, identities, own, foreign, restorer, scratch);
+    } else if (reader.endsBefore(best, source.index())) {
+      List<ArchivedCluster> rest = clusters.stream().map(each -> without(best, each)).toList();
+      return among(rest, reader, listing, restorer);
     }
     return state;
+  }
+
+  private static ArchivedCluster without(RestorePath path, ArchivedCluster cluster) {
+    return new ArchivedCluster(
+        cluster.id(),
+        cluster.founding(),
+        cluster.memberIds(),
+        cluster.lines(),
+        cluster.restorePaths().stream().filter(each -> !each.equals(path)).toList());
   }
 
   private static boolean hasAny(ArchivedCluster cluster, Set<Long> members) {
@@ -162,7 +138,7 @@ public final class NewestState {
   /**
    * Log indexes decide, because a member that was cut off takes new backups of an old state. Only a
    * backup that the log does not mention yet has to be judged by its revision and time, until
-   * {@link OutdatedBackups} opens it.
+   * {@link BackupReader#endsBefore} opens it.
    *
    * @param all in the order of their revisions
    */
@@ -179,12 +155,28 @@ public final class NewestState {
     return beyondLog ? List.of(last) : longest;
   }
 
-  /** When the state was current. */
+  @Override
+  public long id() {
+    if (source.founding() != BackupClaim.UNKNOWN) {
+      return source.founding();
+    }
+    return source.id() != 0 ? source.id() : source.anyMember();
+  }
+
+  @Override
+  public boolean isEncrypted() {
+    return paths.stream().anyMatch(path -> path.backup().sealed())
+        || paths.getFirst().segments().stream()
+            .flatMap(segment -> segment.chunks().stream())
+            .anyMatch(ChunkHeader::sealed);
+  }
+
+  @Override
   public Instant time() {
     return Instant.ofEpochMilli(paths.get(0).lastMillis());
   }
 
-  /** The founding of this state, then those of the clusters that it has replaced; 0 if unknown. */
+  @Override
   public List<Long> foundings() {
     return Stream.concat(Stream.of(source), descent.clusters().stream())
         .map(ClusterSpan::founding)
@@ -192,61 +184,48 @@ public final class NewestState {
         .toList();
   }
 
-  /** The number of clusters that this state's cluster has replaced. */
-  public int generation() {
-    return descent.clusters().size() - 1;
+  /** Members with directories of their own compare descent first, and only then their clocks. */
+  @Override
+  public long freshness() {
+    return ((descent.clusters().size() - 1L) << MILLIS_BITS) + time().toEpochMilli();
   }
 
-  /** Records beside the backups that the restored cluster descends from all those found there. */
-  public void recordDescent(BackupStore store, Restored restored) throws IOException {
-    List<RestoreRecord.Ancestor> ancestors = new ArrayList<>();
-    for (ClusterSpan each : descent.clusters()) {
-      long revision = each.equals(source) ? restored.fromRevision() : each.revision();
-      ancestors.add(
-          new RestoreRecord.Ancestor(each.id(), each.anyMember(), each.index(), revision));
-    }
-    RestoreConfig.Membership membership = restored.result().membership();
-    new RestoreRecord(
-            membership.clusterId(),
-            membership.self().id(),
-            restored.result().revision(),
-            descent.joinList(),
-            restored.sourceUrls(),
-            ancestors,
-            foundings())
-        .write(store);
+  private List<RestoreRecord.Ancestor> ancestors(long fromRevision) {
+    return descent.clusters().stream()
+        .map(
+            each ->
+                new RestoreRecord.Ancestor(
+                    each.id(),
+                    each.anyMember(),
+                    each.index(),
+                    each.equals(source) ? fromRevision : each.revision()))
+        .toList();
   }
 
-  /**
-   * Creates a data directory with this state. If a backup is damaged, an older one with a longer
-   * log is used.
-   *
-   * @param wallMicros the time, from which the new revision follows
-   */
-  public Restored restore(
-      BackupStore store, Identities identities, RestoreConfig config, long wallMicros)
-      throws IOException {
-    ArchiveDirectory archive = new ArchiveDirectory(store, identities);
+  /** If a backup is damaged, an older one with a longer log is used. */
+  @Override
+  public Restored restore(RestoreConfig config, long wallMicros, long issued) throws IOException {
     for (int i = 0; ; i++) {
       RestorePath path = paths.get(i);
-      try (BackupFile backup =
-          BackupFile.open(store, path.backup(), identities, config.dataDir().toAbsolutePath())) {
+      try (BackupFile backup = reader.open(path)) {
         List<String> urls = new ArrayList<>();
         AtomicLong fromRevision = new AtomicLong();
         // Whatever the clock says, the revision goes beyond the start of every recorded restore,
         // also of one that was lost before its first backup.
         RevisionPolicy revisions =
-            RevisionPolicy.raise(1, wallMicros, descent.highestFirstRevision(), 0);
+            RevisionPolicy.raise(
+                1, wallMicros, Math.max(issued, descent.highestFirstRevision()), 0);
         RestoredMemberWriter.Finish verified =
             state -> {
               urls.addAll(peerUrls(new BoltBackend(backup.bolt())));
-              replay(archive, path, state);
+              replay(path, state);
               fromRevision.set(state.revision());
             };
         RestoredMemberWriter.Result result =
             new RestoredMemberWriter(config, RestoreProgress.NONE, true)
                 .run(backup, revisions, verified);
-        return new Restored(result, source.id(), fromRevision.get(), urls);
+        return new Restored(
+            result, source.id(), fromRevision.get(), urls, ancestors(fromRevision.get()));
       } catch (IOException | MvccException | IllegalStateException e) {
         if (i + 1 == paths.size()) {
           throw new IOException(
@@ -275,20 +254,16 @@ public final class NewestState {
     return urls;
   }
 
-  private static void replay(ArchiveDirectory archive, RestorePath path, Store state)
-      throws IOException {
-    if (path.segments().isEmpty()) {
-      return;
-    }
-    ArchiveReplay replay =
-        new ArchiveReplay(
-            state, path.origin(archive), path.firstIndex(), Long.MAX_VALUE, (index, entry) -> {});
-    for (Archive.LogSegment segment : path.segments()) {
-      for (Chunk chunk : archive.read(segment.name())) {
-        if (chunk.header().lastIndex() > replay.index()) {
-          replay.apply(chunk.header(), archive.entries(chunk), path.lastIndex());
-        }
-      }
+  private void replay(RestorePath path, Store state) throws IOException {
+    if (!path.segments().isEmpty()) {
+      ArchiveReplay replay =
+          new ArchiveReplay(
+              state,
+              path.origin(reader.directory()),
+              path.firstIndex(),
+              Long.MAX_VALUE,
+              (_, _) -> {});
+      reader.replay(path, replay, path.lastIndex(), _ -> {});
     }
   }
 }

@@ -19,26 +19,43 @@ import java.util.List;
  * @param sourceUrls the peer URLs of the cluster whose backup it restored
  * @param ancestors the clusters that it replaced, as far as they reached then
  * @param foundings of those clusters; earlier releases record none
+ * @param stateId the {@link RestorableState#id} of what was restored; 0 for earlier releases
  */
-record RestoreRecord(
+public record RestoreRecord(
     long clusterId,
     long memberId,
     long firstRevision,
     String joinList,
     List<String> sourceUrls,
     List<Ancestor> ancestors,
-    List<Long> foundings) {
+    List<Long> foundings,
+    long stateId) {
   private static final String SUFFIX = ".restored";
 
   /** See {@link ClusterSpan}. */
-  record Ancestor(long clusterId, long memberId, long index, long revision) {}
+  public record Ancestor(long clusterId, long memberId, long index, long revision) {}
+
+  /** The record of a restore by the member with this join list. */
+  public static RestoreRecord of(
+      RestorableState state, RestorableState.Restored restored, String joinList) {
+    RestoreConfig.Membership membership = restored.result().membership();
+    return new RestoreRecord(
+        membership.clusterId(),
+        membership.self().id(),
+        restored.result().revision(),
+        joinList,
+        restored.sourceUrls(),
+        restored.ancestors(),
+        state.foundings(),
+        state.id());
+  }
 
   /**
    * Reads all records.
    *
    * @throws IOException if one is damaged
    */
-  static List<RestoreRecord> readAll(BackupStore store) throws IOException {
+  public static List<RestoreRecord> readAll(BackupStore store) throws IOException {
     List<RestoreRecord> records = new ArrayList<>();
     for (String name : store.list()) {
       if (name.startsWith("balsa-") && name.endsWith(SUFFIX)) {
@@ -71,8 +88,10 @@ record RestoreRecord(
     String joinList = String.join(",", values(text, "join"));
     List<Long> foundings =
         values(text, "replaces-founding").stream().map(line -> numbers(line, 1)[0]).toList();
+    long stateId =
+        values(text, "state").stream().mapToLong(line -> numbers(line, 1)[0]).findFirst().orElse(0);
     return new RestoreRecord(
-        ids[0], ids[1], ids[2], joinList, values(text, "source"), ancestors, foundings);
+        ids[0], ids[1], ids[2], joinList, values(text, "source"), ancestors, foundings, stateId);
   }
 
   private static List<String> values(String text, String word) {
@@ -99,6 +118,7 @@ record RestoreRecord(
     List<String> lines = new ArrayList<>();
     lines.add("cluster %x %x %s".formatted(clusterId, memberId, firstRevision));
     lines.add("join " + joinList);
+    lines.add("state " + Long.toHexString(stateId));
     sourceUrls.forEach(url -> lines.add("source " + url));
     for (Ancestor each : ancestors) {
       lines.add(
@@ -109,8 +129,13 @@ record RestoreRecord(
     return String.join("\n", lines) + "\nend\n";
   }
 
-  void write(BackupStore store) throws IOException {
-    String name = "balsa-" + Long.toHexString(clusterId) + SUFFIX;
+  public String fileName() {
+    return "balsa-" + Long.toHexString(clusterId) + SUFFIX;
+  }
+
+  /** Writes the file beside the backups. */
+  public void write(BackupStore store) throws IOException {
+    String name = fileName();
     try (BackupStore.Upload upload = store.create(name, name + BackupName.UNFINISHED)) {
       upload.out().write(text().getBytes(StandardCharsets.UTF_8));
       upload.commit();

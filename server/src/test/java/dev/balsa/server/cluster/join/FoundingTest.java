@@ -102,8 +102,7 @@ class FoundingTest {
   void membersDoNotChooseBetweenTheBackupsOfUnrelatedClusters() {
     a.setBackups(BackupState.RESTORABLE).setBackupFreshness(2).addBackupFoundings(0xf2);
     b.setBackups(BackupState.RESTORABLE).setBackupFreshness(1).addBackupFoundings(0xf1);
-    assertWaits(
-        "the backups of b at http://b are of another founding than those of a", next(c, a, b));
+    assertWaits("b at http://b and a at http://a have different backups", next(c, a, b));
 
     a.addBackupFoundings(0xf1); // by the record of a restore
     assertEquals(List.of("a"), founders(accept(c, a, b)));

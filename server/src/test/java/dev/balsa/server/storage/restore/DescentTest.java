@@ -31,7 +31,8 @@ class DescentTest {
         replaced.stream()
             .map(c -> new RestoreRecord.Ancestor(c.id(), c.anyMember(), c.index(), c.revision()))
             .toList(),
-        replaced.stream().map(ClusterSpan::founding).toList());
+        replaced.stream().map(ClusterSpan::founding).toList(),
+        0);
   }
 
   private static Descent at(List<ClusterSpan> clusters, RestoreRecord... records) {

@@ -1,0 +1,99 @@
+package dev.balsa.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.embedded.ClusterAdmin;
+import dev.balsa.embedded.EmbeddedBalsa;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** Of the empty members of a self-managing cluster, one restores the backup that it was given. */
+class RestoreFromAtFoundingTest extends ServerCluster {
+
+  private Path snapshot(String value) throws IOException {
+    Path file = directory.resolve(value + ".db");
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.start()) {
+      balsa.client().kv().put("key", value).await();
+      new ClusterAdmin(balsa.client()).saveSnapshot(file);
+    }
+    return file;
+  }
+
+  private static String from(Path backup) {
+    return "--balsa-restore-from=" + backup;
+  }
+
+  @Test
+  void oneMemberWithTheFileIsEnoughAndALostMemberJoinsInsteadOfRestoring() throws IOException {
+    Path file = snapshot("saved");
+    start("a", 0);
+    start("b", 1, from(directory.resolve("missing.db")));
+    awaitReason("a", "no answer from");
+    start("c", 2, from(file));
+    awaitVoters("a", "b", "c");
+    assertEquals("saved", get("a"));
+
+    put("a", "changed");
+    kill("c");
+    wipe("c");
+    start("c", 2, from(file), "--balsa-backup-identity=" + directory.resolve("deleted"));
+
+    assertEquals("changed", get("c"));
+    assertEquals(cluster("a").clusterId(), cluster("c").clusterId());
+  }
+
+  @Test
+  void membersWaitUntilTheirBackupsAreReadableAndTheSame() throws IOException {
+    Path monday = snapshot("monday");
+    Path copy = directory.resolve("copy.db");
+    Files.writeString(copy, "truncated");
+    start("a", 0, from(monday));
+    start("b", 1, from(copy));
+    start("c", 2);
+    awaitReason("a", "cannot restore " + copy);
+
+    kill("b");
+    start("b", 1, from(snapshot("tuesday")));
+    awaitReason("c", "have different backups");
+
+    kill("b");
+    Files.write(copy, Files.readAllBytes(monday));
+    start("b", 1, from(copy));
+    awaitVoters("a", "b", "c");
+    assertEquals("monday", get("c"));
+  }
+
+  @Test
+  void aSavedSnapshotInTheBackupDirectoryPreventsAnEmptyCluster() throws IOException {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    Files.createDirectory(backups.resolve("lost+found"));
+    Path file = Files.move(snapshot("saved"), backups.resolve("backup.db"));
+    flags.add(joinList(0));
+    flags.add("--balsa-voters=1");
+    flags.add("--balsa-backup-dir=" + backups);
+    flags.add("--balsa-backup-restore");
+    start("a", 0);
+    awaitReason("a", "has no scheduled backups of this cluster, but backup.db, so no empty");
+    kill("a");
+
+    start("a", 0, from(file));
+
+    assertEquals("saved", get("a"));
+  }
+
+  @Test
+  void aFixedListIsRefused() throws Exception {
+    flags.clear();
+    start(
+        "a",
+        0,
+        from(snapshot("saved")),
+        "--initial-advertise-peer-urls=" + peerUrl(0),
+        "--initial-cluster=a=%s,b=%s".formatted(peerUrl(0), peerUrl(1)));
+    String why = failureOf("a").getMessage();
+    assertTrue(why.contains("needs --balsa-join or a single member"), why);
+  }
+}
