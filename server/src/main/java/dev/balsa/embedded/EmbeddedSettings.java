@@ -222,11 +222,12 @@ record EmbeddedSettings(
               .collect(Collectors.joining(",")));
     }
 
+    // No operator will compact a full store, so deleting keys must be enough.
+    asked.put("balsa-auto-disarm", "true");
+    if (!flags.containsKey("auto-compaction-retention")) {
+      asked.put("balsa-early-compaction", "true");
+    }
     if (hasHeapQuota()) {
-      asked.put("balsa-auto-disarm", "true");
-      asked.put(
-          "balsa-early-compaction",
-          String.valueOf(!flags.containsKey("auto-compaction-retention")));
       long share = JvmHeap.maxBytes() / HEAP_PER_STORED_BYTE / size;
       asked.put(QUOTA, String.valueOf(Math.min(share, BalsaConfig.defaults().quotaBytes())));
     }

@@ -87,7 +87,6 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
     all.put(
         "quota-backend-bytes",
         String.valueOf(Math.max(MIN_QUOTA_BYTES, Math.min(MAX_QUOTA_BYTES, quota))));
-    all.put("balsa-auto-disarm", "true");
     all.putAll(flags);
     return all;
   }

@@ -11,6 +11,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.UnavailableException;
 import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -186,7 +187,7 @@ class EmbeddedStateTest {
         new Handler() {
           @Override
           public void publish(LogRecord line) {
-            if (new SimpleFormatter().formatMessage(line).contains("has reached its quota")) {
+            if (new SimpleFormatter().formatMessage(line).contains("is full (NOSPACE)")) {
               warned.complete(null);
             }
           }
@@ -199,11 +200,10 @@ class EmbeddedStateTest {
         };
     Logger jvm = Logger.getLogger("dev.balsa.embedded");
     jvm.addHandler(handler);
-    try (EmbeddedBalsa balsa =
-        EmbeddedBalsa.builder().flag("quota-backend-bytes", "5000").start()) {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().flag("quota-backend-bytes", "1").start()) {
       assertThrows(
           RuntimeException.class, () -> balsa.client().kv().put("a", "x".repeat(9_000)).await());
-      assertTrue(warned.isDone());
+      Eventually.until("the warning", warned::isDone);
     } finally {
       jvm.removeHandler(handler);
     }

@@ -133,7 +133,7 @@ class FullHistoryTest {
 
   @Test
   @Tag("extended")
-  void aRetentionOfTheApplicationIsKeptAndItsAlarmClearsWithoutIt() {
+  void aRetentionOfTheApplicationIsKeptAndWritesSucceedWithoutIt() {
     try (EmbeddedBalsa balsa = instance(0, 1).flag("auto-compaction-retention", "1h").start()) {
       assertEquals(
           FULL,
@@ -143,7 +143,6 @@ class FullHistoryTest {
     }
     try (EmbeddedBalsa balsa = instance(0, 1).start();
         BalsaClient client = patient(balsa)) {
-      awaitNoAlarm(balsa);
       assertTrue(put(client, "one") > 1);
     }
   }
@@ -163,8 +162,7 @@ class FullHistoryTest {
               });
       assertEquals(FULL, refused.getMessage());
       assertTrue(client.kv().delete(Delete.prefix("many/")).await().deleted() > 30);
-      awaitNoAlarm(balsa);
-      assertTrue(put(client, "one") > 1);
+      assertTrue(Eventually.succeeds(RetryLaterException.class, () -> put(client, "one")) > 1);
     }
   }
 

@@ -95,7 +95,7 @@ class MemberMonitorTest {
                 return balsa.member(0).monitor().status().orElseThrow().alarms();
               },
               raised -> !raised.isEmpty());
-      assertTrue(alarms.get(0).startsWith("NOSPACE: the store of member "), alarms.get(0));
+      assertTrue(alarms.get(0).startsWith("full-store: the store of member "), alarms.get(0));
     }
   }
 }

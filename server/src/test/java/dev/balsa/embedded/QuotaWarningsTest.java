@@ -36,6 +36,10 @@ class QuotaWarningsTest {
         .log(log);
   }
 
+  private EmbeddedBalsa.Builder keepingHistory() {
+    return limited().flag("auto-compaction-retention", "0");
+  }
+
   private EmbeddedBalsa joined() {
     return limited().join("127.0.0.1:" + Ports.free()).voters(1).clientPort(-1).start();
   }
@@ -78,13 +82,12 @@ class QuotaWarningsTest {
 
   @Test
   void historyAboveTheQuotaThatIsBeingCompactedIsNoReasonForAWarning() {
-    try (EmbeddedBalsa balsa = limited().start()) {
+    try (EmbeddedBalsa balsa = keepingHistory().start()) {
       for (int i = 0; i < VALUES_PER_QUOTA * 6 / 10; i++) {
         put(balsa.client(), "rewritten");
       }
     }
-    EmbeddedBalsa.Builder smaller =
-        limited().flag("quota-backend-bytes", "1000000").flag("balsa-early-compaction", "true");
+    EmbeddedBalsa.Builder smaller = limited().flag("quota-backend-bytes", "1000000");
     try (EmbeddedBalsa balsa = smaller.start()) {
       put(balsa.client(), "rewritten");
       assertEquals(List.of(), warnings());
@@ -93,7 +96,7 @@ class QuotaWarningsTest {
 
   @Test
   void withoutEarlyCompactionHistoryCounts() {
-    try (EmbeddedBalsa balsa = limited().start()) {
+    try (EmbeddedBalsa balsa = keepingHistory().start()) {
       for (int i = 0; i < VALUES_PER_QUOTA * 8 / 10; i++) {
         put(balsa.client(), "rewritten");
       }
@@ -102,16 +105,13 @@ class QuotaWarningsTest {
   }
 
   @Test
-  void aWriteRightAfterACompactionAndADisarmRaisesNoNewAlarmOnAnyMember() {
-    try (EmbeddedBalsa balsa = limited().members(3).listen().start()) {
+  void aWriteRightAfterACompactionSucceedsOnEveryMember() {
+    try (EmbeddedBalsa balsa = keepingHistory().members(3).listen().start()) {
       BalsaClient client = balsa.client();
       client.kv().compact(fill(client)).await();
-      Eventually.value(
-              "the alarm", () -> client.maintenance().alarms().await(), all -> !all.isEmpty())
-          .forEach(alarm -> client.maintenance().disarm(alarm).await());
       for (EmbeddedMember member : balsa.members()) {
         try (BalsaClient own = BalsaClient.connect(member.endpoint())) {
-          own.kv().get("key").await(); // the member has applied the disarm
+          own.kv().get("key").await(); // the member has applied the compaction
           put(own, "key");
         }
       }

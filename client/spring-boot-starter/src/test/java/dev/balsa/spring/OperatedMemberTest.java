@@ -194,7 +194,8 @@ public class OperatedMemberTest {
       fillTheStore(app);
       Eventually.contains("app-2: unreachable", () -> health(app));
       assertMatches(
-          "UP .*failuresTolerated=0.*", Eventually.contains("alarms=[NOSPACE", () -> health(app)));
+          "UP .*failuresTolerated=0.*",
+          Eventually.contains("is full (NOSPACE)", () -> health(app)));
       assertEquals(0, gauge(app, "failures.tolerated"));
       assertEquals(1, gauge(app, "alarms"));
       assertNull(ClusterCheck.of(app.getBean(BalsaClient.class), Map.of()).failure());

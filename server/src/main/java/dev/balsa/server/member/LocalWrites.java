@@ -7,6 +7,7 @@ import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
 import dev.balsa.raft.node.Proposal;
 import dev.balsa.raft.node.RaftNode;
+import dev.balsa.server.member.heap.CoordinationWrites;
 import dev.balsa.server.member.heap.HeapGuard;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.AutopilotCodec;
@@ -63,17 +64,21 @@ final class LocalWrites implements WriteApi {
   }
 
   @Override
-  public EtcdError quotaError(long costBytes) {
+  public EtcdError quotaError(CommandKind kind, byte[] body, long costBytes) {
     boolean alarmed = !cluster.alarms().isEmpty();
-    EtcdError refusal = reserve(costBytes, alarmed);
+    EtcdError refusal = reserve(kind, body, costBytes, alarmed);
     if (refusal == null && alarmed) {
       quota.release(costBytes); // the alarm will refuse the write, so it takes no space
     }
     return refusal;
   }
 
-  private EtcdError reserve(long costBytes, boolean alarmed) {
+  private EtcdError reserve(CommandKind kind, byte[] body, long costBytes, boolean alarmed) {
     if (quota.reserve(costBytes)) {
+      return null;
+    } else if (quota.keepsReserve()
+        && CoordinationWrites.isSmall(kind, body, store.view())
+        && quota.reserveForCoordination(costBytes)) {
       return null;
     } else if (makesRoom.test(costBytes)) {
       return EtcdError.REQUEST_TOO_MANY_REQUESTS;

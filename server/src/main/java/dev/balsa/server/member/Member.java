@@ -180,7 +180,11 @@ public final class Member implements AutoCloseable {
             new HealthBoard());
     quota =
         new QuotaGuard(
-            state.store(), environment.clock(), start.memberId(), config.node().quotaBytes());
+            state.store(),
+            environment.clock(),
+            start.memberId(),
+            config.node().quotaBytes(),
+            config.heap().embedded());
     writes =
         new LocalWrites(
             node,

@@ -14,6 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * Refuses requests that would exceed the store's quota, and raises the alarm that makes all members
  * refuse them.
  *
+ * <p>That alarm would also stop the locks and jobs with which an application frees room. So an
+ * embedded member keeps a reserve instead: it refuses the application's writes a little earlier,
+ * admits small writes that coordinate, and raises no alarm in the log.
+ *
  * <p>Asking the store for its size costs several native calls, which a client would wait for. So
  * the guard adds what it has admitted since, and asks again only after some time or some bytes, or
  * before it refuses a request.
@@ -33,19 +37,31 @@ public final class QuotaGuard {
   /** An overloaded member refuses its own alarm, too, and the next write raises it again. */
   private static final long WARNING_INTERVAL_NANOS = 60_000_000_000L;
 
+  /** The reserve begins this part of the quota before it. */
+  private static final int QUOTA_PER_RESERVE = 20;
+
+  /**
+   * The reserve ends this part of the quota beyond it, because the writes that the members have
+   * admitted at the same time can exceed the quota.
+   */
+  private static final int QUOTA_PER_EXCESS = 4;
+
   private final Store store;
   private final Clock clock;
   private final long memberId;
+  private final boolean keepsReserve;
   private volatile long quotaBytes;
   private final AtomicLong sizeBytes = new AtomicLong();
   private final AtomicLong addedBytes = new AtomicLong();
   private final AtomicLong readAtNanos;
   private final AtomicBoolean raising = new AtomicBoolean();
+  private final AtomicBoolean refused = new AtomicBoolean();
 
   /** When the last warning was logged. Guarded by {@link #raising}. */
   private long warnedNanos;
 
-  QuotaGuard(Store store, Clock clock, long memberId, long quotaBytes) {
+  QuotaGuard(Store store, Clock clock, long memberId, long quotaBytes, boolean keepsReserve) {
+    this.keepsReserve = keepsReserve;
     this.store = store;
     this.clock = clock;
     this.memberId = memberId;
@@ -64,9 +80,19 @@ public final class QuotaGuard {
     quotaBytes = bytes;
   }
 
+  /** Whether this member keeps room for writes that coordinate, instead of raising an alarm. */
+  public boolean keepsReserve() {
+    return keepsReserve;
+  }
+
+  /** Whether a write was refused for the sake of the reserve since the last call. */
+  public boolean hasRefused() {
+    return refused.getAndSet(false);
+  }
+
   /**
-   * Whether there is room for this many bytes; if not, an alarm is proposed through {@code writes},
-   * one at a time.
+   * Whether there is room for this many bytes; if not, a server proposes an alarm through {@code
+   * writes}, one at a time.
    */
   boolean admits(long costBytes, ClusterView cluster, WriteApi writes) {
     if (reserve(costBytes)) {
@@ -78,7 +104,11 @@ public final class QuotaGuard {
     if (reserveAfterReading(costBytes)) {
       return true;
     }
-    raise(cluster, writes);
+    if (keepsReserve) {
+      refused.set(true);
+    } else {
+      raise(cluster, writes);
+    }
     return false;
   }
 
@@ -98,6 +128,17 @@ public final class QuotaGuard {
 
   /** Counts this many bytes as stored, if there is room for them. */
   boolean reserve(long costBytes) {
+    long quota = quotaBytes;
+    return reserve(costBytes, keepsReserve ? quota - quota / QUOTA_PER_RESERVE : quota);
+  }
+
+  /** Like {@link #reserve}, for a write that may use the reserve. */
+  boolean reserveForCoordination(long costBytes) {
+    long quota = quotaBytes;
+    return reserve(costBytes, quota + Math.min(quota / QUOTA_PER_EXCESS, Long.MAX_VALUE - quota));
+  }
+
+  private boolean reserve(long costBytes, long limitBytes) {
     if (quotaBytes <= 0 || costBytes == 0) {
       return true;
     }
@@ -106,12 +147,12 @@ public final class QuotaGuard {
     boolean exact =
         now - read < MAX_AGE_NANOS
             && addedBytes.get() < MAX_ADDED_BYTES
-            && sizeBytes.get() + addedBytes.get() + costBytes < quotaBytes;
+            && sizeBytes.get() + addedBytes.get() + costBytes < limitBytes;
     if (!exact && now - read >= MIN_AGE_NANOS && readAtNanos.compareAndSet(read, now)) {
       sizeBytes.set(store.sizeBytes());
       addedBytes.set(0);
     }
-    if (sizeBytes.get() + addedBytes.get() + costBytes < quotaBytes) {
+    if (sizeBytes.get() + addedBytes.get() + costBytes < limitBytes) {
       addedBytes.addAndGet(costBytes);
       return true;
     }

@@ -30,16 +30,17 @@ public interface WriteApi {
 
   /**
    * Returns null if a request that adds this many bytes fits into the store's quota, and otherwise
-   * the error for its client. With "database space exceeded", the alarm that makes all members
-   * refuse more data has been proposed.
+   * the error for its client. With "database space exceeded", a server has proposed the alarm that
+   * makes all members refuse more data.
    *
+   * @param body a put, a transaction or a lease grant
    * @param costBytes what the request would add; 0 for a request that only removes
    */
-  EtcdError quotaError(long costBytes);
+  EtcdError quotaError(CommandKind kind, byte[] body, long costBytes);
 
   /**
-   * Sets what is asked, with the request's cost, before the alarm is raised. If it answers that
-   * there will be room soon, the client is told to retry instead.
+   * Sets what is asked, with the request's cost, before it is refused for the quota. If it answers
+   * that there will be room soon, the client is told to retry instead.
    */
   void beforeAlarm(LongPredicate makesRoom);
 

@@ -133,7 +133,7 @@ class ClusterCompactionTest {
       put(0, "rewritten", 50_000);
     }
     assertEquals(-1, compactedAfterAWrite());
-    assertEquals(null, cluster.replica(1).writes().quotaError(1_000));
+    assertEquals(null, cluster.replica(1).writes().quotaError(CommandKind.PUT, new byte[0], 1_000));
   }
 
   @Test

@@ -64,7 +64,7 @@ class QuotaGuardTest {
   }
 
   private QuotaGuard guard(long quotaBytes) {
-    return new QuotaGuard(store(), environment.clock(), MEMBER_ID, quotaBytes);
+    return new QuotaGuard(store(), environment.clock(), MEMBER_ID, quotaBytes, false);
   }
 
   private void fillsExactly(long quotaBytes, long part) throws InvalidProtocolBufferException {

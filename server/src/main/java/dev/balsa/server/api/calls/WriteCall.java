@@ -65,8 +65,13 @@ public final class WriteCall implements CommandReply {
    * compaction will make room, the method gets its request again later.
    */
   public static boolean hasRoom(
-      ApiContext context, long costBytes, UnaryCall call, UnaryMethod method, byte[] request) {
-    EtcdError full = costBytes == 0 ? null : context.writes().quotaError(costBytes);
+      ApiContext context,
+      CommandKind kind,
+      long costBytes,
+      UnaryCall call,
+      UnaryMethod method,
+      byte[] request) {
+    EtcdError full = costBytes == 0 ? null : context.writes().quotaError(kind, request, costBytes);
     if (full != null
         && !ShortageWait.repeats(call, full, () -> method.serveOrFail(request, call))) {
       call.fail(full);

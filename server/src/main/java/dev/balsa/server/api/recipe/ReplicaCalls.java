@@ -174,7 +174,7 @@ public final class ReplicaCalls {
             done.completeExceptionally(failed.error().asException());
           }
         };
-    EtcdError full = costBytes == 0 ? null : memberApi.writes().quotaError(costBytes);
+    EtcdError full = costBytes == 0 ? null : memberApi.writes().quotaError(kind, body, costBytes);
     if (full == null) {
       onBehalf.propose(kind, body, reply.instead(kept::encoded, reply::done));
     } else {

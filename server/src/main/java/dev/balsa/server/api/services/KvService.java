@@ -191,7 +191,7 @@ final class KvService {
 
   private void put(byte[] bytes, UnaryCall call) throws IOException {
     Op.Put put = new OpDecoder(bytes).put();
-    if (WriteCall.hasRoom(context, TxnCost.of(put), call, this::put, bytes)
+    if (WriteCall.hasRoom(context, CommandKind.PUT, TxnCost.of(put), call, this::put, bytes)
         && call.isValid(RequestChecks.put(put))) {
       WriteCall.propose(
           context, CommandKind.PUT, bytes, call, PermissionCheck.put(bytes), this::executed);
@@ -215,7 +215,7 @@ final class KvService {
     long cost = FlatTxn.cost(bytes, context.settings().maxTxnOps());
     if (cost == FlatTxn.OTHER) {
       generalTxn(bytes, call);
-    } else if (WriteCall.hasRoom(context, cost, call, this::txn, bytes)) {
+    } else if (WriteCall.hasRoom(context, CommandKind.TXN, cost, call, this::txn, bytes)) {
       proposeTxn(bytes, call);
     }
   }
@@ -228,7 +228,7 @@ final class KvService {
   private void generalTxn(byte[] bytes, UnaryCall call) throws IOException {
     TxnRequest request = RequestParser.parse(TxnRequest.parser(), bytes);
     EtcdError error = RequestChecks.txn(request, context.settings().maxTxnOps());
-    if (!WriteCall.hasRoom(context, TxnCost.puts(request), call, this::txn, bytes)
+    if (!WriteCall.hasRoom(context, CommandKind.TXN, TxnCost.puts(request), call, this::txn, bytes)
         || !call.isValid(error)) {
       return;
     }

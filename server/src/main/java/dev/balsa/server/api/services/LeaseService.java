@@ -62,7 +62,8 @@ final class LeaseService {
 
   private void grant(byte[] bytes, UnaryCall call) throws IOException {
     LeaseGrantRequest request = LeaseGrantRequest.parseFrom(bytes);
-    if (!WriteCall.hasRoom(context, TxnCost.LEASE_BYTES, call, this::grant, bytes)) {
+    if (!WriteCall.hasRoom(
+        context, CommandKind.LEASE_GRANT, TxnCost.LEASE_BYTES, call, this::grant, bytes)) {
       return;
     } else if (request.getTTL() > MAX_TTL_SECONDS) {
       call.fail(EtcdError.LEASE_TTL_TOO_LARGE);

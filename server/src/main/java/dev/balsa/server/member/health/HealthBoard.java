@@ -65,6 +65,11 @@ public final class HealthBoard {
     notices.put(kind, Notice.newBuilder().setKind(kind).setText(text).setAlarm(true).build());
   }
 
+  /** Whether this member has a notice or an alarm of that kind. */
+  public synchronized boolean has(String kind) {
+    return notices.containsKey(kind);
+  }
+
   /** Withdraws this member's notice or alarm of that kind, if there is one. */
   public synchronized void clear(String kind) {
     notices.remove(kind);

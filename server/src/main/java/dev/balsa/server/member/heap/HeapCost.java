@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalLong;
 
 /**
  * What a request may take of the heap. A transaction counts with the worse of its branches.
@@ -69,9 +68,6 @@ record HeapCost(
   /** Kubernetes' API servers agree on who compacts with a transaction that puts this key. */
   private static final byte[] COMPACTOR_KEY = "compact_rev_key".getBytes(StandardCharsets.US_ASCII);
 
-  /** A lease in hex, a hyphen and another number. */
-  private static final int MAX_LOCK_SUFFIX = 33;
-
   private HeapCost(long addedBytes, Priority priority, long deletionBytes, long revocationBytes) {
     this(addedBytes, priority, deletionBytes, revocationBytes, false);
   }
@@ -84,7 +80,12 @@ record HeapCost(
   static HeapCost of(CommandKind kind, byte[] body, View view, long maxDeletionBytes) {
     try {
       return switch (kind) {
-        case PUT -> ofPuts(decode(kind, body), view).as(Priority.ORDINARY);
+        case PUT -> {
+          Op.Put put = (Op.Put) decode(kind, body);
+          // Locks always use a transaction; an operator's request to a job does not.
+          boolean reserved = CoordinationWrites.hasReservedInfix(put.key());
+          yield ofPuts(put, view).as(reserved ? Priority.LOCK : Priority.ORDINARY);
+        }
         case DELETE_RANGE, TXN -> {
           Op op = decode(kind, body);
           boolean keeps = KeptValues.areMany(op);
@@ -138,7 +139,7 @@ record HeapCost(
     return sum;
   }
 
-  private static Op decode(CommandKind kind, byte[] body) throws InvalidProtocolBufferException {
+  static Op decode(CommandKind kind, byte[] body) throws InvalidProtocolBufferException {
     OpDecoder in = new OpDecoder(body);
     try {
       return kind == CommandKind.PUT ? in.put() : kind == CommandKind.TXN ? in.txn() : in.delete();
@@ -193,32 +194,6 @@ record HeapCost(
     if (Arrays.equals(put.key(), COMPACTOR_KEY)) {
       return Priority.COMPACTOR;
     }
-    return isOfLock(put, view) ? Priority.LOCK : Priority.ORDINARY;
-  }
-
-  /**
-   * Whether a put is that of a lock or an election. etcd's recipes name the key {@code name/lease}
-   * with the lease in hex; Balsa's client may append a hyphen and a number. A proclamation keeps
-   * the lease of its key; if this member does not have the key yet, any number counts.
-   */
-  private static boolean isOfLock(Op.Put put, View view) {
-    if (put.lease() == 0 && !put.ignoreLease()) {
-      return false;
-    }
-    byte[] key = put.key();
-    int start = key.length;
-    while (start > 0 && key[start - 1] != '/' && key.length - start <= MAX_LOCK_SUFFIX) {
-      start--;
-    }
-    if (start == 0 || key[start - 1] != '/') {
-      return false;
-    }
-    String last = new String(key, start, key.length - start, StandardCharsets.ISO_8859_1);
-    OptionalLong leaseId = put.ignoreLease() ? view.leaseOf(key) : OptionalLong.of(put.lease());
-    if (leaseId.isEmpty()) {
-      return !last.isEmpty() && last.chars().allMatch(c -> Character.digit(c, 16) >= 0);
-    }
-    String lease = Long.toHexString(leaseId.getAsLong());
-    return leaseId.getAsLong() != 0 && (last.equals(lease) || last.startsWith(lease + "-"));
+    return CoordinationWrites.includes(put, view) ? Priority.LOCK : Priority.ORDINARY;
   }
 }

@@ -12,9 +12,9 @@
  *   <li>At 85 %, or if a write does not fit, the leader compacts the older half of the history, as
  *       long as that makes room and no voter keeps its history.
  *   <li>At 87.5 %, puts and grants are refused.
- *   <li>At 93.75 %, so are leases of up to ten minutes, and locks and elections, which are
- *       recognized by their keys: {@code NAME/LEASE}, with the lease in hex. The writes that a lock
- *       guards are ordinary ones.
+ *   <li>At 93.75 %, so are leases of up to ten minutes, and the {@link
+ *       dev.balsa.server.member.heap.CoordinationWrites} of locks, elections, jobs and partitions.
+ *       The writes that a lock guards are ordinary ones.
  *   <li>At 100 %, so are watchers, which also get no more than half of the share.
  *   <li>At 125 %, so are users and Kubernetes' compactor.
  * </ol>

@@ -9,12 +9,14 @@ import dev.balsa.server.member.MemberAttributesPublisher;
 import dev.balsa.server.member.MemberParts;
 import dev.balsa.server.member.NodeConfig;
 import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.QuotaGuard;
 import dev.balsa.server.member.RestoredRevision;
 import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.member.hashes.CompactHashCheck;
 import dev.balsa.server.member.hashes.CorruptionGuard;
 import dev.balsa.server.member.hashes.SelfHashCheck;
 import dev.balsa.server.member.space.CompactionTask;
+import dev.balsa.server.member.space.FullStoreAlarm;
 import dev.balsa.server.member.space.HeapAlarm;
 import dev.balsa.server.member.space.NoSpaceAlarmReset;
 import dev.balsa.server.member.space.QuotaMonitor;
@@ -142,10 +144,12 @@ public final class MemberTasks {
     if (retentions.keepsHistoryHere()) {
       member.heap().keepsHistory();
     }
-    var disk = new QuotaMonitor(api, member.environment(), member.quota()::quotaBytes);
+    QuotaGuard quota = member.quota();
+    var disk = new QuotaMonitor(api, member.environment(), quota::quotaBytes);
     boolean early = settings.spaceCompaction() == SpaceCompaction.EARLY;
     if (early) {
-      api.writes().beforeAlarm(disk::makesRoomFor);
+      api.writes()
+          .beforeAlarm(quota.keepsReserve() ? disk::makesRoomBesideReserve : disk::makesRoomFor);
       tasks.every(SECOND / 10, disk);
     }
     tasks.every(SECOND / 5, new SpaceMonitor(member, retentions, disk)).alsoOnDemand();
@@ -166,6 +170,9 @@ public final class MemberTasks {
           SECOND,
           new QuotaNotice(
               api, member.config().name(), node.quotaBytes(), lasting, this::largestQuota));
+    }
+    if (quota.keepsReserve()) {
+      tasks.every(SECOND / 5, new FullStoreAlarm(api, member.config().name(), quota));
     }
     if (node.quotaBytes() > 0 && settings.autoDisarm()) {
       tasks.every(

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *       started beyond its share, because they do not stop the cluster's writes.
  *   <li>On schedule, only history goes that the retention of every voter has released.
  *   <li>Other history goes only if no voter forbids it, and if that makes room on a voter whose
- *       writes are about to stop; the older half at a time.
+ *       writes are about to stop; the older half at a time, or more if an embedded member is full.
  *   <li>Figures from before the last compaction justify no further one.
  *   <li>If a voter is full, the decision is to compact, or it names the way out.
  * </ol>
@@ -77,6 +77,12 @@ final class CompactionPolicy {
 
   private record Need(String voter, Room room) {}
 
+  /**
+   * The keys that a job has deleted in a full store take space until a compaction has passed that
+   * delete, and each step towards it rewrites the store while the application waits.
+   */
+  private static final int REVISIONS_PER_KEPT_WHEN_FULL = 16;
+
   private CompactionPolicy() {}
 
   static Verdict decide(HistoryState state) {
@@ -98,10 +104,16 @@ final class CompactionPolicy {
     Optional<Participant> objector =
         voters.stream().filter(voter -> voter.consent() != Consent.GIVEN).findFirst();
     if (pressing.isPresent() && objector.isEmpty()) {
-      long half = compacted + (state.revision() - compacted + 1) / 2;
-      return new Early(half, pressing.get().voter, pressing.get().room.resource());
+      Room.Resource resource = pressing.get().room.resource();
+      long kept =
+          (state.revision() - compacted)
+              / (resource == Room.Resource.RESERVE ? REVISIONS_PER_KEPT_WHEN_FULL : 2);
+      return new Early(state.revision() - kept, pressing.get().voter, resource);
     }
-    List<Need> full = needs.stream().filter(need -> need.room.isFull()).toList();
+    List<Need> full =
+        needs.stream()
+            .filter(need -> need.room.isFull() && need.room.resource() != Room.Resource.RESERVE)
+            .toList();
     if (full.isEmpty()) {
       return new Keep();
     }

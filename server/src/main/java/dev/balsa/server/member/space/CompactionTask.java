@@ -23,6 +23,7 @@ import dev.balsa.server.storage.store.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Executes the {@link CompactionPolicy} while this member leads. Runs do not overlap. */
@@ -99,24 +100,34 @@ public final class CompactionTask implements PeriodicTask {
   private static List<Room> rooms(HealthReport.Heap heap, HealthReport.Space space) {
     HeapShare share = new HeapShare(heap.getShareBytes(), heap.getCeilingBytes());
     List<Room> rooms = new ArrayList<>();
+    BiConsumer<Room, Long> add =
+        (room, reserveBytes) -> {
+          boolean counts = room.resource() != Room.Resource.HEAP || !space.getOversized();
+          if (space.getKeepsReserve() && room.isFull() && counts) {
+            rooms.add(room.ofReserve(reserveBytes));
+          }
+          rooms.add(room);
+        };
     if (!space.getGrowing()) {
-      rooms.add(
+      add.accept(
           new Room(
               Room.Resource.HEAP,
               space.getCompactedRevision(),
               share.writeLimitBytes() - heap.getUsedBytes(),
               space.getHistoryHeapBytes(),
               share.bytes() / Room.SHARE_PER_MARGIN,
-              space.getWatcherBytes()));
+              space.getWatcherBytes()),
+          (share.bytes() - share.writeLimitBytes()) / 2);
     }
     if (space.hasDisk()) {
       HealthReport.Disk disk = space.getDisk();
-      rooms.add(
+      add.accept(
           Room.ofQuota(
               disk.getCompactedRevision(),
               space.getQuotaBytes(),
               disk.getSizeBytes(),
-              disk.getHistoryBytes()));
+              disk.getHistoryBytes()),
+          NoSpaceAlarmReset.marginBytes(space.getQuotaBytes()));
     }
     return rooms;
   }
@@ -140,8 +151,7 @@ public final class CompactionTask implements PeriodicTask {
   }
 
   private void log(Early early) {
-    boolean forHeap = early.resource() == Room.Resource.HEAP;
-    if (forHeap && !warned) {
+    if (early.resource() == Room.Resource.HEAP && !warned) {
       warned = true;
       LOG.warn(
           "a voter's share of the heap is nearly full, so the oldest history is compacted from now"
@@ -150,9 +160,11 @@ public final class CompactionTask implements PeriodicTask {
           early.voter());
     }
     LOG.info(
-        forHeap
-            ? "compacted to free the heap"
-            : "compacted early, because the store nears its quota",
+        switch (early.resource()) {
+          case HEAP -> "compacted to free the heap";
+          case QUOTA -> "compacted early, because the store nears its quota";
+          case RESERVE -> "compacted early, because the store is full";
+        },
         "revision",
         early.revision(),
         "member",

@@ -87,6 +87,16 @@ public final class QuotaMonitor implements PeriodicTask {
         && costBytes <= NoSpaceAlarmReset.marginBytes(quota.getAsLong());
   }
 
+  /**
+   * The same for a member with a reserve. Its locks and jobs go on and cause compactions, so only
+   * the size of the current values tells that the application's writes would wait in vain.
+   */
+  public boolean makesRoomBesideReserve(long costBytes) {
+    long quotaBytes = quota.getAsLong();
+    long markBytes = quotaBytes - NoSpaceAlarmReset.marginBytes(quotaBytes);
+    return makesRoomFor(costBytes) && Math.min(floorBytes, currentBytes) + costBytes < markBytes;
+  }
+
   /** Returns the part of the store's size that no early compaction will free. Any thread. */
   public long lastingBytes(long sizeBytes) {
     return makesRoomFor(0) ? Math.min(sizeBytes, Math.min(floorBytes, currentBytes)) : sizeBytes;

@@ -67,6 +67,7 @@ public final class QuotaNotice implements PeriodicTask {
 
   private String text(long bytes) {
     if (bytes < quotaBytes * (shown.isEmpty() ? WARNING_LEVEL : CLEARING_LEVEL)
+        || api.cluster().health().has(FullStoreAlarm.KIND)
         || api.cluster().alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.NOSPACE)) {
       return "";
     }

@@ -20,7 +20,9 @@ record Room(
   /** What a room is a part of. */
   enum Resource {
     HEAP,
-    QUOTA
+    QUOTA,
+    /** What the locks and jobs of a full member may add to either. */
+    RESERVE
   }
 
   /** The margin lies between 85 % of the share and the limit for writes. */
@@ -36,6 +38,15 @@ record Room(
   Room after(long heapBytes) {
     long free = freeBytes - (resource == Resource.HEAP ? heapBytes : 0);
     return new Room(resource, compactedRevision, free, historyBytes, marginBytes, watcherBytes);
+  }
+
+  /**
+   * The room for the history of the locks and jobs that go on in a full member. Giving that history
+   * up does not admit the application's writes, but it keeps them going.
+   */
+  Room ofReserve(long reserveBytes) {
+    long free = reserveBytes - historyBytes;
+    return new Room(Resource.RESERVE, compactedRevision, free, historyBytes, Long.MAX_VALUE, 0);
   }
 
   /** Whether writes are refused. */

@@ -93,6 +93,7 @@ public final class SpaceMonitor implements PeriodicTask {
             .setWatcherBytes(meter.watcherBytes())
             .setRefusedBytes(meter.refusedBytes())
             .setQuotaBytes(Math.max(0, member.quota().quotaBytes()))
+            .setKeepsReserve(member.quota().keepsReserve())
             .addAllRetentions(retentions.toReport(members));
     disk.measured().ifPresent(space::setDisk);
     long usedBytes = meter.totalBytes(); // first, because the share grows before the count does

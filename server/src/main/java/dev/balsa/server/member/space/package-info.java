@@ -21,7 +21,10 @@
  * than the default. Removal is cheapest if few versions outlive a compaction, as with counters and
  * queues, because long runs of old versions are deleted at once.
  *
- * <p>An embedded member that keeps its data on the heap compacts early by default, unless it has a
- * retention or a quota.
+ * <p>An embedded member compacts early by default, unless it is given a retention. It raises no
+ * {@code NOSPACE} in the log: it refuses the application's writes at 95 % of its quota, and admits
+ * {@link dev.balsa.server.member.heap.CoordinationWrites} with values of up to 8 KiB until 125 %.
+ * While it is full, the history is compacted whenever it takes a twentieth of the quota, or a
+ * thirty-second of the heap share.
  */
 package dev.balsa.server.member.space;

@@ -155,7 +155,7 @@ final class SteppedReplica implements AutoCloseable {
     }
 
     @Override
-    public EtcdError quotaError(long costBytes) {
+    public EtcdError quotaError(CommandKind kind, byte[] body, long costBytes) {
       return null;
     }
 

@@ -188,7 +188,7 @@ public class DirectReplica
   }
 
   @Override
-  public EtcdError quotaError(long costBytes) {
+  public EtcdError quotaError(CommandKind kind, byte[] body, long costBytes) {
     return hasRoom ? null : EtcdError.NO_SPACE;
   }
 

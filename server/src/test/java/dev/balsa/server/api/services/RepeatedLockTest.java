@@ -23,6 +23,7 @@ import dev.balsa.server.api.recipe.ReplicaCalls;
 import dev.balsa.server.api.transport.ServerFixture;
 import dev.balsa.server.member.WatchSession;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.auth.Credentials;
 import dev.balsa.watch.WatchSink;
 import io.grpc.Channel;
@@ -50,8 +51,8 @@ class RepeatedLockTest {
         }
 
         @Override
-        public EtcdError quotaError(long costBytes) {
-          EtcdError error = super.quotaError(costBytes);
+        public EtcdError quotaError(CommandKind kind, byte[] body, long costBytes) {
+          EtcdError error = super.quotaError(kind, body, costBytes);
           refusals.release(error == null ? 0 : 1);
           return error;
         }

@@ -98,7 +98,7 @@ class BurstsTest {
         }
 
         @Override
-        public EtcdError quotaError(long costBytes) {
+        public EtcdError quotaError(CommandKind kind, byte[] body, long costBytes) {
           return fullChecks.getAndDecrement() > 0 ? EtcdError.REQUEST_TOO_MANY_REQUESTS : null;
         }
 

@@ -8,6 +8,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.CommandKind;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -27,7 +28,7 @@ class InProcessShortageTest {
   private final DirectReplica replica =
       new DirectReplica() {
         @Override
-        public EtcdError quotaError(long costBytes) {
+        public EtcdError quotaError(CommandKind kind, byte[] body, long costBytes) {
           return shortages.getAndDecrement() > 0 ? EtcdError.REQUEST_TOO_MANY_REQUESTS : null;
         }
       };

@@ -1,0 +1,91 @@
+package dev.balsa.server.member.heap;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.balsa.mvcc.Op;
+import dev.balsa.mvcc.View;
+import dev.balsa.server.state.apply.CommandKind;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Recognizes the writes of leases, locks, elections, barriers, jobs and partitions, which a full
+ * member still admits: the work that frees room may depend on them. They are known by the reserved
+ * forms of their keys. A key of the application that has such a form only gets to share their
+ * reserve.
+ */
+public final class CoordinationWrites {
+
+  /** More than the state of a job with its last error takes. */
+  private static final int MAX_VALUE_BYTES = 8 << 10;
+
+  /** A lease in hex, a hyphen and another number. */
+  private static final int MAX_LOCK_SUFFIX = 33;
+
+  /** The keys of a job and the marks of a barrier have no lease. */
+  private static final List<String> RESERVED_INFIXES = List.of("/#job/", "/#unfinished/");
+
+  private CoordinationWrites() {}
+
+  /** Whether a request grants a lease, or all its puts coordinate and have small values. */
+  public static boolean isSmall(CommandKind kind, byte[] body, View view) {
+    try {
+      return kind == CommandKind.LEASE_GRANT || isSmall(HeapCost.decode(kind, body), view);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("not a request of this kind: " + kind, e);
+    }
+  }
+
+  private static boolean isSmall(Op op, View view) {
+    return switch (op) {
+      case Op.Put put -> put.valueLength() <= MAX_VALUE_BYTES && includes(put, view);
+      case Op.Txn(_, var success, var failure) ->
+          success.stream().allMatch(each -> isSmall(each, view))
+              && failure.stream().allMatch(each -> isSmall(each, view));
+      case Op.Range _, Op.Delete _ -> true;
+    };
+  }
+
+  /** Whether a put coordinates, whatever the size of its value. */
+  static boolean includes(Op.Put put, View view) {
+    return isOfLock(put, view) || hasReservedInfix(put.key());
+  }
+
+  /** Every put of the application comes here, so the usual key costs no allocation. */
+  static boolean hasReservedInfix(byte[] key) {
+    for (byte each : key) {
+      if (each == '#') {
+        String text = new String(key, StandardCharsets.ISO_8859_1);
+        return RESERVED_INFIXES.stream().anyMatch(text::contains);
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Whether a put is that of a lock, an election or a partition. etcd's recipes name the key {@code
+   * name/lease} with the lease in hex; Balsa's client may append a hyphen and a number. A
+   * proclamation keeps the lease of its key; if this member does not have the key yet, any number
+   * counts.
+   */
+  private static boolean isOfLock(Op.Put put, View view) {
+    if (put.lease() == 0 && !put.ignoreLease()) {
+      return false;
+    }
+    byte[] key = put.key();
+    int start = key.length;
+    while (start > 0 && key[start - 1] != '/' && key.length - start <= MAX_LOCK_SUFFIX) {
+      start--;
+    }
+    if (start == 0 || key[start - 1] != '/') {
+      return false;
+    }
+    String last = new String(key, start, key.length - start, StandardCharsets.ISO_8859_1);
+    OptionalLong leaseId = put.ignoreLease() ? view.leaseOf(key) : OptionalLong.of(put.lease());
+    if (leaseId.isEmpty()) {
+      return !last.isEmpty() && last.chars().allMatch(c -> Character.digit(c, 16) >= 0);
+    }
+    String lease = Long.toHexString(leaseId.getAsLong());
+    return leaseId.getAsLong() != 0 && (last.equals(lease) || last.startsWith(lease + "-"));
+  }
+}
