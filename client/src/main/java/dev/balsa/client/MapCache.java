@@ -2,9 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.client.SharedMap.Entry;
 import dev.balsa.client.engine.ClientContext;
-import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.Recovery;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -163,37 +161,32 @@ public final class MapCache<V> implements AutoCloseable {
   /**
    * Completes when the cache shows the changes that any map of this client has made so far. A call
    * that found nothing to change may not count. It sends no request. After a {@link Txn} or {@code
-   * Stm}, use {@link #awaitRevision}.
+   * Stm}, use {@link #awaitRevision} or {@link #sync}.
    */
   public Reply<@Nullable Void> awaitOwnWrites() {
     long restores = context.epoch();
-    return await(restores, ownWrites.revision(map.prefix(), restores));
+    long revision = ownWrites.revision(map.prefix(), restores);
+    return follower.inTime(follower.awaitChange(restores, revision), revision);
   }
 
   /**
-   * Completes when the cache shows this revision or a later one. If the revision has changed no
-   * record of this map, that takes until the watch is next checked, by default about 2 s. Fails
-   * with {@link UnavailableException} after the client's request timeout.
+   * Completes when the cache shows this revision or a later one. It takes as long as {@link #sync},
+   * and fails with {@link UnavailableException} after the client's request timeout.
    */
   public Reply<@Nullable Void> awaitRevision(long wanted) {
-    return await(context.epoch(), wanted);
+    return follower.inTime(follower.awaitRevision(wanted), wanted);
   }
 
-  private Reply<@Nullable Void> await(long epoch, long revision) {
-    Reply<Void> reply = follower.awaitRevision(epoch, revision);
-    if (!reply.isDone()) {
-      Duration timeout = context.settings().requestTimeout();
-      Runnable giveUp =
-          () -> {
-            String text = "the cache of %s has not reached revision %d within %s";
-            text = text.formatted(map.prefix(), revision, DurationText.of(timeout));
-            reply.completeExceptionally(new UnavailableException(text, null));
-          };
-      // On the executor, because the caller's callbacks must not hold up the timer.
-      var alarm = context.timer().after(timeout.toNanos(), () -> context.execute(reply, giveUp));
-      var unused = reply.whenComplete((result, thrown) -> alarm.cancel());
-    }
-    return reply;
+  /**
+   * Completes when the cache shows everything that any client had written before this call. That
+   * takes about one round trip, and needs a quorum. It fails as a read of the map does, or with
+   * {@link UnavailableException} if the cache does not catch up within the request timeout.
+   *
+   * <p>etcd before 3.4.31 and 3.5.13, and its gRPC proxy, cannot tell that a watch is up to date.
+   * If the latest revision has changed no record of this map, the cache then loads the map again.
+   */
+  public Reply<@Nullable Void> sync() {
+    return follower.sync();
   }
 
   private Cached<V> decoded(KeyValue stored) {

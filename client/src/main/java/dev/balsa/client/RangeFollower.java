@@ -5,12 +5,15 @@ import dev.balsa.client.FollowerCore.Commit;
 import dev.balsa.client.FollowerCore.Form;
 import dev.balsa.client.FollowerCore.Step;
 import dev.balsa.client.engine.ClientContext;
+import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.Recovery;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
   private static final System.Logger LOG = System.getLogger(RangeFollower.class.getName());
+
+  private static final long FIRST_PROMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long LAST_PROMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** For so long, etcd may delay the events of a new watch. */
+  private static final long RELOAD_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final ClientContext context;
   private final Kv kv;
@@ -113,11 +122,69 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
   @Override
   public Reply<@Nullable Void> awaitRevision(long revision) {
-    return awaitRevision(context.epoch(), revision);
+    return catchUp(revision, Thread.holdsLock(order), false);
   }
 
-  Reply<@Nullable Void> awaitRevision(long epoch, long revision) {
+  /** Waits for a revision that has changed the range, which needs no request. */
+  Reply<@Nullable Void> awaitChange(long epoch, long revision) {
     return content.await(epoch, revision, Thread.holdsLock(order));
+  }
+
+  @Override
+  public Reply<@Nullable Void> sync() {
+    boolean byListener = Thread.holdsLock(order);
+    ReplyChain<Void> chain = new ReplyChain<>();
+    chain.reply().readsOnly();
+    chain.reply().completesIn(context);
+    Watcher watcher = current.watcher;
+    if (watcher != null) { // beside the read, so that both take one round trip
+      boolean unused = watcher.requestProgress(Long.MAX_VALUE, false);
+    }
+    chain.step(
+        () -> kv.read(Get.key(range.key()).countOnly(), GetResult::revision),
+        latest ->
+            chain.step(() -> inTime(catchUp(latest, byListener, true), latest), chain::complete));
+    return chain.reply();
+  }
+
+  private Reply<@Nullable Void> catchUp(long revision, boolean byListener, boolean forSync) {
+    Reply<Void> reply = content.await(context.epoch(), revision, byListener);
+    prompt(reply, revision, forSync, FIRST_PROMPT_NANOS);
+    return reply;
+  }
+
+  /** Asks for progress until a wait ends: a revision that has changed nothing sends no event. */
+  private void prompt(Reply<?> wait, long revision, boolean forSync, long delayNanos) {
+    if (wait.isDone()) {
+      return;
+    }
+    Pass pass = current;
+    Watcher watcher = pass.watcher;
+    if (watcher != null
+        && !watcher.requestProgress(revision, delayNanos > FIRST_PROMPT_NANOS)
+        && delayNanos > RELOAD_AFTER_NANOS
+        && revision <= context.position().revision()) {
+      context.execute(null, () -> pass.reloadFor(revision, forSync));
+    }
+    long next = Math.min(2 * delayNanos, LAST_PROMPT_NANOS);
+    var unused = context.timer().after(delayNanos, () -> prompt(wait, revision, forSync, next));
+  }
+
+  /** Fails a wait for a revision after the client's request timeout. */
+  Reply<@Nullable Void> inTime(Reply<@Nullable Void> wait, long revision) {
+    if (!wait.isDone()) {
+      Duration timeout = context.settings().requestTimeout();
+      Runnable giveUp =
+          () -> {
+            String text = "%s has not reached revision %d within %s";
+            text = text.formatted(name, revision, DurationText.of(timeout));
+            wait.completeExceptionally(new UnavailableException(text, null));
+          };
+      // On the executor, because the caller's callbacks must not hold up the timer.
+      var alarm = context.timer().after(timeout.toNanos(), () -> context.execute(wait, giveUp));
+      var unused = wait.whenComplete((result, thrown) -> alarm.cancel());
+    }
+    return wait;
   }
 
   @Override
@@ -308,6 +375,20 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
         step = core.failed(reason, hopeless);
       }
       perform(step.effect());
+    }
+
+    /**
+     * Without progress messages, only a load proves that nothing has changed. Listeners might miss
+     * versions by that, so it takes a sync if there are any.
+     */
+    private void reloadFor(long revision, boolean forSync) {
+      synchronized (order) {
+        if (over || revision() >= revision || !(forSync || listeners.isEmpty())) {
+          return;
+        }
+        over = true;
+      }
+      Recovery.guard(pass -> pass.retry(0, null), this, this);
     }
 
     private void perform(FollowerCore.Effect effect) {

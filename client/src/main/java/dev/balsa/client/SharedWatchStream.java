@@ -51,11 +51,9 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   /** Whether the stream expects a server that chooses the ids itself. */
   private final boolean cautious;
 
-  /**
-   * The last watch id at each unanswered progress request. An answer does not cover later watches.
-   * If the server drops a request, the next answers are taken to cover fewer watches than they do.
-   */
-  private final Deque<Long> progressRequests = new ArrayDeque<>();
+  // A server may drop or merge progress requests, so there may be fewer answers for good.
+  private long progressRequests;
+  private long progressAnswers;
 
   private final WatchStreamCheck check;
   private final RestoreDetector restores;
@@ -125,6 +123,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       Watcher watcher = watchers.get(id);
       if (watcher != null) {
         creating.add(id);
+        watcher.earlierProgressRequests = progressRequests;
         streams.engine.endpoints().clock().wake();
         WatchCreateRequest request = watcher.createRequest(id);
         firstKey = firstKey.isEmpty() ? request.getKey() : firstKey;
@@ -175,8 +174,8 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       request.setCreateRequest(throwawayWatch());
     } else if (progress
         && watchers.values().stream().allMatch(each -> each.requestedRevision() <= reached)) {
-      progressRequests.add(lastId);
-      request.setProgressRequest(WatchProgressRequest.getDefaultInstance());
+      requestProgress();
+      return;
     } else {
       Map.Entry<Long, Watcher> any = watchers.entrySet().iterator().next();
       creating.add(NO_WATCH);
@@ -196,6 +195,29 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       request.setRangeEnd(any.getKey().concat(ByteString.copyFrom(new byte[1])));
     }
     return request.build();
+  }
+
+  /** Whether the server is known to give no answer to a progress request that can be trusted. */
+  boolean lacksProgress() {
+    return ids.areServers() || check.lacksProgress();
+  }
+
+  /** Asks the server to advance all watches to its revision. */
+  void requestProgress() {
+    progressRequests++;
+    askForUnorderedProgress();
+  }
+
+  /**
+   * Whether a watch may get no progress while the store stays at a revision: servers give none
+   * until every watch of the stream has reached its first revision.
+   *
+   * @param earlierRequests the progress requests from before the watch that its answer must follow
+   */
+  boolean withholdsProgress(long revision, long earlierRequests) {
+    long reached = Math.max(revision, check.reached());
+    return progressAnswers < Math.min(earlierRequests, progressRequests)
+        || watchers.values().stream().anyMatch(each -> each.requestedRevision() > reached);
   }
 
   /** Like {@link #askForRevision}, with a progress request whose answer advances no watch. */
@@ -352,14 +374,15 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       } else if (!response.getCanceled() && !inUse) {
         sendCancel(response.getWatchId()); // a throwaway, or the id had just become free
       }
-    } else if (!response.getCanceled() && !progressRequests.isEmpty()) {
-      long lastCovered = progressRequests.remove();
-      watchers.forEach(
-          (id, watcher) -> {
-            if (id <= lastCovered) {
-              watcher.progress(response.getHeader().getRevision());
-            }
-          });
+    } else if (!response.getCanceled() && progressAnswers < progressRequests) {
+      progressAnswers++;
+      long revision = response.getHeader().getRevision();
+      for (Watcher each : watchers.values()) {
+        // An answer that the server has made before it knew a watch says nothing about that one.
+        if (progressAnswers > each.earlierProgressRequests || revision > each.createdAtRevision) {
+          each.progress(revision);
+        }
+      }
     }
   }
 

@@ -75,6 +75,26 @@ final class WatchStreamCheck {
     return passed;
   }
 
+  /** Returns the highest revision that the server has reported. */
+  long reached() {
+    return reached;
+  }
+
+  /** Returns false while the server's version is unknown; {@link #askMembers} finds it out. */
+  boolean hasProgress() {
+    String known = version == null ? connection.version().of(memberId) : null;
+    if (known != null) {
+      version = known;
+    }
+    return hasReliableProgress(version);
+  }
+
+  /** Whether {@link #hasProgress} will stay false. */
+  boolean lacksProgress() {
+    return !hasProgress()
+        && (version != null || statusRefused || versionRetries.get() > MAX_VERSION_RETRIES);
+  }
+
   /**
    * Notes a response.
    *

@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Opens the watch streams of a client, distributes the watches over them, and moves watches whose
@@ -97,14 +98,51 @@ final class WatchStreamPool extends StreamOpener {
    * monitor.
    */
   void assign(Watcher watcher) {
+    assign(watcher, any -> true);
+  }
+
+  private void assign(Watcher watcher, Predicate<SharedWatchStream> suits) {
     for (SharedWatchStream each : streams) {
-      if (!each.hasEnded() && each.size() < MAX_WATCHES_PER_STREAM) {
+      if (!each.hasEnded() && each.size() < MAX_WATCHES_PER_STREAM && suits.test(each)) {
         Recovery.guard(SharedWatchStream::create, each, watcher, restart);
         return;
       }
     }
     unassigned.add(watcher);
     openIfNeeded();
+  }
+
+  /** See {@link Watcher#requestProgress}. */
+  boolean requestProgress(Watcher watcher, long revision, boolean mayMove) {
+    SharedWatchStream stream;
+    synchronized (this) {
+      stream = watcher.activeStream();
+      if (stream == null || stream.hasEnded() || watcher.nextRevision() > revision) {
+        return true;
+      } else if (stream.lacksProgress()) {
+        return false;
+      }
+    }
+    if (stream.check().hasProgress()) {
+      Recovery.guard(any -> locked(() -> askOrMove(watcher, revision, mayMove)), this, restart);
+    } else {
+      stream.check().askMembers();
+    }
+    return true;
+  }
+
+  private void askOrMove(Watcher watcher, long revision, boolean mayMove) {
+    SharedWatchStream stream = watcher.activeStream();
+    if (stream == null || stream.hasEnded() || !stream.check().hasProgress()) {
+      return;
+    }
+    long earlier = revision > watcher.createdAtRevision ? 0 : watcher.earlierProgressRequests;
+    if (!mayMove || !stream.withholdsProgress(revision, earlier)) {
+      stream.requestProgress();
+      return;
+    }
+    watcher.leaveStream();
+    assign(watcher, other -> !other.withholdsProgress(revision, Long.MAX_VALUE));
   }
 
   /** Removes a stream that has no watches left. */

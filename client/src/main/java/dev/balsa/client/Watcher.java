@@ -65,6 +65,13 @@ public final class Watcher implements AutoCloseable {
   private boolean disconnected;
   private long nextRevision;
   private long requestedRevision;
+
+  /** How many progress requests its stream had sent before this watch's create request. */
+  long earlierProgressRequests;
+
+  /** The store's revision when its stream created it; the maximum until then. */
+  long createdAtRevision = Long.MAX_VALUE;
+
   private long epoch;
   private final List<Event> held = new ArrayList<>();
 
@@ -186,7 +193,23 @@ public final class Watcher implements AutoCloseable {
     scheduleDelivery();
   }
 
+  /**
+   * Asks for a progress message at once, unless the watch has passed a revision. A server may drop
+   * the request, or not have the revision yet, so the caller repeats it.
+   *
+   * @param mayMove whether the watch leaves a stream on which it would get no answer
+   * @return false if the server cannot give one
+   */
+  boolean requestProgress(long revision, boolean mayMove) {
+    return streams.requestProgress(this, revision, mayMove);
+  }
+
   // --- Called by the streams, which hold their monitor. ---
+
+  /** Returns null unless a server has created the watch. */
+  SharedWatchStream activeStream() {
+    return createdAtRevision == Long.MAX_VALUE ? null : stream;
+  }
 
   WatchCreateRequest createRequest(long chosenId) {
     // Always request progress: it advances the revision from which to resume, so that an idle watch
@@ -203,6 +226,8 @@ public final class Watcher implements AutoCloseable {
     stream = newStream;
     id = newId;
     requestedRevision = nextRevision;
+    earlierProgressRequests = Long.MAX_VALUE;
+    createdAtRevision = Long.MAX_VALUE;
     held.clear();
   }
 
@@ -228,6 +253,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   void created(long storeRevision) {
+    createdAtRevision = storeRevision;
     if (watch.isOutdated(streams.engine.restores().contactLosses())) {
       leaveStream();
       end(new CompactedException("the watch was interrupted", 0, null));
@@ -379,7 +405,7 @@ public final class Watcher implements AutoCloseable {
         event.hasPrevKv() ? Optional.of(keys.seen(event.getPrevKv())) : Optional.empty());
   }
 
-  private void leaveStream() {
+  void leaveStream() {
     if (stream != null) {
       stream.cancel(id);
       stream = null;

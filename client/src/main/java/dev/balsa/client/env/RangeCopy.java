@@ -28,6 +28,8 @@ public interface RangeCopy<K, V> extends AutoCloseable {
 
   CompletionStage<@Nullable Void> awaitRevision(long revision);
 
+  CompletionStage<@Nullable Void> sync();
+
   <T> CompletionStage<T> ready(T result);
 
   CompletionStage<@Nullable Void> ended();

@@ -111,12 +111,24 @@ public final class KeyRangeCache implements AutoCloseable {
 
   /**
    * Completes when the cache shows this revision or a later one, and listeners have been called for
-   * its changes. Use it to read your own writes from the cache. If a revision changed nothing in
-   * the range, that takes until the watch is next checked, by default about 2 s. It waits through
-   * an outage, and fails if the cache is no longer updated.
+   * its changes. Use it to read your own writes from the cache. It takes as long as {@link #sync},
+   * waits through an outage, and fails if the cache is no longer updated.
    */
   public CompletionStage<@Nullable Void> awaitRevision(long wanted) {
     return copy.awaitRevision(wanted);
+  }
+
+  /**
+   * Completes when the cache shows everything that any client had written before this call, and
+   * listeners have been called for it. That takes about one round trip, and needs a quorum. It
+   * fails as a read does, or if the cache does not catch up within the client's request timeout.
+   *
+   * <p>etcd before 3.4.31 and 3.5.13, and its gRPC proxy, cannot tell that a watch is up to date.
+   * If the latest revision has changed nothing in the range, the cache then loads the range again.
+   * With listeners, {@link #awaitRevision} waits for the next change instead.
+   */
+  public CompletionStage<@Nullable Void> sync() {
+    return copy.sync();
   }
 
   /**
