@@ -49,6 +49,7 @@ public final class MapCache<V> implements AutoCloseable {
   private final OwnWrites ownWrites;
   private final boolean skipsUnreadable;
   private final RangeFollower<Cached<V>> follower;
+  private final SharedChanges<V> changes;
 
   MapCache(SharedMap<V> map) {
     this.map = map;
@@ -58,6 +59,8 @@ public final class MapCache<V> implements AutoCloseable {
     BiPredicate<Cached<V>, KeyValue> isSame =
         (kept, now) -> kept.stamp() == RangeFollower.stamp(now);
     follower = map.kv.follower(map.range(), new FollowerCore.Form<>(this::decoded, isSame, true));
+    changes = new SharedChanges<>(map.kv.watches.buffers());
+    follower.observe(changes.observer(this::forFeeds));
   }
 
   private MapCache(MapCache<V> strict) {
@@ -66,6 +69,7 @@ public final class MapCache<V> implements AutoCloseable {
     ownWrites = strict.ownWrites;
     skipsUnreadable = true;
     follower = strict.follower;
+    changes = strict.changes;
   }
 
   Reply<MapCache<V>> start() {
@@ -134,13 +138,20 @@ public final class MapCache<V> implements AutoCloseable {
 
   /**
    * Starts a feed whose listener is called only when this cache and its indexes show that revision
-   * or a later one. A slow listener does not delay the cache. The feed ends with the cache.
+   * or a later one. All feeds share the cache's watch and values, and a slow listener delays
+   * neither the cache nor another feed. The feed ends with the cache.
    *
    * @param after the last revision that the listener has got, on any instance; 0 to start afresh
    */
   public MapFeed<V> feed(long after, MapFeed.Listener<V> listener) {
     follower.requireRunning();
-    return map.feed(after, listener, follower.content(), this::entry);
+    var source = new MapFeed.Source<>(follower.content(), changes, skipsUnreadable);
+    return new MapFeed<>(map, source, listener).start(after);
+  }
+
+  private MapFeed.Change<V> forFeeds(FollowerCore.Change<Cached<V>> change) {
+    Function<Cached<V>, V> value = cached -> entry(cached).orElseThrow().value();
+    return MapFeed.Change.of(map, change.key(), change.before(), change.after(), value);
   }
 
   private Optional<Entry<V>> entry(Cached<V> cached) {

@@ -1,7 +1,6 @@
 package dev.balsa.client;
 
 import dev.balsa.api.ServerError;
-import dev.balsa.client.SharedMap.Entry;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
 import java.io.IOException;
@@ -16,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * and in order, or is told to start afresh. Another feed, on any instance, can resume after the
  * last revision that it has got. Thread-safe.
  *
- * <p>Each feed is a watch of its own, and keeps no copy of the map. While its listener is behind,
- * it buffers about 8 MiB of changes. It outlasts failures of connections and servers.
+ * <p>The feeds of a cache share its watch and its decoded values. A feed of the map itself is a
+ * watch of its own. A listener that falls behind catches up from the store, within the memory that
+ * {@link Watcher} describes. A feed outlasts failures of connections and servers.
  *
  * @param <V> the type of the values
  */
@@ -51,54 +51,85 @@ public final class MapFeed<V> implements AutoCloseable {
      */
     void reset(long revision) throws IOException;
 
-    /** Called last if the feed ends for another reason than {@link #close}. By default, it logs. */
+    /**
+     * Called last if the feed ends for another reason than {@link #close}. By default, it logs a
+     * warning, unless the client was closed or the listener has thrown an {@link IOException}, as
+     * it does whenever a browser has gone. That one arrives as an {@link UncheckedIOException}.
+     */
     default void onEnd(RuntimeException reason) {
-      if (!(reason instanceof ClientClosedException)) {
+      if (!(reason instanceof ClientClosedException || reason instanceof UncheckedIOException)) {
         warn("a map's feed has ended: " + KeyRedaction.ofThrown(reason));
       }
     }
   }
 
   /**
-   * A change of a record. Its values are decoded when you ask for them, and throw {@link
-   * InvalidRequestException} if the codec cannot read them.
+   * A change of a record. Its values throw {@link InvalidRequestException} if the codec cannot read
+   * them. Those of a cache's feed are shared with all readers of the cache.
    *
    * @param <V> the type of the values
    */
   public static final class Change<V> {
-    private final MapFeed<V> feed;
-    private final WatchEvent event;
-    private boolean unreadable;
+    private final String id;
 
-    private Change(MapFeed<V> feed, WatchEvent event) {
-      this.feed = feed;
-      this.event = event;
+    // Null if the record does not exist there.
+    private final Supplier<V> before;
+    private final Supplier<V> after;
+
+    private final boolean skipsUnreadable;
+    private volatile boolean unreadable;
+
+    private Change(String id, Supplier<V> before, Supplier<V> after, boolean skipsUnreadable) {
+      this.id = id;
+      this.before = before;
+      this.after = after;
+      this.skipsUnreadable = skipsUnreadable;
+    }
+
+    /** Either side may be null. They are decoded only when the listener asks for them. */
+    static <K, V> Change<V> of(
+        SharedMap<V> map, Bytes key, K before, K after, Function<K, V> decode) {
+      return new Change<>(
+          key.from(map.prefix().size()).utf8(),
+          before == null ? null : () -> decode.apply(before),
+          after == null ? null : () -> decode.apply(after),
+          false);
+    }
+
+    private Change<V> skippingUnreadable() {
+      return new Change<>(id, before, after, true);
     }
 
     /** Returns the ID of the record. */
     public String id() {
-      return event.kv().key().from(feed.prefix.size()).utf8();
+      return id;
     }
 
     /** Returns the old value; empty if the record was created. */
     public Optional<V> before() {
-      return event.previous().flatMap(this::value);
+      return value(before);
     }
 
     /** Returns the new value; empty if the record was removed or has expired. */
     public Optional<V> after() {
-      return event.isPut() ? value(event.kv()) : Optional.empty();
+      return value(after);
     }
 
-    private Optional<V> value(KeyValue stored) {
+    private Optional<V> value(Supplier<V> side) {
       try {
-        return feed.reader.apply(stored).map(Entry::value);
+        return Optional.ofNullable(side).map(Supplier::get);
       } catch (InvalidRequestException failure) {
+        if (skipsUnreadable) {
+          return Optional.empty();
+        }
         unreadable = true;
         throw failure;
       }
     }
   }
+
+  /** What a feed needs of its cache. */
+  record Source<V>(RangeContent<?> content, SharedChanges<V> changes, boolean skipsUnreadable) {}
 
   private interface Call {
     void run() throws IOException;
@@ -114,43 +145,30 @@ public final class MapFeed<V> implements AutoCloseable {
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private final Bytes prefix;
+  /** After so many calls, a listener that is never idle lets others have its carrier thread. */
+  private static final int CALLS_IN_A_ROW = 16;
+
+  private final SharedMap<V> map;
   private final ClientContext context;
-
-  /** Reads at a revision, or at the current one for 0, and returns the current one. */
-  private final LongFunction<Reply<Long>> probe;
-
-  private final Watches watches;
-  private final Function<KeyValue, Optional<Entry<V>>> reader;
   private final Listener<V> listener;
   private final Reply<Void> ended = new Reply<>();
   private final Consumer<Throwable> listenerFailed = this::listenerFailed;
 
   /** Null for a feed of the map itself. */
-  private final RangeContent<?> cache;
+  private final Source<V> cache;
 
   /** Held while the listener runs. */
   private final Object order = new Object();
 
-  /** The last revision that the listener has got; 0 if it has to start afresh. */
+  /** The listener has got all changes up to this revision; 0 if it has to start afresh. */
   private volatile long position;
 
   private volatile Pass current;
 
-  MapFeed(
-      Bytes prefix,
-      ClientContext context,
-      LongFunction<Reply<Long>> probe,
-      Watches watches,
-      RangeContent<?> cache,
-      Function<KeyValue, Optional<Entry<V>>> reader,
-      Listener<V> listener) {
-    this.prefix = prefix;
-    this.context = context;
-    this.probe = probe;
-    this.watches = watches;
+  MapFeed(SharedMap<V> map, Source<V> cache, Listener<V> listener) {
+    this.map = map;
+    context = map.calls.context();
     this.cache = cache;
-    this.reader = reader;
     this.listener = Objects.requireNonNull(listener, "listener");
   }
 
@@ -159,13 +177,20 @@ public final class MapFeed<V> implements AutoCloseable {
     Pass first = new Pass();
     current = first;
     Recovery.whenDone(ended, (none, reason) -> current.stop(), first);
-    if (cache != null) { // a wait that only the cache's end completes, and that can be withdrawn
-      Reply<Void> never = cache.await(Long.MAX_VALUE, 0, false);
+    if (cache != null) {
+      Recovery.whenDone(ended, (none, reason) -> cache.changes().leave(this), first);
+      cache.changes().join(this);
+      // A wait that only the cache's end completes, and that can be withdrawn.
+      Reply<Void> never = cache.content().await(Long.MAX_VALUE, 0, false);
       Recovery.whenDone(never, (none, reason) -> end(Failures.toException(reason)), first);
       var unused = ended.whenComplete((none, reason) -> never.cancel(false));
     }
     first.start();
     return this;
+  }
+
+  long position() {
+    return position;
   }
 
   /** Completes when the feed has ended: normally if it was closed, otherwise with the reason. */
@@ -201,41 +226,107 @@ public final class MapFeed<V> implements AutoCloseable {
     }
   }
 
-  /** One check that the history is there, with the watch after it. */
-  private final class Pass extends WatchPass {
+  /**
+   * Reads the changes of the cache for as long as it has the next ones. Otherwise, it checks that
+   * the store has them, and watches.
+   */
+  private final class Pass extends WatchPass implements SharedChanges.Waiter {
+    private final Runnable follow = this::follow;
+    private final Consumer<Runnable> dispatch = this::dispatch;
+
+    /** Whether the store is known to have reached the position. */
+    private volatile boolean exists;
+
+    /** The cache's watch has shown that nothing has changed between the position and this. */
+    private volatile long quietUntil;
+
+    /** The same from the feed's own watch, once the batch in hand is delivered. */
+    private volatile long progress;
+
+    private volatile boolean hasBatch;
+
     Pass() {
       super(context);
     }
 
-    /** A watch alone would wait silently for a revision that this cluster has never had. */
     @Override
     void begin() {
-      long from = position == 0 && cache != null ? cache.revision() : position;
+      if (cache == null) {
+        probe();
+      } else {
+        dispatch(follow);
+      }
+    }
+
+    @Override
+    public void wake(long restores, long revision) {
+      quietUntil = restores == epoch ? revision : 0;
+      Recovery.guard(dispatch, follow, this);
+    }
+
+    private void follow() {
+      skipTo(quietUntil);
+      boolean takesTurns = context.settings().executor().isEmpty();
+      for (int calls = 0; continues(); calls++) {
+        if (takesTurns && calls == CALLS_IN_A_ROW) {
+          dispatch(follow);
+          return;
+        }
+        switch (cache.changes().next(MapFeed.this, epoch, exists, this)) {
+          case SharedChanges.Revision<V>(long number, var changes, long _) ->
+              tell(number, () -> changed(number, changes));
+          case SharedChanges.Afresh<V>(long head) -> {
+            exists = true;
+            reset(Math.max(head, cache.content().revision()));
+          }
+          case SharedChanges.Elsewhere<V>() -> {
+            probe();
+            return;
+          }
+          case SharedChanges.Nothing<V>() -> {
+            return;
+          }
+        }
+      }
+    }
+
+    /** A watch alone would wait silently for a revision that this cluster has never had. */
+    private void probe() {
+      Get any = Get.key(map.key("\0")).countOnly().atRevision(position);
       Recovery.whenDone(
-          probe.apply(from),
+          map.kv.read(any, GetResult::revision),
           (latest, failure) -> {
+            exists = failure == null;
             if (failure != null) {
               onEnd(Failures.toException(failure));
+            } else if (cacheHasTheRest()) {
+              dispatch(follow);
             } else if (position > 0) {
               watch();
             } else {
-              long revision = from > 0 ? from : latest;
-              whenCached(revision, () -> reset(revision));
+              whenCached(
+                  latest,
+                  () -> {
+                    reset(latest);
+                    watch();
+                  });
             }
           },
           this);
     }
 
+    private boolean cacheHasTheRest() {
+      return cache != null && cache.changes().continues(epoch, position);
+    }
+
     private void reset(long revision) {
       tell(revision, () -> listener.reset(revision));
-      watch();
     }
 
     private void watch() {
-      Watch changes =
-          Watch.range(KeyRange.prefix(prefix)).fromRevision(position + 1).withPrevious();
-      watcher = watches.prepare(changes, this, 1);
-      watches.start(watcher);
+      Watch changes = Watch.range(map.range()).fromRevision(position + 1).withPrevious();
+      watcher = map.kv.watches.prepare(cache == null ? changes : changes.withProgress(), this, 1);
+      map.kv.watches.start(watcher);
       if (!continues()) {
         stop();
       }
@@ -243,27 +334,60 @@ public final class MapFeed<V> implements AutoCloseable {
 
     @Override
     void report(WatchBatch batch) {
+      hasBatch = true;
       whenCached(batch.revision(), () -> deliver(batch.events()));
+    }
+
+    @Override
+    public void onProgress(long revision) {
+      progress = revision;
+      if (!hasBatch) {
+        Recovery.guard(Pass::rejoin, this, this);
+      }
     }
 
     private void deliver(List<WatchEvent> events) {
       Map<Long, List<Change<V>>> revisions = new LinkedHashMap<>();
+      Function<KeyValue, V> decode = stored -> map.entry(stored).value();
       for (WatchEvent each : events) {
         if (each.previous().isEmpty() && !each.isCreate()) {
           onEnd(new CompactedException("an old value is compacted", each.revision(), null));
           return;
         }
+        KeyValue after = each.isPut() ? each.kv() : null;
         revisions
             .computeIfAbsent(each.revision(), first -> new ArrayList<>())
-            .add(new Change<>(MapFeed.this, each));
+            .add(Change.of(map, each.kv().key(), each.previous().orElse(null), after, decode));
       }
       revisions.forEach((revision, changes) -> tell(revision, () -> changed(revision, changes)));
+      hasBatch = false;
+      rejoin();
       watcher.request(1);
+    }
+
+    /** Gives up the feed's own watch once it has caught up with the cache's. */
+    private void rejoin() {
+      skipTo(progress);
+      if (cacheHasTheRest() && continues()) {
+        stop();
+        next();
+      }
+    }
+
+    private void skipTo(long revision) {
+      if (position > 0 && revision > position) {
+        tell(revision, () -> {});
+      }
     }
 
     private void changed(long revision, List<Change<V>> changes) throws IOException {
       try {
-        listener.changed(revision, Collections.unmodifiableList(changes));
+        boolean skips = cache != null && cache.skipsUnreadable();
+        listener.changed(
+            revision,
+            skips
+                ? changes.stream().map(Change::skippingUnreadable).toList()
+                : Collections.unmodifiableList(changes));
       } catch (InvalidRequestException failure) {
         if (changes.stream().noneMatch(each -> each.unreadable)) {
           throw failure;
@@ -273,17 +397,19 @@ public final class MapFeed<V> implements AutoCloseable {
       }
     }
 
+    private void dispatch(Runnable step) {
+      context.execute(null, () -> Recovery.guard(Runnable::run, step, this));
+    }
+
     private void whenCached(long revision, Runnable step) {
-      Runnable dispatch =
-          () -> context.execute(null, () -> Recovery.guard(Runnable::run, step, this));
       if (cache == null) {
-        dispatch.run();
+        dispatch(step);
       } else { // if the wait fails, the cache has ended, and the feed with it
         Recovery.whenDone(
-            cache.await(epoch, revision, false),
+            cache.content().await(epoch, revision, false),
             (none, failure) -> {
               if (failure == null) {
-                dispatch.run();
+                dispatch(step);
               }
             },
             this);
@@ -294,7 +420,7 @@ public final class MapFeed<V> implements AutoCloseable {
       synchronized (order) {
         if (continues()) {
           Recovery.guard(Call::runUnchecked, call, listenerFailed);
-          position = revision;
+          position = Math.max(position, revision);
         }
       }
     }

@@ -20,7 +20,6 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -270,19 +269,7 @@ public final class SharedMap<V> {
    * @param after the last revision that the listener has got, on any instance; 0 to start afresh
    */
   public MapFeed<V> feed(long after, MapFeed.Listener<V> listener) {
-    return feed(after, listener, null, stored -> Optional.of(entry(stored)));
-  }
-
-  MapFeed<V> feed(
-      long after,
-      MapFeed.Listener<V> listener,
-      RangeContent<?> cache,
-      Function<KeyValue, Optional<Entry<V>>> reader) {
-    LongFunction<Reply<Long>> probe =
-        revision ->
-            kv.read(Get.key(key("\0")).countOnly().atRevision(revision), GetResult::revision);
-    return new MapFeed<>(prefix, calls.context(), probe, kv.watches, cache, reader, listener)
-        .start(after);
+    return new MapFeed<>(this, null, listener).start(after);
   }
 
   /** Loads all records into a cache that stays up to date until it is closed. */

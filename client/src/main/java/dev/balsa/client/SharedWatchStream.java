@@ -338,6 +338,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     if (reached != null) {
       reached.deliverQueued();
     }
+    streams.buffers.enforce();
     call.request(1);
   }
 

@@ -25,7 +25,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class WatchIterator implements Iterator<WatchBatch>, AutoCloseable {
 
-  private static final int PREFETCH_BATCHES = 16;
+  /** Few, because they no longer count towards the client's {@link BufferLimit}. */
+  private static final int PREFETCH_BATCHES = 4;
 
   private final Watcher watcher;
   private final Deque<WatchBatch> batches = new ArrayDeque<>();

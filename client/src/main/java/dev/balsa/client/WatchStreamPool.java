@@ -44,6 +44,8 @@ final class WatchStreamPool extends StreamOpener {
    */
   private static final int TOLERATED_REFUSALS = 20;
 
+  final BufferLimit buffers;
+
   private final List<SharedWatchStream> streams = new ArrayList<>();
   private final Deque<Watcher> unassigned = new ArrayDeque<>();
   private final Set<Watcher> all = new LinkedHashSet<>();
@@ -65,6 +67,7 @@ final class WatchStreamPool extends StreamOpener {
 
   WatchStreamPool(Engine engine) {
     super(engine, new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000)));
+    buffers = new BufferLimit(engine.environment());
   }
 
   void add(Watcher watcher) {
@@ -77,6 +80,7 @@ final class WatchStreamPool extends StreamOpener {
           if (outage != null) {
             watcher.end(Failures.toException(outage));
           } else if (!watcher.hasEnded()) {
+            buffers.register(watcher.signals);
             all.add(watcher);
             assign(watcher);
           }
@@ -163,7 +167,7 @@ final class WatchStreamPool extends StreamOpener {
     streams.clear();
     unassigned.clear();
     for (Watcher each : List.copyOf(all)) {
-      if (!each.isPaused()) {
+      if (!each.signals.isPaused()) {
         unassigned.add(each);
         each.lost(cause);
       }

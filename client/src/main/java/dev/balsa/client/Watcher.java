@@ -4,17 +4,15 @@ import dev.balsa.api.DirectMemory;
 import dev.balsa.api.Event;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchResponse;
+import dev.balsa.client.WatchBuffer.Signal;
 import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.Recovery;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +28,23 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The buffer for undelivered events is bounded. When it is full, the client cancels the watch at
- * the server, and resumes it from the next revision when half of the buffer has been delivered. So
- * memory use stays small, other watches on the same stream are not delayed, and no events are lost.
+ * <p>The changes that wait for all listeners of a client take at most a sixteenth of the heap, and
+ * at most 128 MiB. If a listener falls behind, the client cancels its watch at the server, and
+ * resumes it when the listener has caught up with what is buffered. So other watches are not
+ * delayed, and no events are lost.
  */
 public final class Watcher implements AutoCloseable {
 
   private static final Consumer<Throwable> LISTENER_FAILED =
       Recovery.logging(Watcher.class, "watch listener failed; the watch continues");
 
-  static final int MAX_EVENTS_WAITING = 4_096;
-  static final long MAX_BYTES_WAITING = 8 << 20;
+  /** The estimated size of the objects around a key and its value, or around a batch. */
+  private static final int OBJECT_BYTES = 200;
 
-  /** The estimated size of an event without its keys and values. */
-  private static final int EVENT_BYTES = 32;
+  /** After so many calls, a listener that is never idle lets others have its carrier thread. */
+  private static final int CALLS_IN_A_ROW = 16;
+
+  final WatchBuffer signals;
 
   private final WatchStreamPool streams;
   private final KeyPrefix keys;
@@ -78,20 +79,6 @@ public final class Watcher implements AutoCloseable {
   /** Their size; undefined while there are none. */
   private long heldBytes;
 
-  /** Set under both monitors, while signals are waiting; cleared under the monitor of streams. */
-  private volatile boolean paused;
-
-  // Guarded by the monitor of signals. An ArrayDeque that fails to grow would lose its content.
-  private final Queue<Signal> signals = new ConcurrentLinkedQueue<>();
-  private int eventsWaiting;
-  private long bytesWaiting;
-  private long demand;
-  private boolean delivery;
-  private boolean silenced;
-
-  /** A pending call of the listener, with the number and size of its events. */
-  private record Signal(Runnable delivery, int events, long bytes) {}
-
   /**
    * @param demand how many batches may be delivered before {@link #request} is called
    * @param inline whether the listener gets events on the thread that has received them
@@ -108,7 +95,7 @@ public final class Watcher implements AutoCloseable {
     this.keys = keys;
     this.watch = watch;
     this.listener = listener;
-    this.demand = demand;
+    signals = new WatchBuffer(streams.buffers, demand, this::rewind, this::resume);
     nextRevision = watch.request().getStartRevision();
     epoch = streams.engine.epoch();
     started.completesIn(streams.engine);
@@ -159,10 +146,7 @@ public final class Watcher implements AutoCloseable {
       leaveStream();
       streams.forget(this);
     }
-    synchronized (signals) {
-      silenced = true;
-      signals.clear();
-    }
+    signals.close();
     started.completeExceptionally(new ClientClosedException("the watch was closed", null));
     ended.complete(null);
     streams.runDeferred();
@@ -187,9 +171,7 @@ public final class Watcher implements AutoCloseable {
 
   /** Allows more batches to be delivered. */
   void request(long batches) {
-    synchronized (signals) {
-      demand = demand + batches < 0 ? Long.MAX_VALUE : demand + batches;
-    }
+    signals.request(batches);
     scheduleDelivery();
   }
 
@@ -248,10 +230,6 @@ public final class Watcher implements AutoCloseable {
     return requestedRevision;
   }
 
-  boolean isPaused() {
-    return paused;
-  }
-
   void created(long storeRevision) {
     createdAtRevision = storeRevision;
     if (watch.isOutdated(streams.engine.restores().contactLosses())) {
@@ -265,7 +243,7 @@ public final class Watcher implements AutoCloseable {
     long next = nextRevision;
     if (disconnected) {
       disconnected = false;
-      signal(() -> listener.onResumed(next));
+      signal(new Signal(() -> listener.onResumed(Math.min(next, firstUndelivered()))));
     }
     streams.execute(started, () -> started.complete(next));
   }
@@ -275,7 +253,7 @@ public final class Watcher implements AutoCloseable {
     held.clear();
     if (!disconnected && started.isDone()) {
       disconnected = true;
-      signal(() -> listener.onDisconnected(cause));
+      signal(new Signal(() -> listener.onDisconnected(cause)));
     }
   }
 
@@ -297,17 +275,17 @@ public final class Watcher implements AutoCloseable {
     if (terminated) {
       return;
     }
-    enqueue(
+    Runnable last =
         () -> {
           try {
+            signals.close();
             started.completeExceptionally(reason);
             ended.completeExceptionally(reason);
           } finally {
             listener.onEnd(reason);
           }
-        },
-        0,
-        0);
+        };
+    signals.add(new Signal(last));
     terminated = true;
     stream = null;
     streams.forget(this);
@@ -320,7 +298,7 @@ public final class Watcher implements AutoCloseable {
     }
     nextRevision = revision + 1;
     if (watch.wantsProgress()) {
-      signal(() -> listener.onProgress(revision));
+      signal(new Signal(() -> listener.onProgress(revision), revision, OBJECT_BYTES, false));
     }
   }
 
@@ -366,36 +344,46 @@ public final class Watcher implements AutoCloseable {
     return events.stream().mapToLong(Watcher::weight).sum();
   }
 
-  /** Queues the events that have not been queued before. */
+  /** Queues the events that have not been queued before, in batches of whole revisions. */
   private void deliver(List<Event> whole) {
+    long share = streams.buffers.share();
+    List<WatchEvent> batch = new ArrayList<>();
     long bytes = 0;
-    WatchEvent[] events = new WatchEvent[whole.size()];
-    int count = 0;
-    for (int i = 0; i < events.length; i++) {
-      Event each = whole.get(i);
-      if (each.getKv().getModRevision() >= nextRevision) {
-        events[count++] = seen(each);
+    for (Event each : whole) {
+      long revision = each.getKv().getModRevision();
+      if (bytes > share && revision != batch.getLast().revision()) {
+        enqueue(batch, bytes);
+        batch.clear();
+        bytes = 0;
+      }
+      if (revision >= nextRevision) {
+        batch.add(seen(each));
         bytes += weight(each);
       }
     }
-    if (count > 0) {
-      long revision = events[count - 1].kv().modRevision();
-      WatchEvent[] fresh = count == events.length ? events : Arrays.copyOf(events, count);
-      WatchBatch batch = new WatchBatch(revision, List.of(fresh));
-      enqueue(() -> listener.onBatch(batch), count, bytes);
-      nextRevision = revision + 1; // only now, because a batch that was not queued must come again
-      pauseIfFull();
+    if (!batch.isEmpty()) {
+      enqueue(batch, bytes);
+    }
+    if (signals.isFull()) {
+      pause();
     }
   }
 
+  private void enqueue(List<WatchEvent> events, long bytes) {
+    WatchBatch batch = new WatchBatch(events.getLast().revision(), List.copyOf(events));
+    long from = events.getFirst().revision();
+    long charge = streams.buffers.charge(OBJECT_BYTES + bytes);
+    signals.add(
+        new Signal(() -> listener.onBatch(batch), from, charge, true));
+    nextRevision = batch.revision() + 1; // only now: a batch that was not queued must come again
+  }
+
   private static long weight(Event event) {
-    return EVENT_BYTES
-        + weight(event.getKv())
-        + (event.hasPrevKv() ? weight(event.getPrevKv()) : 0);
+    return weight(event.getKv()) + (event.hasPrevKv() ? weight(event.getPrevKv()) : 0);
   }
 
   private static long weight(dev.balsa.api.KeyValue kv) {
-    return kv.getKey().size() + (long) kv.getValue().size();
+    return OBJECT_BYTES + kv.getKey().size() + (long) kv.getValue().size();
   }
 
   private WatchEvent seen(Event event) {
@@ -412,38 +400,53 @@ public final class Watcher implements AutoCloseable {
     }
   }
 
+  /** Leaves the stream until there is room again. A watch that has none is waiting anyway. */
+  private void pause() {
+    if (stream != null) {
+      signals.pause();
+      held.clear();
+      leaveStream();
+    }
+  }
+
   // --- Delivery to the listener. ---
 
-  private void signal(Runnable delivery) {
-    enqueue(delivery, 0, 0);
+  /** Drops the newest events, to get them from the server again when the listener is ready. */
+  private void rewind(long bytesLeft) {
+    synchronized (streams) {
+      long from = signals.dropDownTo(bytesLeft);
+      if (from > 0) {
+        nextRevision = from;
+        pause();
+      }
+    }
+    streams.runDeferred();
     scheduleDelivery();
   }
 
-  private void enqueue(Runnable delivery, int events, long bytes) {
-    synchronized (signals) {
-      if (!silenced) {
-        signals.add(new Signal(delivery, events, bytes));
-        eventsWaiting += events;
-        bytesWaiting += bytes;
-      }
+  /** A rewind may have put it before the revision from which the watch has resumed. */
+  private long firstUndelivered() {
+    synchronized (streams) {
+      return Math.min(nextRevision, signals.firstRevision());
     }
   }
 
-  private void pauseIfFull() {
-    synchronized (signals) {
-      if (paused
-          || terminated
-          || (eventsWaiting <= MAX_EVENTS_WAITING && bytesWaiting <= MAX_BYTES_WAITING)) {
-        return;
+  private void resume() {
+    synchronized (streams) {
+      if (signals.unpause() && !terminated) {
+        Recovery.guard(WatchStreamPool::assign, streams, this, streams.restart);
       }
-      paused = true;
     }
-    held.clear();
-    leaveStream();
+    streams.runDeferred();
+  }
+
+  private void signal(Signal signal) {
+    signals.add(signal);
+    scheduleDelivery();
   }
 
   private void scheduleDelivery() {
-    if (beginDelivery()) {
+    if (signals.beginDelivery()) {
       Recovery.guard(Watcher::dispatch, this, dispatchAgain);
     }
   }
@@ -460,65 +463,20 @@ public final class Watcher implements AutoCloseable {
   void deliverQueued() {
     if (!inline) {
       scheduleDelivery();
-    } else if (beginDelivery()) {
+    } else if (signals.beginDelivery()) {
       Recovery.guard(Deliveries::run, deliverAll, dispatchAgain);
     }
   }
 
-  /** Returns false if there is nothing to deliver, or another thread does it. */
-  private boolean beginDelivery() {
-    synchronized (signals) {
-      if (delivery || !canDeliver()) {
-        return false;
-      }
-      delivery = true;
-      return true;
-    }
-  }
-
-  private boolean canDeliver() {
-    Signal next = signals.peek();
-    return next != null && (next.events() == 0 || demand > 0);
-  }
-
   private void deliverAll() {
-    for (Signal next = take(); next != null; next = take()) {
-      Recovery.guard(Runnable::run, next.delivery(), LISTENER_FAILED);
-      resumeIfPaused();
-    }
-  }
-
-  private Signal take() {
-    synchronized (signals) {
-      if (!canDeliver()) {
-        delivery = false;
-        return null;
-      }
-      Signal next = signals.remove();
-      eventsWaiting -= next.events();
-      bytesWaiting -= next.bytes();
-      if (next.events() > 0 && demand != Long.MAX_VALUE) {
-        demand--;
-      }
-      return next;
-    }
-  }
-
-  private void resumeIfPaused() {
-    if (!paused) {
-      return;
-    }
-    synchronized (signals) {
-      if (eventsWaiting > MAX_EVENTS_WAITING / 2 || bytesWaiting > MAX_BYTES_WAITING / 2) {
+    boolean takesTurns = !inline && streams.engine.settings().executor().isEmpty();
+    for (int calls = 0; !takesTurns || calls < CALLS_IN_A_ROW; calls++) {
+      Signal next = signals.take();
+      if (next == null) {
         return;
       }
+      Recovery.guard(Runnable::run, next.delivery(), LISTENER_FAILED);
     }
-    synchronized (streams) {
-      if (paused && !terminated) {
-        paused = false;
-        Recovery.guard(WatchStreamPool::assign, streams, this, streams.restart);
-      }
-    }
-    streams.runDeferred();
+    Recovery.guard(Watcher::dispatch, this, dispatchAgain);
   }
 }

@@ -70,6 +70,10 @@ public final class Watches {
     return new Watcher(streams, keys, watch, listener, Long.MAX_VALUE, true);
   }
 
+  BufferLimit buffers() {
+    return streams.buffers;
+  }
+
   /** See {@link Watch#whileInContact}. */
   long contactLosses() {
     return streams.engine.restores().contactLosses();

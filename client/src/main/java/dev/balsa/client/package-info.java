@@ -56,8 +56,8 @@
  *                            the caller gets an {@link OutcomeUnknownException}
  *   a write has to wait      later writes wait behind it
  *   a watch stream ends      its watches resume on another server, after the last revision delivered
- *   a listener is too slow   the client cancels its watch at the server, and resumes it when half of the buffered
- *                            events have been delivered
+ *   a listener is too slow   the client cancels its watch at the server, may drop buffered events, and gets them
+ *                            again when the listener is ready
  *   a lease renewal fails    another server is asked; the owner is notified no later than the lease expires
  *   a token is rejected      the client logs in again and retries the request; a write keeps its place in the order
  * </pre>
@@ -89,11 +89,11 @@
  *
  * <pre>
  *   caches    MapCache, KeyRangeCache and a map's listener each have a RangeFollower: its FollowerCore decides,
- *             and its RangeContent answers, with IndexRows for each MapIndex. A MapFeed has a watch of its own.
+ *             and its RangeContent answers, with IndexRows for each MapIndex. Its MapFeeds read SharedChanges.
  *             A Pager sizes and bounds the pages of every read of a whole range
  *   writes    maps and counters queue theirs in KeyWrites: its WriteCore gives each key one Turn at a time
  *   locks     QueueTicket, QueueWatch and SessionPool
- *   streams   WatchStreamPool for watches, LeaseRenewer for leases
+ *   streams   WatchStreamPool for watches, whose WatchBuffers have one BufferLimit; LeaseRenewer for leases
  *   requests  Calls hands them to dev.balsa.client.engine, whose documentation has the path of one write
  * </pre>
  *

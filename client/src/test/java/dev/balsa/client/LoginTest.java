@@ -58,6 +58,18 @@ class LoginTest {
   }
 
   @Test
+  void aLoginDoesNotWaitForTheExecutorBecauseLeasesDependOnIt() {
+    List<Runnable> held = new ArrayList<>();
+    try (BalsaClient busy =
+        cluster.client(FakeCluster.URLS[0]).user("ada", "secret").executor(held::add).build()) {
+      Reply<PutResult> put = busy.kv().put("k", "v");
+      time.pass(50);
+      List.copyOf(held).forEach(Runnable::run); // only once, so it has to be the put's completion
+      assertNotNull(put.getNow(null));
+    }
+  }
+
+  @Test
   void aTokenOutlastsARestartWithALongElection() {
     cluster.epoch = 7;
     assertWrites();

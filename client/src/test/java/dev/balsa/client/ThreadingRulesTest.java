@@ -45,7 +45,7 @@ class ThreadingRulesTest {
     Path build = Path.of(System.getProperty("test.build.directory", "target"));
     Map<Nesting, String> nestings =
         new MonitorGraph(build.resolve("classes/dev/balsa/client")).nestings();
-    assertTrue(nestings.containsKey(new Nesting("StreamOpener", "Watcher.signals")));
+    assertTrue(nestings.containsKey(new Nesting("StreamOpener", "WatchBuffer")));
     nestings.keySet().removeIf(each -> level(each.outer()) < level(each.inner()));
     assertEquals(Map.of(), nestings);
   }

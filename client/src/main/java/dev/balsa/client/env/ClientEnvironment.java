@@ -1,5 +1,6 @@
 package dev.balsa.client.env;
 
+import dev.balsa.api.DirectMemory;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import java.util.Optional;
@@ -43,6 +44,11 @@ public interface ClientEnvironment {
   /** Returns by how much a test has advanced the time of jobs; empty outside tests. */
   default Optional<ScheduleOffset> scheduleOffset() {
     return Optional.empty();
+  }
+
+  /** Returns how many bytes of changes may wait for all listeners of a client together. */
+  default long watchBufferBytes() {
+    return Math.min(DirectMemory.maxHeapBytes() / 16, 128 << 20);
   }
 
   /** Returns a name by which an operator can find this process. */
