@@ -28,8 +28,8 @@ import java.util.Optional;
  * </pre>
  *
  * <p>Beside etcd's protocol, there are the trailer {@link NoEffectTrailer}, the services {@code
- * balsa.History}, {@code balsa.Writes}, {@code balsa.Move}, {@code balsa.Observers} and {@code
- * balsa.Autopilot}, and the protocol between members, {@code balsa.Peer}.
+ * balsa.History}, {@code balsa.Writes}, {@code balsa.Move}, {@code balsa.Observers}, {@code
+ * balsa.Autopilot} and {@code balsa.Console}, and the protocol between members, {@code balsa.Peer}.
  */
 public enum WireExtension {
   /** {@code uint64}: see {@link StalenessBound}. */

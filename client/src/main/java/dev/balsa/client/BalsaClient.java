@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.engine.Engine;
+import dev.balsa.client.engine.EngineEndpoints;
 import dev.balsa.client.engine.settings.Backoff;
 import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.engine.settings.DurationText;
@@ -10,6 +11,7 @@ import dev.balsa.client.env.EndpointConflict;
 import dev.balsa.client.env.EndpointWait;
 import dev.balsa.client.env.EnvironmentHolder;
 import dev.balsa.client.env.KeyClaims;
+import dev.balsa.client.env.OpenEndpoints;
 import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.StmScope;
 import io.grpc.ClientInterceptor;
@@ -77,6 +79,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     var unusedToo = ClientEnvironment.shared(this, EndpointWait.class, () -> wait);
     EndpointConflict conflict = () -> engine.endpoints().conflict() != null;
     var unusedAsWell = ClientEnvironment.shared(this, EndpointConflict.class, () -> conflict);
+    var unusedEndpoints =
+        ClientEnvironment.shared(this, OpenEndpoints.class, () -> new EngineEndpoints(engine));
     leases = new Leases(calls, keys, kv, leaseRenewer);
     sessions = new SessionPool(engine, leases);
     queues = new QueueWatches(engine, kv, watches);

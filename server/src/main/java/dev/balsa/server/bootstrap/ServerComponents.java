@@ -9,6 +9,7 @@ import dev.balsa.server.api.calls.CallObservers;
 import dev.balsa.server.api.calls.MemoryAccount;
 import dev.balsa.server.api.console.Console;
 import dev.balsa.server.api.console.ConsoleSettings;
+import dev.balsa.server.api.console.LazyConsole;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.transport.HttpPort;
@@ -78,6 +79,7 @@ public final class ServerComponents implements AutoCloseable {
   private HttpPort monitoring;
 
   private HttpPages pages;
+  private LazyConsole console;
   private BackupSetup backups;
 
   /** Does nothing if the store is not being rewritten. */
@@ -184,15 +186,19 @@ public final class ServerComponents implements AutoCloseable {
     CallObservers observers = new CallObservers(tracing, audit);
     ApiServices api =
         new ApiServices(memberApi, checked.api(), metrics, environment.clock(), observers, memory);
+    console =
+        new LazyConsole(
+            () ->
+                Console.open(
+                    ConsoleSettings.of(config, Versions.balsa()),
+                    memberApi,
+                    metrics,
+                    api.usage(),
+                    audit,
+                    environment.forOptionalAgents()));
+    api.show(console);
     if (platform.listens() && hasConsole(config)) {
-      pages.show(
-          Console.open(
-              ConsoleSettings.of(config, Versions.balsa()),
-              memberApi,
-              metrics,
-              api.usage(),
-              audit,
-              environment.forOptionalAgents()));
+      pages.show(console.open());
     }
     probes.close();
     if (setup.joins()) {
@@ -346,6 +352,9 @@ public final class ServerComponents implements AutoCloseable {
       setup.addStepsToLeavePeers(steps);
     }
     steps.add(stopReencryption);
+    if (console != null) {
+      steps.add(console::close);
+    }
     if (backups != null) {
       steps.add(backups::close);
     }

@@ -62,6 +62,7 @@ final class BalsaCtl implements AutoCloseable {
   private final Terminal terminal;
   private List<String> toRun;
   private BalsaClient client;
+  private CurrentMember member;
 
   BalsaCtl(Terminal terminal) {
     this.terminal = terminal;
@@ -192,6 +193,14 @@ final class BalsaCtl implements AutoCloseable {
       client = flags.connect(flags.endpoints(), terminal);
     }
     return client;
+  }
+
+  /** The member for requests whose answers differ among the members. */
+  CurrentMember member() {
+    if (member == null) {
+      member = new CurrentMember(client(), flags.commandTimeout());
+    }
+    return member;
   }
 
   /**

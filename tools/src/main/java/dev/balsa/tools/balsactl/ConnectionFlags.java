@@ -2,15 +2,8 @@ package dev.balsa.tools.balsactl;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
-import dev.balsa.client.tls.Authorities;
-import dev.balsa.client.tls.ContextRecipe;
-import dev.balsa.client.tls.KeyPairFiles;
-import dev.balsa.client.tls.OwnKeys;
-import dev.balsa.client.tls.SecretClient;
 import dev.balsa.client.tls.SharedSecrets;
-import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.tools.grammar.DurationConverter;
-import dev.balsa.tools.output.FailureText;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -18,14 +11,9 @@ import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -119,8 +107,10 @@ final class ConnectionFlags {
   private int maxResponseBytes;
 
   /** The flags for other servers. */
-  static ConnectionFlags of(Path authorities, Path certificate, Path key, boolean insecure) {
+  static ConnectionFlags of(
+      Path secretFile, Path authorities, Path certificate, Path key, boolean insecure) {
     ConnectionFlags flags = new ConnectionFlags();
+    flags.secretFile = secretFile;
     flags.authorities = authorities;
     flags.certificate = certificate;
     flags.key = key;
@@ -231,35 +221,5 @@ final class ConnectionFlags {
     Tls verifying = authorities == null ? Tls.system() : Tls.trusting(authorities);
     Tls tls = unverified ? Tls.insecureSkipVerify() : verifying;
     return certificate == null ? tls : tls.identity(certificate, key);
-  }
-
-  /** The TLS settings, for connections that do not use gRPC. */
-  SSLContext sslContext(TlsLibrary library) {
-    try {
-      OwnKeys keys;
-      X509ExtendedTrustManager trust;
-      if (hasSecret()) {
-        SecretClient derived = new SecretClient(this::secrets);
-        keys = derived.keys();
-        trust = derived.trust();
-      } else {
-        KeyPairFiles own = certificate == null ? null : KeyPairFiles.read(certificate, key);
-        keys = own == null ? null : new OwnKeys(() -> own);
-        trust = unverified ? new AnyCertificate() : Authorities.read(authorities);
-      }
-      if (library == TlsLibrary.BORING_SSL) {
-        List<String> suites = ContextRecipe.suites(List.of());
-        return new BoringSslContext(
-            new ContextRecipe(
-                    true, keys, trust, false, ContextRecipe.ALL_VERSIONS, suites, List.of())
-                .with(library));
-      }
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys == null ? null : new KeyManager[] {keys}, new TrustManager[] {trust}, null);
-      return context;
-    } catch (IOException | GeneralSecurityException e) {
-      throw new UserError(
-          UserError.BAD_ARGS, "--cacert, --cert or --key cannot be used: " + FailureText.of(e));
-    }
   }
 }

@@ -2,7 +2,6 @@ package dev.balsa.tools.balsactl;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.env.EndpointWait;
-import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.server.config.RawArguments;
 import dev.balsa.tools.grammar.DurationConverter;
 import dev.balsa.tools.output.FailureText;
@@ -21,7 +20,6 @@ import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -264,6 +262,14 @@ final class GlobalFlags {
   }
 
   BalsaClient connect(List<String> servers, Terminal terminal, Duration requestTimeout) {
+    return connect(servers, terminal, requestTimeout, connection);
+  }
+
+  private BalsaClient connect(
+      List<String> servers,
+      Terminal terminal,
+      Duration requestTimeout,
+      ConnectionFlags connection) {
     if (grpcLog == null && !Boolean.getBoolean("balsa.debug")) {
       grpcLog = Logger.getLogger("io.grpc");
       grpcLog.setLevel(Level.OFF);
@@ -295,6 +301,11 @@ final class GlobalFlags {
     } catch (IllegalArgumentException | UncheckedIOException unusableFlag) {
       throw new UserError(UserError.BAD_ARGS, FailureText.of(unusableFlag));
     }
+  }
+
+  /** Connects with the login, but without the secret and the certificates. */
+  BalsaClient connectWithoutTls(List<String> servers, Terminal terminal, Duration requestTimeout) {
+    return connect(servers, terminal, requestTimeout, new ConnectionFlags());
   }
 
   /** The token from the flags; empty if there is none. */
@@ -341,11 +352,6 @@ final class GlobalFlags {
   /** As in etcdctl, 0 leaves only the limit of the command itself. */
   Duration dialTimeout() {
     return dialTimeout.isZero() ? Duration.ofDays(1) : dialTimeout;
-  }
-
-  /** The TLS settings of the flags, for connections that do not use gRPC. */
-  SSLContext sslContext(TlsLibrary library) {
-    return connection.sslContext(library);
   }
 
   /** The URL of an endpoint. */

@@ -2,6 +2,7 @@ package dev.balsa.tools.balsactl;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.balsa.client.BalsaException;
 import dev.balsa.client.Bytes;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class LastWriters {
       if (about.isPresent() && about.get().get("auth_enabled").getAsBoolean()) {
         keys.ranges().forEach(range -> writers.read(calls, range, after, upTo));
       }
-    } catch (UserError error) {
+    } catch (UserError | BalsaException error) {
       command.terminal().printError("cannot determine who made the changes: " + error.getMessage());
     }
     return writers;

@@ -104,6 +104,12 @@ final class MakeMirrorCommand extends CtlCommand {
   private String destPassword;
 
   @Option(
+      names = "--dest-secret-file",
+      paramLabel = "FILE",
+      description = "Like --secret-file, for the destination.")
+  private Path destSecretFile;
+
+  @Option(
       names = "--dest-cacert",
       paramLabel = "FILE",
       description = "Like --cacert, for the destination.")
@@ -170,7 +176,8 @@ final class MakeMirrorCommand extends CtlCommand {
         .as(
             destUser,
             destPassword,
-            ConnectionFlags.of(destAuthorities, destCertificate, destKey, destInsecure))
+            ConnectionFlags.of(
+                destSecretFile, destAuthorities, destCertificate, destKey, destInsecure))
         .connect(List.of(arguments.get(0).split(",", -1)), terminal(), REQUEST_TIMEOUT);
   }
 

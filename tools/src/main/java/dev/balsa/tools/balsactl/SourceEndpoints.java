@@ -1,22 +1,40 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.client.BalsaClient;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
 /**
  * Chooses the scheme for {@code undo --from-server}. The TLS flags are meant for the cluster, while
  * the source is usually a restored server on this machine that was started without certificates.
+ *
+ * @param endpoints a comma-separated list, as the user has typed it
  */
-record SourceEndpoints(GlobalFlags flags) {
+record SourceEndpoints(GlobalFlags flags, String endpoints) {
 
-  /** The URLs for a comma-separated list of endpoints. */
-  List<String> urls(String endpoints) {
-    return Arrays.stream(endpoints.split(",", -1)).map(String::strip).map(this::url).toList();
+  List<String> urls() {
+    return isPlain() ? typed() : typed().stream().map(this::url).toList();
+  }
+
+  /** Connects to the {@link #urls}. The secret would bring TLS although they ask for none. */
+  BalsaClient connect(List<String> urls, Terminal terminal, Duration timeout) {
+    return isPlain()
+        ? flags.connectWithoutTls(urls, terminal, timeout)
+        : flags.connect(urls, terminal, timeout);
+  }
+
+  private boolean isPlain() {
+    return typed().stream().allMatch(each -> each.startsWith("http://"));
+  }
+
+  private List<String> typed() {
+    return Arrays.stream(endpoints.split(",", -1)).map(String::strip).toList();
   }
 
   private String url(String endpoint) {

@@ -5,11 +5,14 @@ import com.google.gson.JsonObject;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.Member;
 import dev.balsa.api.MemberListRequest;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
 import dev.balsa.tools.grammar.DurationConverter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -77,18 +80,31 @@ final class TopCommand extends CtlCommand {
     if (limit < 1) {
       throw new UserError(UserError.BAD_ARGS, "--limit must be at least 1");
     }
-    List<String> endpoints = cluster ? members() : List.of();
+    Map<String, BalsaClient> members = new LinkedHashMap<>();
+    try {
+      for (String endpoint : cluster ? members() : List.<String>of()) {
+        members.computeIfAbsent(
+            endpoint, _ -> ctl().flags().connect(List.of(endpoint), terminal()));
+      }
+      return show(members);
+    } finally {
+      members.values().forEach(BalsaClient::close);
+    }
+  }
+
+  /** Prints the load of these members, or without {@code --cluster} that of one endpoint. */
+  private int show(Map<String, BalsaClient> members) {
     boolean live =
         !once
             && ctl().flags().format() == CommandOutput.Format.simple
             && !terminal().coloured(Terminal.Colour.QUIET, "").isEmpty(); // a terminal
     TopView view = new TopView(limit, sort.name());
     if (!live) {
-      JsonObject response = query(endpoints, view);
+      JsonObject response = query(members, view);
       return print(CommandOutput.of(() -> response).simple(() -> view.lines(response)));
     }
     do {
-      List<String> lines = view.lines(query(endpoints, view));
+      List<String> lines = view.lines(query(members, view));
       terminal().replaceScreen(String.join("\n", lines));
     } while (terminal().pause(interval));
     return 0;
@@ -107,33 +123,29 @@ final class TopCommand extends CtlCommand {
     return endpoints;
   }
 
-  private JsonObject query(List<String> endpoints, TopView view) {
+  private JsonObject query(Map<String, BalsaClient> members, TopView view) {
     JsonObject request = new JsonObject();
     request.addProperty("sort", sort.name());
-    request.addProperty("limit", endpoints.isEmpty() ? limit : Math.min(1_000, limit * MERGED));
+    request.addProperty("limit", cluster ? Math.min(1_000, limit * MERGED) : limit);
     request.addProperty("client", client);
     if (keys.isGiven()) {
       Ranges range = keys.range("top");
       request.addProperty("key", HistoryCommand.base64(range.key()));
       request.addProperty("range_end", HistoryCommand.base64(range.end()));
     }
-    JsonCalls calls = new JsonCalls(ctl());
-    if (endpoints.isEmpty()) {
-      return calls.post("top", request);
+    if (!cluster) {
+      return new JsonCalls(ctl()).post("top", request);
     }
     JsonArray responses = new JsonArray();
-    for (String endpoint : endpoints) {
-      try {
-        Optional<JsonObject> response = calls.find(List.of(endpoint), "top", request);
-        response.ifPresentOrElse(
-            responses::add,
-            () ->
-                terminal()
-                    .printError(endpoint + " is not a Balsa server, or its console is disabled"));
-      } catch (UserError unreachable) {
-        terminal().printError(endpoint + ": " + unreachable.getMessage());
-      }
-    }
+    members.forEach(
+        (endpoint, connected) -> {
+          try {
+            CurrentMember member = new CurrentMember(connected, ctl().flags().commandTimeout());
+            responses.add(new JsonCalls(member).post("top", request));
+          } catch (UserError | BalsaException e) {
+            terminal().printError(endpoint + ": " + BalsaCtl.explain(e));
+          }
+        });
     if (responses.isEmpty()) {
       throw new UserError(UserError.FAILED, "no member responded");
     }

@@ -55,7 +55,8 @@ final class UndoCommand extends CtlCommand {
       paramLabel = "ENDPOINTS",
       description =
           "Read the old values from this server, such as one restored from a backup; --to"
-              + " then refers to its history and defaults to its current revision.")
+              + " then refers to its history and defaults to its current revision. With"
+              + " http://, it gets neither the secret nor a certificate.")
   private String source;
 
   @Option(names = "--dry-run", description = "Only show the changes.")
@@ -96,8 +97,9 @@ final class UndoCommand extends CtlCommand {
     if (source == null) {
       return undoFrom(client(), selection);
     }
-    List<String> endpoints = new SourceEndpoints(ctl().flags()).urls(source);
-    try (BalsaClient other = ctl().flags().connect(endpoints, terminal(), SOURCE_TIMEOUT)) {
+    SourceEndpoints chosen = new SourceEndpoints(ctl().flags(), source);
+    List<String> endpoints = chosen.urls();
+    try (BalsaClient other = chosen.connect(endpoints, terminal(), SOURCE_TIMEOUT)) {
       return new SecondServer(other, source, loginAdvice(endpoints.get(0)))
           .run(ctl().flags(), () -> undoFrom(other, selection));
     }
@@ -265,7 +267,7 @@ final class UndoCommand extends CtlCommand {
     JsonObject answer;
     try {
       answer = new ChangeReader(ctl(), selection).read(0, 0, 1);
-    } catch (UserError unknown) {
+    } catch (UserError | BalsaException unknown) {
       keys.hintAtFlags(this, selection); // etcd has no list of changes
       return;
     }

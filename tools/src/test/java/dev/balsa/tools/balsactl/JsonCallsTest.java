@@ -2,8 +2,11 @@ package dev.balsa.tools.balsactl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
+import dev.balsa.api.ServerError;
+import dev.balsa.client.NotAllowedException;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Etcdctl.Output;
 import java.io.IOException;
@@ -51,8 +54,9 @@ class JsonCallsTest {
       assertEquals(1, calls.post("tree", page).get("keys").getAsInt());
 
       asRoot(endpoint, "user revoke-role ann reader");
-      UserError refused = assertThrows(UserError.class, () -> calls.post("tree", page));
-      assertEquals("etcdserver: permission denied", refused.getMessage());
+      NotAllowedException refused =
+          assertThrows(NotAllowedException.class, () -> calls.post("tree", page));
+      assertTrue(ServerError.PERMISSION_DENIED.is(refused), refused::toString);
     }
   }
 

@@ -193,26 +193,16 @@ class MomentResolverTest {
   }
 
   @Test
-  void diffWorksAndExplainsWhyWhenUsersCannotBeDetermined() throws IOException {
-    HttpServer refusing =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    refusing.createContext(
-        "/balsa/",
-        call -> {
-          byte[] response = "{\"code\":7,\"message\":\"no names today\"}".getBytes(UTF_8);
-          call.sendResponseHeaders(403, response.length);
-          call.getResponseBody().write(response);
-          call.close();
-        });
-    refusing.start();
+  void diffWorksAndExplainsWhyWhenUsersCannotBeDetermined() {
     try (World world = new World()) {
       world.ok("put", "app/limit", "5");
-      String both = "127.0.0.1:" + refusing.getAddress().getPort() + "," + world.endpoint();
-      Output diff = new Ctl(both).balsactl("", "diff", "--from", "1");
+      // Enough for the keys, but not for the member's description of itself.
+      Output diff =
+          new Ctl(world.endpoint()).balsactl("", "diff", "--from", "1", "--max-recv-bytes=120");
       assertTrue(diff.out().startsWith("created app/limit 5\n"), diff.toString());
-      assertEquals("cannot determine who made the changes: no names today\n", diff.err());
-    } finally {
-      refusing.stop(0);
+      assertTrue(
+          diff.err().matches("cannot determine who made the changes: .*RESOURCE_EXHAUSTED.*\n"),
+          diff::toString);
     }
   }
 

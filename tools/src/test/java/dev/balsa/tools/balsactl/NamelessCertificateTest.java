@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Etcdctl.Output;
 import java.io.IOException;
@@ -37,7 +38,7 @@ class NamelessCertificateTest {
   @TempDir Path directory;
 
   @Test
-  void commandsOverGrpcAndOverHttpWork() throws Exception {
+  void commandsOfEtcdAndOfBalsaWork() throws Exception {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(256);
     KeyPair pair = generator.generateKeyPair();
@@ -56,8 +57,9 @@ class NamelessCertificateTest {
         Output tree = run(ctl, trust, "tree");
         assertEquals("k\n", tree.out(), tree.err());
       }
-      Output refused = run(ctl, "--cacert=" + other, "tree");
-      assertTrue(refused.err().contains("x509: "), refused::toString);
+      // The command tries again until its timeout.
+      Eventually.contains(
+          "x509: ", () -> run(ctl, "--cacert=" + other, "--command-timeout=1s", "tree").err());
     }
   }
 

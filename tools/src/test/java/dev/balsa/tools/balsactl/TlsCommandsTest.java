@@ -121,7 +121,7 @@ class TlsCommandsTest {
   }
 
   @Test
-  void commandsOverHttpAcceptTheSameCertificates() {
+  void theConsolesCallsAcceptTheSameCertificates() {
     Output tree = withoutScheme.balsactl("", "--insecure-skip-tls-verify", "tree");
     assertEquals("k\n", tree.out(), tree.err());
   }

@@ -15,6 +15,7 @@ import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StatusNames;
 import dev.balsa.server.platform.tracing.CallTrace;
 import dev.balsa.server.state.auth.Credentials;
+import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -180,6 +181,11 @@ public final class UnaryCall implements OpenCall {
   /** The request as a client in this JVM has built it; null if it has to be parsed. */
   public Object parsedRequest() {
     return call instanceof ParsedRequest direct ? direct.parsedRequest() : null;
+  }
+
+  /** The attributes of the client's connection. */
+  public Attributes connection() {
+    return call.getAttributes();
   }
 
   /** The client's credentials. */

@@ -6,6 +6,7 @@ import dev.balsa.server.api.top.UsageMeter;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.metrics.Metrics;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Serves the console's pages and the calls that they need. Thread-safe. */
@@ -13,8 +14,9 @@ public final class Console implements AutoCloseable {
 
   /** What a member without a console answers at the console's paths. */
   public static final String OFF =
-      "this member's console is off. Set --balsa-console=on (in Spring Boot:"
-          + " balsa.embedded.flags.balsa-console=on), and do not disable --enable-grpc-gateway";
+      "this member serves no console. Open it with balsactl console, or set --balsa-console=on (in"
+          + " Spring Boot: balsa.embedded.flags.balsa-console=on), and do not disable"
+          + " --enable-grpc-gateway";
 
   /** The path of the static files. */
   public static final String PAGES = "/console/";
@@ -22,17 +24,42 @@ public final class Console implements AutoCloseable {
   /** The path of the calls. */
   public static final String CALLS = "/balsa/";
 
+  /** Answers the calls under {@link #CALLS}. */
+  @FunctionalInterface
+  public interface CallHandler {
+    /**
+     * Answers one call.
+     *
+     * @param name the last element of the path
+     * @param reply called once, on any thread
+     */
+    void serve(String name, ConsoleRequest request, Consumer<ConsoleResponse> reply);
+  }
+
   private final StaticFiles files;
   private final ConsoleAccessFilter accessFilter;
-  private final ConsoleApi api;
-  private final AgentHandle figures;
+  private final CallHandler api;
+  private final Runnable onClose;
 
-  private Console(
-      StaticFiles files, ConsoleAccessFilter accessFilter, ConsoleApi api, AgentHandle figures) {
+  private Console(StaticFiles files, boolean readOnly, CallHandler api, Runnable onClose) {
     this.files = files;
-    this.accessFilter = accessFilter;
+    this.accessFilter = new ConsoleAccessFilter(readOnly);
     this.api = api;
-    this.figures = figures;
+    this.onClose = onClose;
+  }
+
+  /**
+   * Creates the console of a process that is no member, and passes the calls on to one.
+   *
+   * @param edition a number that differs for each start
+   */
+  public static Console relaying(long edition, boolean readOnly, CallHandler calls) {
+    return new Console(new StaticFiles(edition, readOnly, true), readOnly, calls, () -> {});
+  }
+
+  /** Returns the gateway's paths that change nothing. */
+  public static Set<String> readOnlyPaths() {
+    return ConsoleAccessFilter.READ_ONLY_PATHS;
   }
 
   /**
@@ -54,16 +81,17 @@ public final class Console implements AutoCloseable {
             memberApi.maintenance(),
             metrics,
             environment.clock());
-    return new Console(
-        new StaticFiles(environment.clock().wallMillis(), settings.readOnly()),
-        new ConsoleAccessFilter(settings),
+    ConsoleApi api =
         new ConsoleApi(
             memberApi,
             settings,
             figures,
             usage,
-            ConsoleAudit.of(audit, memberApi.authority(), environment.clock())),
-        environment.start(figures));
+            ConsoleAudit.of(audit, memberApi.authority(), environment.clock()));
+    StaticFiles files =
+        new StaticFiles(environment.clock().wallMillis(), settings.readOnly(), false);
+    AgentHandle sampling = environment.start(figures);
+    return new Console(files, settings.readOnly(), api::serve, sampling::close);
   }
 
   /** Whether the console serves a request: its own paths, and {@code /} for browsers. */
@@ -103,6 +131,6 @@ public final class Console implements AutoCloseable {
 
   @Override
   public void close() {
-    figures.close();
+    onClose.run();
   }
 }

@@ -7,7 +7,7 @@ import java.util.Set;
 final class ConsoleAccessFilter {
 
   /** The gateway's read-only paths. */
-  private static final Set<String> READ_ONLY_PATHS =
+  static final Set<String> READ_ONLY_PATHS =
       Set.of(
           "/v3/kv/range",
           "/v3/watch",
@@ -25,16 +25,16 @@ final class ConsoleAccessFilter {
           "/v3/auth/role/get",
           "/v3/auth/role/list");
 
-  private final ConsoleSettings settings;
+  private final boolean readOnly;
 
-  ConsoleAccessFilter(ConsoleSettings settings) {
-    this.settings = settings;
+  ConsoleAccessFilter(boolean readOnly) {
+    this.readOnly = readOnly;
   }
 
   /** Whether a page of a read-only console calls the gateway to change something. */
   boolean isForbiddenChange(ConsoleRequest request) {
     String origin = request.header().apply("origin");
-    return settings.readOnly()
+    return readOnly
         && origin != null
         && isOwnPage(request, origin)
         && !READ_ONLY_PATHS.contains(request.path());

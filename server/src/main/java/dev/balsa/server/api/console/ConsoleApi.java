@@ -24,8 +24,6 @@ import dev.balsa.server.state.auth.Credentials;
 import dev.balsa.server.state.history.Moment;
 import dev.balsa.server.state.history.RevisionByTime;
 import dev.balsa.server.state.history.RevisionTimes;
-import io.grpc.Attributes;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Instant;
@@ -52,9 +50,6 @@ final class ConsoleApi {
   private static final int INTERNAL = 13;
   private static final int UNIMPLEMENTED = 12;
   private static final int UNAVAILABLE = 14;
-
-  private static final Metadata.Key<String> AUTHORIZATION =
-      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
   private final MemberApi memberApi;
   private final LimitedExecutor background;
@@ -90,8 +85,8 @@ final class ConsoleApi {
     try {
       Arguments arguments = Arguments.of(request.body());
       switch (name) {
-        case "about" -> reply.accept(ConsoleResponse.json(about(credentials(request))));
-        case "logout" -> reply.accept(ConsoleResponse.json(logOut(credentials(request))));
+        case "about" -> reply.accept(ConsoleResponse.json(about(request.credentials())));
+        case "logout" -> reply.accept(ConsoleResponse.json(logOut(request.credentials())));
         case "tree" -> tree(arguments, request, reply);
         case "changes" -> changes(arguments, request, reply);
         case "moment" -> moment(arguments, request, reply);
@@ -101,7 +96,7 @@ final class ConsoleApi {
         default -> reply.accept(ConsoleResponse.error(404, 5, "Not Found"));
       }
     } catch (IllegalArgumentException e) {
-      audit.refused(loggedName(name), request, credentials(request), Status.Code.INVALID_ARGUMENT);
+      audit.refused(loggedName(name), request, request.credentials(), Status.Code.INVALID_ARGUMENT);
       reply.accept(ConsoleResponse.error(400, INVALID_ARGUMENT, e.getMessage()));
     }
   }
@@ -151,7 +146,7 @@ final class ConsoleApi {
         ConsoleAudit.MEMBER,
         null,
         request,
-        credentials(request),
+        request.credentials(),
         reply,
         logged -> member(id, request, logged));
   }
@@ -210,7 +205,7 @@ final class ConsoleApi {
         ConsoleAudit.TOP,
         all,
         request,
-        credentials(request),
+        request.credentials(),
         reply,
         logged -> top(top, filter, mayRead(all), request, logged));
   }
@@ -279,7 +274,7 @@ final class ConsoleApi {
         ConsoleAudit.TREE,
         range,
         request,
-        credentials(request),
+        request.credentials(),
         reply,
         logged -> run(request, mayRead(range), answer, logged));
   }
@@ -334,7 +329,7 @@ final class ConsoleApi {
         ConsoleAudit.CHANGES,
         range,
         request,
-        credentials(request),
+        request.credentials(),
         reply,
         logged -> run(request, mayRead(range), answer, logged));
   }
@@ -397,7 +392,7 @@ final class ConsoleApi {
             : ConsoleAudit.REVISION_AT,
         null,
         request,
-        credentials(request),
+        request.credentials(),
         reply,
         logged -> run(request, AuthSnapshot::mustBeKnown, answer, logged));
   }
@@ -458,16 +453,7 @@ final class ConsoleApi {
 
   /** Null if the caller has permission. */
   private EtcdError refusal(ConsoleRequest request, Authority.AccessRule rule) {
-    return memberApi.authority().check(credentials(request), rule);
-  }
-
-  private static Credentials credentials(ConsoleRequest request) {
-    Metadata headers = new Metadata();
-    String token = request.header().apply("authorization");
-    if (token != null) {
-      headers.put(AUTHORIZATION, token);
-    }
-    return Credentials.of(headers, Attributes.EMPTY);
+    return memberApi.authority().check(request.credentials(), rule);
   }
 
   private static ConsoleResponse answerTo(Supplier<JsonElement> answer) {

@@ -3,6 +3,7 @@ package dev.balsa.server.api.console;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -31,6 +32,8 @@ public record ConsoleResponse(
           "no-referrer",
           "Cross-Origin-Resource-Policy",
           "same-origin");
+
+  private static final Map<String, String> NO_STORE = Map.of("Cache-Control", "no-store");
 
   public ConsoleResponse {
     headers = Map.copyOf(headers);
@@ -62,7 +65,17 @@ public record ConsoleResponse(
         result,
         "application/json",
         json.toString().getBytes(StandardCharsets.UTF_8),
-        Map.of("Cache-Control", "no-store"));
+        NO_STORE);
+  }
+
+  /** Returns the response of a call whose JSON another process has written. */
+  public static ConsoleResponse json(byte[] json) {
+    return with(200, "application/json", json, NO_STORE);
+  }
+
+  /** Returns an error of gRPC with an HTTP status. */
+  public static ConsoleResponse error(int status, Status failure) {
+    return error(status, failure.getCode().value(), failure.getDescription());
   }
 
   /** An error in the gateway's format. */
@@ -72,6 +85,13 @@ public record ConsoleResponse(
     error.addProperty("message", message);
     error.add("details", new JsonArray());
     return json(status, Status.fromCodeValue(code).getCode(), error);
+  }
+
+  /** Returns the status of a call that has failed. */
+  public Status failure() {
+    JsonElement error = JsonParser.parseString(new String(content, StandardCharsets.UTF_8));
+    JsonElement message = error.getAsJsonObject().get("message");
+    return result.toStatus().withDescription(message.isJsonNull() ? null : message.getAsString());
   }
 
   static ConsoleResponse text(int status, String text) {

@@ -57,6 +57,7 @@ final class MetricsHistory implements Agent {
     this.writeDurations = RecentDurations.ofRequests(metrics.server, "Put", "DeleteRange", "Txn");
     this.readDurations = RecentDurations.ofRequests(metrics.server, "Range");
     this.syncs = RecentDurations.ofSyncs(metrics.disk);
+    this.eventsBefore = metrics.mvcc.events.get();
     this.lastNanos = clock.nanoTime();
     this.nextNanos = lastNanos + INTERVAL_NANOS;
   }

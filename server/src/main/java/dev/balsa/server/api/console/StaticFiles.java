@@ -36,16 +36,17 @@ final class StaticFiles {
   private record Page(byte[] content, String policy) {}
 
   private final String edition;
-  private final boolean readOnly;
+  private final String attributes;
   private volatile Page page;
 
   /**
    * @param edition a number that differs for each start of a server
    * @param readOnly whether the page offers no changes
+   * @param relayed whether balsactl serves the page
    */
-  StaticFiles(long edition, boolean readOnly) {
+  StaticFiles(long edition, boolean readOnly, boolean relayed) {
     this.edition = Long.toHexString(edition) + "/";
-    this.readOnly = readOnly;
+    this.attributes = (readOnly ? " data-read-only" : "") + (relayed ? " data-balsactl" : "");
   }
 
   /**
@@ -67,7 +68,7 @@ final class StaticFiles {
     String theme = text("theme.js");
     String html =
         text("index.html")
-            .replace("{{mode}}", readOnly ? " data-read-only" : "")
+            .replace("{{mode}}", attributes)
             .replace("{{edition}}", edition)
             .replace("{{theme.js}}", theme)
             .replace("{{style.css}}", style);

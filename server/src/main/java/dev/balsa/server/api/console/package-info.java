@@ -47,6 +47,9 @@
  *     {"interval_ms":5000,"series":{"time_ms":[..],"writes_per_second":[..],..}}
  * </pre>
  *
+ * <p>Every member also serves these calls over gRPC, as {@code balsa.Console}, with the same
+ * permissions. balsactl uses that: for its commands, and to serve the pages itself.
+ *
  * <p>{@code time_ms} is there if the member knows the time, to the second.
  *
  * <p>The transport's {@code HttpPolicy} refuses pages of other sites; the content security policy

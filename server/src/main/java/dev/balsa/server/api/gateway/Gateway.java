@@ -5,6 +5,8 @@ import dev.balsa.server.api.calls.ShortageStatus;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.wire.GrpcTimeout;
 import dev.balsa.server.platform.logging.Log;
+import io.grpc.Attributes;
+import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.List;
@@ -37,12 +39,28 @@ public final class Gateway {
 
   private final Routes routes;
   private final BackgroundQueue converters;
-  private final ApiServices api;
+  private final UnknownPathLog unknownPaths;
+
+  private interface UnknownPathLog {
+    void log(String path, Metadata headers, Attributes connection);
+  }
 
   public Gateway(ApiServices api) {
-    this.api = api;
+    this.unknownPaths = api::logUnknownPath;
     this.routes = new Routes(api.services(), api.unknownMethods());
     this.converters = new BackgroundQueue(api::execute, api.memory().plan().maxJsonConversions());
+  }
+
+  /** Creates the gateway of a process that is no member, whose handlers pass the calls on. */
+  public Gateway(HandlerRegistry handlers, BackgroundQueue converters) {
+    this.unknownPaths = (_, _, _) -> {};
+    this.routes = new Routes(List.of(), handlers);
+    this.converters = converters;
+  }
+
+  /** Returns the full name of the gRPC method of a path; null if it has none. */
+  public static String methodOf(String path) {
+    return Routes.methodOf(path);
   }
 
   /** Whether a path belongs to the gateway, even if no method has it. */
@@ -147,7 +165,7 @@ public final class Gateway {
   }
 
   private GatewayCall refuseUnknown(String path, Map<String, String> headers, GatewayReply reply) {
-    api.logUnknownPath(path, metadata(headers), reply.connection());
+    unknownPaths.log(path, metadata(headers), reply.connection());
     return refuse(Status.NOT_FOUND.withDescription("Not Found"), reply);
   }
 

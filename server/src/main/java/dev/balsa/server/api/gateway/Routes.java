@@ -100,9 +100,13 @@ final class Routes {
     this.others = others;
   }
 
+  static String methodOf(String path) {
+    return Methods.BY_PATH.get(path);
+  }
+
   /** The method of a path; null if there is none. */
   Route find(String path) {
-    String method = Methods.BY_PATH.get(path);
+    String method = methodOf(path);
     return method == null
         ? null
         : found.computeIfAbsent(method, name -> route(served(name), MethodCatalog.method(name)));

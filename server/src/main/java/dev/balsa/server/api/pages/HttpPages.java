@@ -27,7 +27,7 @@ public final class HttpPages {
   private static final String NOT_HEALTHY =
       "{\"health\":\"false\",\"reason\":\"NOT SERVING CLIENTS\"}";
 
-  /** Null while the member waits for its cluster. */
+  /** Null while the member waits for its cluster, and in a process that is no member. */
   private final MemberApi memberApi;
 
   private final ApiSettings settings;
@@ -115,13 +115,20 @@ public final class HttpPages {
                         : PageResponse.error(UNAVAILABLE, NOT_HEALTHY))));
   }
 
+  /** Returns the pages of a process that serves nothing but a console. */
+  public static HttpPages ofConsole(Console console) {
+    HttpPages pages = new HttpPages(Map.of());
+    pages.show(console);
+    return pages;
+  }
+
   private static PageResponse waiting(String reason) {
     return PageResponse.error(UNAVAILABLE, "[-]cluster failed: " + reason);
   }
 
   /** Whether these are the pages of a member that waits for its cluster. */
   public boolean isWaiting() {
-    return memberApi == null;
+    return memberApi == null && console == null;
   }
 
   /**

@@ -59,7 +59,7 @@ public record HttpRequestIn(
 
   /** Returns the request in the form that the console expects. */
   ConsoleRequest forConsole() {
-    return new ConsoleRequest(query.method(), query.path(), headers::get, body, connection);
+    return new ConsoleRequest(query.method(), query.path(), headers::get, body, connection, null);
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.balsa.server.api.calls.OpenStreams;
 import dev.balsa.server.api.calls.PiecewiseResponses;
 import dev.balsa.server.api.calls.UnknownMethods;
 import dev.balsa.server.api.calls.WaitingCalls;
+import dev.balsa.server.api.console.LazyConsole;
 import dev.balsa.server.api.recipe.CleanUpRetries;
 import dev.balsa.server.api.recipe.GrantedKeys;
 import dev.balsa.server.api.top.UsageMeter;
@@ -44,6 +45,7 @@ public final class ApiServices {
   private final MemoryAccount memory;
   private final CleanUpRetries cleanUps = new CleanUpRetries();
   private final HealthService health = new HealthService();
+  private final ConsoleService console = new ConsoleService();
   private final ApiSettings settings;
   private final UsageMeter usage;
   private final PiecewiseResponses piecewise;
@@ -123,6 +125,7 @@ public final class ApiServices {
             new MoveService(context).bind(binder),
             new LockService(context, waiting, cleanUps, new GrantedKeys()).bind(binder),
             new ElectionService(context, waiting, cleanUps, new GrantedKeys()).bind(binder),
+            console.bind(binder),
             health.bind(binder));
     this.unknownMethods =
         new UnknownMethods(
@@ -130,6 +133,11 @@ public final class ApiServices {
             services.stream()
                 .map(service -> service.getServiceDescriptor().getName())
                 .collect(Collectors.toSet()));
+  }
+
+  /** Serves the calls of a console, which in turn needs {@link #usage}. */
+  public void show(LazyConsole shown) {
+    console.show(shown);
   }
 
   /** The cost of the calls of the last seconds. */

@@ -1,10 +1,14 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.raft.node.CloseSteps;
+import dev.balsa.server.api.calls.BackgroundQueue;
 import dev.balsa.server.api.calls.MemoryAccount;
+import dev.balsa.server.api.console.Console;
+import dev.balsa.server.api.gateway.Gateway;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.platform.env.BackgroundExecutor;
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NettyEventLoops;
@@ -13,6 +17,7 @@ import dev.balsa.server.platform.memory.JvmHeap;
 import dev.balsa.server.platform.memory.MemoryPlan;
 import dev.balsa.server.platform.tls.TlsServer;
 import io.grpc.Attributes;
+import io.grpc.HandlerRegistry;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -22,6 +27,7 @@ import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +38,9 @@ import java.util.List;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a channel that fails to close is closed anyway
 public final class HttpPort implements AutoCloseable {
+
+  /** More than a member accepts with the largest request size that etcd recommends. */
+  private static final int MAX_CONSOLE_BODY_BYTES = 16 << 20;
 
   /** Monitoring has a little memory of its own, in a plan's base, so clients cannot keep it out. */
   private static final int MONITORING_BYTES = 1 << 20;
@@ -93,6 +102,33 @@ public final class HttpPort implements AutoCloseable {
         template.tls(),
         Http1Settings.of(HttpPolicy.of(template.config()), api, pages),
         grpc.connections());
+  }
+
+  /**
+   * Opens the socket of {@code balsactl console} on the loopback interface.
+   *
+   * @param port 0 for a free one
+   * @param handlers serve the calls of the gateway
+   * @param background converts large messages
+   * @throws IOException if the port cannot be listened on
+   */
+  public static HttpPort forConsole(
+      int port, Console console, HandlerRegistry handlers, BackgroundExecutor background)
+      throws IOException {
+    MemoryAccount memory = new MemoryAccount(MemoryPlan.ofServer(JvmHeap.maxBytes()), () -> 0);
+    BackgroundQueue converters =
+        new BackgroundQueue(background, memory.plan().maxJsonConversions());
+    return open(
+        List.of(Listener.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))),
+        null,
+        new Http1Settings(
+            HttpPages.ofConsole(console),
+            new Gateway(handlers, converters),
+            HttpPolicy.DEFAULT,
+            MAX_CONSOLE_BODY_BYTES,
+            memory.unread(),
+            null),
+        new Connections(null, memory));
   }
 
   private static HttpPort open(

@@ -58,6 +58,7 @@ public final class MethodCatalog {
       case HealthGrpc.SERVICE_NAME -> HealthGrpc.getServiceDescriptor().getMethods();
       case HistoryMethods.SERVICE_NAME ->
           List.of(HistoryMethods.getRevisionAtMethod(), HistoryMethods.getTimeOfMethod());
+      case ConsoleMethods.SERVICE_NAME -> List.of(ConsoleMethods.CALL);
       case WriteMethods.SERVICE_NAME -> WriteMethods.all();
       case ObserverMethods.SERVICE_NAME -> List.of(ObserverMethods.getMemberAddMethod());
       case MoveMethods.SERVICE_NAME ->

@@ -256,5 +256,5 @@ async function* watchAnswers(range, signal) {
 if (throughBalsactl) {
   // If this fails, so do the calls of the pages, which show the reason.
   const about = await call('/balsa/about').catch(() => ({}));
-  sessionStorage.setItem(USER, about.user || '');
+  sessionStorage.setItem(USER, about.caller?.user || '');
 }

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * A headless Chromium, controlled by W3C WebDriver. Like a user, {@link #see} and {@link #click}
  * wait until an element appears; nothing sleeps for a fixed time.
  */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
 
   static final String DOWN = "\ue015";
   static final String ENTER = "\ue007";
@@ -90,7 +90,7 @@ final class Browser implements AutoCloseable {
   }
 
   /** Starts a browser. */
-  static Browser start() throws IOException {
+  public static Browser start() throws IOException {
     Path program = Program.CHROMIUM.path();
     Path driver = Program.CHROMEDRIVER.path();
     for (int attempt = 1; ; attempt++) {
@@ -147,17 +147,17 @@ final class Browser implements AutoCloseable {
   }
 
   /** Opens a URL. */
-  void open(String address) throws IOException {
+  public void open(String address) throws IOException {
     send("POST", session + "/url", Map.of("url", address));
   }
 
   /** Runs the body of a function in the page. */
-  JsonElement run(String script, Object... arguments) throws IOException {
+  public JsonElement run(String script, Object... arguments) throws IOException {
     return send("POST", session + "/execute/sync", Map.of("script", script, "args", arguments));
   }
 
   /** Waits until the page shows a text. */
-  void see(String text) throws IOException {
+  public void see(String text) throws IOException {
     find("body", text);
   }
 
@@ -165,7 +165,7 @@ final class Browser implements AutoCloseable {
    * Waits until an element that matches the selector shows a text, and returns all text of the
    * element.
    */
-  String see(String what, String text) throws IOException {
+  public String see(String what, String text) throws IOException {
     return until(
             "not seen: " + text + " in " + what,
             found -> !found.isJsonNull(),

@@ -8,12 +8,11 @@ import org.junit.jupiter.api.Test;
 
 class ConsoleAccessFilterTest {
 
-  private final ConsoleAccessFilter accessFilter = new ConsoleAccessFilter(ConsoleSettings.DEFAULT);
+  private final ConsoleAccessFilter accessFilter = new ConsoleAccessFilter(false);
 
   @Test
   void aReadOnlyConsoleRejectsChanges() {
-    ConsoleAccessFilter strict =
-        new ConsoleAccessFilter(new ConsoleSettings(true, "", "", 0, Map.of()));
+    ConsoleAccessFilter strict = new ConsoleAccessFilter(true);
     assertTrue(strict.isForbiddenChange(gateway("/v3/kv/put", "http://a:1")));
     assertTrue(strict.isForbiddenChange(gateway("/v3/kv/txn", "http://a:1")));
     assertTrue(strict.isForbiddenChange(gateway("/v3beta/kv/put", "http://a:1")));

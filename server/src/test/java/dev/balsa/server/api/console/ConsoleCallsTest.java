@@ -59,7 +59,7 @@ class ConsoleCallsTest {
       for (String path : new String[] {"/", "/console/", "/balsa/about"}) {
         var response = HttpCalls.get(without.endpoints().get(0) + path, "Accept", "text/html");
         assertEquals(404, response.statusCode());
-        assertTrue(response.body().contains("Set --balsa-console=on"), response.body());
+        assertTrue(response.body().contains("set --balsa-console=on"), response.body());
       }
       assertEquals(
           "404 page not found\n",
