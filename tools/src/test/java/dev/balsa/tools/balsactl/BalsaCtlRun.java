@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,9 +23,17 @@ public final class BalsaCtlRun {
 
   /** Runs a command in this JVM. */
   public static Output run(byte[] input, String... arguments) {
+    return run(Map.of(), input, arguments);
+  }
+
+  /** Runs a command in this JVM with these variables. */
+  public static Output run(Map<String, String> variables, byte[] input, String... arguments) {
+    Map<String, String> all = new HashMap<>(TIMEOUTS);
+    all.putAll(variables);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    int exit = BalsaCtl.run(terminal(new ByteArrayInputStream(input), out, err), arguments);
+    Terminal terminal = new Terminal(new ByteArrayInputStream(input), out, err, all, false, null);
+    int exit = BalsaCtl.run(terminal, arguments);
     return new Output(
         exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
   }

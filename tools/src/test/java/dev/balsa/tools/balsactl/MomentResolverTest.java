@@ -1,10 +1,8 @@
 package dev.balsa.tools.balsactl;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Delete;
 import dev.balsa.client.Put;
@@ -14,8 +12,6 @@ import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;

@@ -8,11 +8,10 @@ import static dev.balsa.client.x509.DerReader.SEQUENCE;
 import static dev.balsa.client.x509.DerReader.wrap;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.programs.Eventually;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The commands in the {@code sh} blocks of one section of the manual, and the settings in its
@@ -24,6 +26,8 @@ import java.util.regex.Pattern;
  *   COMMAND   # ... prints "TEXT"    its output must contain that text
  *   for m in ADDRESSES; do scp FILES $m:/etc/balsa/; done      copies the files to these machines
  * </pre>
+ *
+ * <p>A page's {@code export ETCDCTL_ENDPOINTS=…} is no step, but holds for all its sections.
  *
  * <p>A step "Repeat steps 2 to 3 on 10.0.0.2" runs the commands of those steps on that machine.
  */
@@ -46,10 +50,47 @@ record Runbook(List<Step> steps) {
   private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.[01]\\.\\d");
   private static final Pattern REPEAT =
       Pattern.compile("(?m)^\\d+\\. Repeat steps (\\d) to \\d on (.*)$");
+  private static final String EXPORT = "export ETCDCTL_ENDPOINTS=";
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
 
-  /** Reads a section of a page, up to the next heading of the same or a higher level. */
+  /**
+   * Reads a section for a cluster without a secret. Its commands get the page's endpoints as a
+   * flag.
+   */
   static Runbook of(String page, String heading) {
+    String endpoints = variablesOf(page).get("ETCDCTL_ENDPOINTS");
+    return new Runbook(
+        asTyped(page, heading).steps().stream()
+            .map(step -> step instanceof Command command ? with(endpoints, command) : step)
+            .toList());
+  }
+
+  private static Command with(String endpoints, Command command) {
+    String line = command.line().replaceFirst("^ETCDCTL_SECRET_FILE= ", "");
+    if (endpoints != null) {
+      line = line.replaceFirst("^balsactl (?!--endpoints)", "$0--endpoints " + endpoints + " ");
+    }
+    return new Command(command.machine(), line, command.comment());
+  }
+
+  /** Returns the variables that a page sets for balsactl. */
+  static Map<String, String> variablesOf(String page) {
+    return Page.read(Page.MANUAL.resolve(page))
+        .text()
+        .lines()
+        .filter(line -> line.strip().startsWith(EXPORT))
+        .limit(1)
+        .flatMap(line -> words(line.split("#", 2)[0]).stream().skip(1))
+        .map(word -> word.split("=", 2))
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+  }
+
+  /**
+   * Reads a section of a page, up to the next heading of the same or a higher level.
+   *
+   * @param heading empty for the text before the first section
+   */
+  static Runbook asTyped(String page, String heading) {
     List<Step> steps = new ArrayList<>();
     for (MatchResult block :
         BLOCK.matcher(withRepeats(section(page, heading))).results().toList()) {
@@ -68,6 +109,9 @@ record Runbook(List<Step> steps) {
 
   private static String section(String page, String heading) {
     String text = Page.read(Page.MANUAL.resolve(page)).text();
+    if (heading.isEmpty()) {
+      return text.split("\n## ", 2)[0];
+    }
     Matcher begin = Pattern.compile("(?m)^(##+) " + Pattern.quote(heading) + "$").matcher(text);
     assertTrue(begin.find(), page + " has no section " + heading);
     return text.substring(begin.end()).split("\n#{2," + begin.group(1).length() + "} ", 2)[0];
@@ -131,7 +175,7 @@ record Runbook(List<Step> steps) {
       String line = lines.next();
       if (line.endsWith("<<'END'")) {
         steps.add(new Command(machine, line + "\n" + hereDocument(lines), ""));
-      } else if (!line.isBlank()) {
+      } else if (!line.isBlank() && !line.startsWith(EXPORT)) {
         assertFalse(line.startsWith("#"), "the test does not understand this step: " + line);
         String[] parts = line.split("\\s+# ", 2);
         steps.add(new Command(machine, parts[0], parts.length > 1 ? parts[1] : ""));

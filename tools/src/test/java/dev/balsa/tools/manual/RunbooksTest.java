@@ -201,6 +201,9 @@ class RunbooksTest {
   @Tag("extended")
   @Needs({Program.ETCD, Program.ETCDCTL})
   void aBackupIsRestoredIntoEtcd() throws Exception {
+    Machine machine = site.machine(1);
+    Files.writeString(machine.root().resolve("secret"), "0123456789abcdef".repeat(4));
+    machine.set("balsa-join-secret-file", "secret");
     startWithGreeting("balsa", 1);
     site.follow("migration.md", "Restore a backup into etcd");
     assertEquals("hello", value(M1, "greeting"));

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -50,6 +51,7 @@ final class Site implements AutoCloseable {
   private final Map<Integer, Machine> machines = new ConcurrentSkipListMap<>();
 
   private String login;
+  private Map<String, String> variables = Map.of();
   private String newPassword = "";
   private ClientRestart clientRestart = () -> fail("this test has no clients");
 
@@ -61,6 +63,11 @@ final class Site implements AutoCloseable {
   /** Stands for {@code ETCDCTL_USER}, and {@code ETCDCTL_CACERT=ca.pem}, on the workstation. */
   void setLogin(String nameAndPassword) {
     login = nameAndPassword;
+  }
+
+  /** Sets the variables of balsactl on all machines. */
+  void export(Map<String, String> exported) {
+    variables = exported;
   }
 
   /** What the operator types when a command asks for a password. */
@@ -272,7 +279,12 @@ final class Site implements AutoCloseable {
   }
 
   private Output balsactl(Machine machine, List<String> arguments) throws IOException {
-    assertEquals("--endpoints", arguments.get(0), "the command would use the default address");
+    assertTrue(
+        arguments.get(0).equals("--endpoints") || variables.containsKey("ETCDCTL_ENDPOINTS"),
+        "the command would use the default address");
+    Map<String, String> environment = new HashMap<>();
+    variables.forEach(
+        (name, value) -> environment.put(name, located(machine, machine.translate(value))));
     List<String> all = new ArrayList<>(List.of("--command-timeout=60s", "--dial-timeout=60s"));
     List<String> typed = new ArrayList<>(arguments);
     if (login != null && machine.equals(machine(Runbook.WORKSTATION))) {
@@ -285,12 +297,12 @@ final class Site implements AutoCloseable {
     }
     typed.forEach(argument -> all.add(located(machine, argument)));
     return BalsaCtlRun.run(
-        newPassword.getBytes(StandardCharsets.UTF_8), all.toArray(String[]::new));
+        environment, newPassword.getBytes(StandardCharsets.UTF_8), all.toArray(String[]::new));
   }
 
   /** This JVM has another working directory than the machine's shell. */
   private static String located(Machine machine, String argument) {
-    boolean file = argument.matches("\\w+\\.(pem|key)|\\w+-secret|certs");
+    boolean file = argument.matches("\\w+\\.(pem|key)|(\\w+-)?secret|certs");
     return file ? machine.root().resolve(argument).toString() : argument;
   }
 
