@@ -18,6 +18,7 @@ jobs:
         options:
           - --threads 2
           - --threads 2 --self-managing
+          - --threads 2 --resizing
           - --threads 2 --features none --voters 1
           - --applications
     steps:

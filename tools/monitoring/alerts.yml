@@ -286,6 +286,24 @@ groups:
         annotations:
           summary: "Writes stop if another voter fails."
           description: "{{ $labels.job }} has no voter to spare: see balsactl cluster status."
+      - alert: BalsaTooFewVoters
+        expr: |-
+          balsa_cluster_notices{job=~".*(etcd|balsa).*", kind="voters"} > 0 and on (job, instance) etcd_server_is_leader{job=~".*(etcd|balsa).*"} == 1 and on (job, instance) sum by (job, instance) (balsa_cluster_members{job=~".*(etcd|balsa).*", role="voter"}) < 3
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Writes stop if a voter fails, although healthy members could vote."
+          description: "{{ $labels.job }} has fewer than three voters: run balsactl cluster set-voters 3, or what balsactl cluster status advises."
+      - alert: BalsaMoreVotersPossible
+        expr: |-
+          balsa_cluster_notices{job=~".*(etcd|balsa).*", kind="voters"} > 0 and on (job, instance) etcd_server_is_leader{job=~".*(etcd|balsa).*"} == 1 and on (job, instance) sum by (job, instance) (balsa_cluster_members{job=~".*(etcd|balsa).*", role="voter"}) >= 3
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: "More voters would survive another failure."
+          description: "{{ $labels.job }} has healthy members without a vote. Unless they are meant as read replicas or spares, run balsactl cluster set-voters, as balsactl cluster status advises."
       - alert: BalsaMemberUnhealthy
         expr: |-
           max without (instance, pod, health, lost) (balsa_cluster_member_health{job=~".*(etcd|balsa).*", health!~"healthy|unreachable"}) > 0

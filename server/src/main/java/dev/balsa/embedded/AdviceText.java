@@ -22,7 +22,9 @@ record AdviceText(boolean spring, boolean kubernetes) {
    * @param async whether the start runs in the background already
    */
   String forStart(boolean hasData, boolean async) {
-    return (hasData ? "" : alone()) + together() + (async ? "" : inTheBackground());
+    return (hasData ? majority() : alone() + together())
+        + service()
+        + (async ? "" : inTheBackground());
   }
 
   private String alone() {
@@ -33,8 +35,15 @@ record AdviceText(boolean spring, boolean kubernetes) {
   }
 
   private String together() {
-    return "Instances must start in parallel and find each other before they are ready"
-        + (kubernetes ? ": set publishNotReadyAddresses: true in the headless Service." : ".");
+    return "Instances must start in parallel and find each other before they are ready";
+  }
+
+  private static String majority() {
+    return "A member with data is ready only when it reaches a majority of the voters";
+  }
+
+  private String service() {
+    return kubernetes ? ": set publishNotReadyAddresses: true in the headless Service." : ".";
   }
 
   private String inTheBackground() {

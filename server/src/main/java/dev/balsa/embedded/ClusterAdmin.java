@@ -6,8 +6,10 @@ import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.api.WireExtension;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.Reply;
 import dev.balsa.server.api.wire.AutopilotMethods;
+import dev.balsa.server.api.wire.ShrinkAttempts;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
 import dev.balsa.server.storage.archive.Recipients;
 import dev.balsa.wal.disk.FileDisk;
@@ -48,12 +50,37 @@ public final class ClusterAdmin {
 
   /**
    * Sets the number of voters that a self-managing cluster keeps. Returns when the number is
-   * stored; promotions and demotions follow.
+   * stored; promotions and demotions follow. The members' settings no longer change it. To go down
+   * to one machine, use {@link #shrinkTo}.
    */
   public ClusterReport setVoters(int count) {
     SetVotersRequest request = SetVotersRequest.newBuilder().setVoters(count).build();
     return ClusterReport.of(
         client.raw().write(AutopilotMethods.SET_VOTERS, request).await(), SettingNames.BUILDER);
+  }
+
+  /**
+   * Makes one member of a self-managing cluster the only one. Call it on any member while a
+   * majority of the voters runs, including the one to keep. After a failure, call it again; the
+   * kept member always gives the final answer.
+   *
+   * <p>When it returns, the other machines can be switched off in any order. Their members have
+   * been removed: they stop, keep their directories, and refuse to start with them. The kept member
+   * restarts with its old settings or with only its directory. It gets three voters again when two
+   * instances with empty directories join it, as do those with a temporary directory at any start.
+   *
+   * @param memberName as in {@link ClusterReport#members()}, or the member's ID if names are equal
+   * @throws dev.balsa.client.InvalidRequestException if there is no such member, if it is down or
+   *     damaged, if its data are temporary and another's are not, or if membership changes are
+   *     paused
+   */
+  public ClusterReport shrinkTo(String memberName) {
+    return ClusterReport.of(
+        ShrinkAttempts.run(
+            memberName,
+            OutcomeUnknownException.class,
+            request -> client.raw().write(AutopilotMethods.SHRINK_TO, request).await()),
+        SettingNames.BUILDER);
   }
 
   /**

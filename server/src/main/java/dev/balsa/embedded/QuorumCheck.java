@@ -1,6 +1,7 @@
 package dev.balsa.embedded;
 
 import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.member.membership.VoteNotices;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -39,8 +40,11 @@ final class QuorumCheck {
     appliedIndex = applied;
     if (idleTicks == IDLE_TICKS) {
       failure.complete(
-          "belongs to a cluster of %d voting members, whose majority is not in this JVM: start it with its former members(), observerOf() or listen-peer-urls"
-              .formatted(voters));
+          "belongs to a cluster of %d voting members, whose majority is not in this JVM: start it with its former join(), members(), observerOf() or listen-peer-urls"
+                  .formatted(voters)
+              + VoteNotices.lackOfVote(self.cluster().members(), self.memberId())
+                  .map("; "::concat)
+                  .orElse(""));
     }
   }
 }

@@ -80,9 +80,11 @@ final class QuorumMonitor {
     if (led || status.getFailuresTolerated() >= 0) {
       return Optional.empty();
     }
+    boolean votes = voters.stream().anyMatch(each -> each.getId() == status.getMemberId());
     return Optional.of(
-        "no quorum: %d of %d voters available, %d needed; missing: %s"
+        "no quorum: %s%d of %d voters available, %d needed; missing: %s"
             .formatted(
+                votes ? "" : "this member has no vote; ",
                 voters.size() - missing.size(),
                 voters.size(),
                 voters.size() / 2 + 1,

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.MemberRemoveRequest;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.embedded.ClusterAdmin;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.member.MemberRemovedException;
@@ -103,6 +104,9 @@ class JoinTest extends ServerCluster {
   void aMemberThatAnOperatorRemovedStaysOut() throws Exception {
     flags.addAll(List.of(joinList(0), "--balsa-voters=1"));
     start("a", 0);
+    try (BalsaClient client = BalsaClient.connect(server("a").endpoint())) {
+      var unused = new ClusterAdmin(client).setVoters(1);
+    }
     start("b", 1, "--balsa-voters=3");
     String refusal = failureOf("b").getMessage();
     assertTrue(refusal.contains("--balsa-voters is 3, but the cluster has 1"), refusal);

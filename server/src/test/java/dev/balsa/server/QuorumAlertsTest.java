@@ -113,6 +113,19 @@ class QuorumAlertsTest extends MonitoredCluster {
   }
 
   @Test
+  void healthyMembersThatCouldAddAToleratedFailureRaiseAnAlert() {
+    List.of(0, 1, 2).forEach(this::join);
+    awaitVoters("m0", "m1", "m2");
+    silent();
+    server(0).memberApi().membership().setVoters(1, outcome -> {});
+    fires("BalsaTooFewVoters/warning");
+    server(0).memberApi().membership().setVoters(3, outcome -> {});
+    silent();
+    List.of(3, 4).forEach(this::join);
+    fires(Scrape.EMPTY, Duration.ofMinutes(61), "BalsaMoreVotersPossible/info");
+  }
+
+  @Test
   void aLearnerAndAnObserverDoNotHideTheLossOfTheQuorum() throws Exception {
     founders = 1;
     startBalsa(0);

@@ -32,6 +32,7 @@ import dev.balsa.programs.Ports;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
+import dev.balsa.server.state.command.ClusterStatusProto.ShrinkToRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -220,6 +221,14 @@ record AdminSteps(Dice dice, Keys keys, StoreModel model, Setup setup) {
     SetVotersRequest.Builder voters = SetVotersRequest.newBuilder().setVoters(setup.members());
     return new Script()
         .check(Call.of(AutopilotMethods.SET_VOTERS, voters), check)
+        .check(
+            Call.of(AutopilotMethods.SHRINK_TO, ShrinkToRequest.newBuilder().setName("nobody")),
+            answer -> {
+              if (!answer.isTemporary()) {
+                Messages.requireEqual(
+                    "code", Status.Code.FAILED_PRECONDITION, answer.status().getCode());
+              }
+            })
         .check(Call.empty(AutopilotMethods.PAUSE), check)
         .check(Call.empty(AutopilotMethods.RESUME), check)
         .send(Call.empty(AutopilotMethods.FINISH_UPGRADE))

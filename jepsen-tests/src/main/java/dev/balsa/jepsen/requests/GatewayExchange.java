@@ -44,6 +44,7 @@ final class GatewayExchange implements Exchange {
       Observers/MemberAdd cluster/observer/add
       Autopilot/ClusterStatus cluster/status
       Autopilot/SetVoters cluster/voters
+      Autopilot/ShrinkTo cluster/shrink-to
       Autopilot/PauseAutopilot cluster/pause
       Autopilot/ResumeAutopilot cluster/resume
       Autopilot/FinishUpgrade cluster/finish-upgrade

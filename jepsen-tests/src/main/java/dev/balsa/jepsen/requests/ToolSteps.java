@@ -276,6 +276,7 @@ record ToolSteps(Dice dice, Keys keys, StoreModel model) {
                 Map.entry(ctl("cluster pause"), manual),
                 Map.entry(ctl("cluster resume"), manual),
                 Map.entry(ctl("cluster set-voters", 0), "voters"),
+                Map.entry(ctl("cluster shrink-to", "nobody"), "no member has the name"),
                 Map.entry(ctl("auth enable"), "root"),
                 Map.entry(ctl("downgrade validate", "3.1"), "invalid downgrade"),
                 Map.entry(ctl("downgrade enable", "3.1"), "invalid downgrade"),

@@ -73,6 +73,9 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
   /** Whether the data on this disk began without a join list. */
   private boolean twin;
 
+  /** Its {@code --balsa-voters}. */
+  private int voters;
+
   private boolean mayRefuse;
   private long hashCheckNanos;
 
@@ -84,6 +87,7 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
         MemberConfig.Membership.DEFAULT,
         seed);
     this.url = url;
+    this.voters = world.settings.managed.voters();
     this.delays = SimRandom.of(seed, "start");
     this.ephemeral = delays.oneIn(world.settings.managed.ephemeralOneIn());
     this.zone = "zone-" + place % world.settings.managed.zones();
@@ -140,6 +144,11 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
   void runAlone(MemberInfo self) {
     standalone = self;
     twin |= self != null;
+  }
+
+  /** Sets {@code --balsa-voters} for the next start. */
+  void askForVoters(int number) {
+    voters = number;
   }
 
   /** Sets {@code --corrupt-check-time} for the next start. */
@@ -219,9 +228,9 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
         name(),
         List.of(url),
         zone,
-        settings.voters(),
+        voters,
         true,
-        settings.founders(),
+        voters == settings.voters() ? settings.founders() : voters,
         true,
         ephemeral,
         settings.voterTimeoutNanos(),
@@ -305,8 +314,7 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
     ManagedSettings settings = world.settings.managed;
     MemberConfig plain = config(WAL);
     AutopilotConfig autopilot =
-        new AutopilotConfig(
-                standalone == null, settings.voters(), settings.voterTimeoutNanos(), ephemeral)
+        new AutopilotConfig(standalone == null, voters, settings.voterTimeoutNanos(), ephemeral)
             .withPolicy(world.injectionPoints::policy);
     return new MemberConfig(
         plain.name(),

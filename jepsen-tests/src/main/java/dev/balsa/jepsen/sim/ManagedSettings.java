@@ -58,6 +58,12 @@ record ManagedSettings(
         false);
   }
 
+  /** One machine with lasting data, from which a {@link Resizing} begins; absent members stay. */
+  ManagedSettings resizing() {
+    return new ManagedSettings(
+        3, 1, zones, 0, hasSecret, voterTimeoutNanos, 0, eventMillis, false, false);
+  }
+
   static boolean hasOnlyDnsFaults(long seed) {
     return SimRandom.of(seed, "only DNS fails").oneIn(12);
   }

@@ -51,6 +51,16 @@ final class SeedRun {
             comeToRest(timeoutNanos());
             judge();
           });
+    } else if (world.settings.deployment.resizes()) {
+      return run(
+          () -> {
+            Resizing resizing = new Resizing(new Episode(this, world, 3 * timeoutNanos()));
+            resizing.play();
+            if (resizing.hasClients) {
+              comeToRest(timeoutNanos());
+              judge();
+            }
+          });
     }
     return run(
         () -> {

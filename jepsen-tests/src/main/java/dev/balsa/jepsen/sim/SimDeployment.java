@@ -10,15 +10,26 @@ import java.util.stream.Collectors;
  * own, so that a seed has the same settings and kinds of faults with and without them.
  *
  * @param voters the number of founders of a cluster that an operator manages; 0 for three or five
+ * @param resizes whether the run is a {@link Resizing}
  */
 record SimDeployment(
-    Set<SimFeature> features, Set<SimMistake> mistakes, boolean selfManaging, int voters) {
+    Set<SimFeature> features,
+    Set<SimMistake> mistakes,
+    boolean selfManaging,
+    int voters,
+    boolean resizes) {
 
   static final SimDeployment PLAIN = new SimDeployment(Set.of(), Set.of());
+  static final SimDeployment RESIZING = new SimDeployment(Set.of(), Set.of(), true, 0, true);
 
   SimDeployment {
     features = Set.copyOf(features);
     mistakes = Set.copyOf(mistakes);
+  }
+
+  SimDeployment(
+      Set<SimFeature> features, Set<SimMistake> mistakes, boolean selfManaging, int voters) {
+    this(features, mistakes, selfManaging, voters, false);
   }
 
   SimDeployment(Set<SimFeature> features, Set<SimMistake> mistakes, boolean selfManaging) {
@@ -57,10 +68,12 @@ record SimDeployment(
   /** In the form of the options of {@code sim}. */
   @Override
   public String toString() {
-    return "--features "
-        + names(features)
-        + (selfManaging ? " --self-managing" : " --mistakes " + names(mistakes))
-        + (voters == 0 ? "" : " --voters " + voters);
+    return resizes
+        ? "--resizing"
+        : "--features "
+            + names(features)
+            + (selfManaging ? " --self-managing" : " --mistakes " + names(mistakes))
+            + (voters == 0 ? "" : " --voters " + voters);
   }
 
   private static String names(Set<?> some) {

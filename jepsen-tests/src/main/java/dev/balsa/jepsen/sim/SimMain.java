@@ -100,6 +100,13 @@ public final class SimMain implements Callable<Integer> {
   private boolean selfManaging;
 
   @Option(
+      names = "--resizing",
+      description =
+          "One machine grows to three by its settings and shrinks to one, again and again, under"
+              + " faults. It takes no features, mistakes or other modes.")
+  private boolean resizing;
+
+  @Option(
       names = "--slow",
       description =
           "Nothing fails, but links, disks or processors are slow; every request has to succeed."
@@ -222,6 +229,13 @@ public final class SimMain implements Callable<Integer> {
   }
 
   private SimDeployment deployment(long of) {
+    if (resizing) {
+      if (slow || encrypted || voters != null || !features.isEmpty() || !mistakes.isEmpty()) {
+        throw new ParameterException(
+            spec.commandLine(), "--resizing takes no features, mistakes or other modes");
+      }
+      return SimDeployment.RESIZING;
+    }
     SimDeployment drawn =
         selfManaging ? SimDeployment.drawSelfManaging(of) : SimDeployment.draw(of);
     if (slow) {

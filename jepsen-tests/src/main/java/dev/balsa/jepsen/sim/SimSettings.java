@@ -98,7 +98,10 @@ final class SimSettings {
         faults.add(fault);
       }
     }
-    if (deployment.selfManaging()) {
+    if (deployment.resizes()) {
+      faults.removeAll(Set.of(Fault.REPLACE, Fault.ROT_IN_LOG)); // one copy cannot be replaced
+      return new SimSettings(seed, faults, random.logBetween(300, 3_000), 0, 0, deployment);
+    } else if (deployment.selfManaging()) {
       if (ManagedSettings.hasOnlyDnsFaults(seed)) {
         faults.clear();
       }
@@ -205,7 +208,10 @@ final class SimSettings {
     long quotaBytes = !light && random.oneIn(4) ? random.between(400_000, 800_000) : 0;
     node = standard ? node(10_000, 5_000, 0) : node(snapshotCount, catchupEntries, quotaBytes);
     ManagedSettings drawn = light ? ManagedSettings.draw(seed, electionNanos()) : null;
-    managed = light && slowness != null ? drawn.undisturbed() : drawn;
+    managed =
+        deployment.resizes()
+            ? drawn.resizing()
+            : light && slowness != null ? drawn.undisturbed() : drawn;
   }
 
   private NodeConfig node(long snapshotCount, long catchupEntries, long quotaBytes) {

@@ -28,6 +28,17 @@ class SelfManagingSimulationTest {
     assertTrue(eventsOfCleanSeeds(FIRST_SEEDS).contains("members promoted"));
   }
 
+  @Test
+  void anInstallationGrowsAndShrinksUnderFaultsWithoutALostWriteOrASecondCluster() {
+    for (long seed = 1; seed <= 2; seed++) {
+      SimSettings settings = SimSettings.draw(seed, SimDeployment.RESIZING);
+      SeedResult result =
+          new SeedRun(seed, settings, new InjectionPoints(), TraceFilter.NOTHING).run();
+      assertTrue(result.isClean(), () -> SimMain.failure(result) + " --resizing");
+      assertEquals(2, result.counts().get("clusters shrunk"));
+    }
+  }
+
   private static Set<String> eventsOfCleanSeeds(int count) {
     Set<String> happened = new TreeSet<>();
     for (long seed = 1; seed <= count; seed++) {

@@ -14,6 +14,11 @@ record DeferredJoinNetwork(JoinNetwork network, CompletableFuture<Void> released
     implements JoinNetwork {
 
   @Override
+  public boolean mayGrow() {
+    return network.mayGrow();
+  }
+
+  @Override
   public void resolve(Consumer<Resolution> whenDone) {
     whenReleased(() -> network.resolve(whenDone));
   }

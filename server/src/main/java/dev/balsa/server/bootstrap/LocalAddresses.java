@@ -90,8 +90,10 @@ record LocalAddresses(
             .orElse(defaultPort);
     Optional<InetAddress> source =
         usable.stream().flatMap(each -> network.sourceFor(each.socket()).stream()).findFirst();
+    // A member that began alone on loopback must not stay there once the list names other hosts.
     if ((!unresolved.isEmpty() || source.isEmpty())
         && last.isPresent()
+        && (!last.get().address().isLoopbackAddress() || hasOnlyLoopback(all))
         && network.isLocal(last.get().address())) {
       source = Optional.of(last.get().address());
     }
@@ -105,6 +107,10 @@ record LocalAddresses(
     return source.isPresent()
         ? new Choice(new InetSocketAddress(source.get(), port), "")
         : guess(port, unresolved);
+  }
+
+  private static boolean hasOnlyLoopback(List<Target> all) {
+    return !all.isEmpty() && all.stream().allMatch(each -> UrlList.isLoopback(each.entry().host()));
   }
 
   private static boolean isListedButDown(InetAddress address, List<Target> all) {

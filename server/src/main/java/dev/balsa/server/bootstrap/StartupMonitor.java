@@ -3,12 +3,14 @@ package dev.balsa.server.bootstrap;
 import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.cluster.join.TwinGuard;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.SnapshotGate;
 import dev.balsa.server.member.hashes.StartupHashCheck;
 import dev.balsa.server.member.maintenance.DirectoryMonitor;
+import dev.balsa.server.member.membership.VoteNotices;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -157,11 +159,24 @@ final class StartupMonitor {
         .orElseGet(
             () ->
                 reason(
-                    member.api().cluster().status(),
-                    member.unreachable(),
-                    member::refusalBy,
-                    member.unableToConnect(),
-                    advertised()));
+                        member.api().cluster().status(),
+                        member.unreachable(),
+                        member::refusalBy,
+                        member.unableToConnect(),
+                        advertised())
+                    + lackOfVote());
+  }
+
+  /** A member without a vote may have given it away when it stopped, which surprises its owner. */
+  private String lackOfVote() {
+    ClusterView cluster = member.api().cluster();
+    return VoteNotices.lackOfVote(cluster.members(), cluster.memberId())
+        .filter(_ -> !cluster.status().hasLeader())
+        .map(
+            text ->
+                "; %s. Start them; if they are lost for good, start one survivor once with --force-new-cluster"
+                    .formatted(text))
+        .orElse("");
   }
 
   /**

@@ -4,6 +4,8 @@ import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.RaftRole;
 import dev.balsa.raft.RaftStatus;
 import dev.balsa.server.member.membership.AutopilotConfig;
+import dev.balsa.server.member.membership.ClusterObservation;
+import dev.balsa.server.member.membership.GrowthPolicy;
 import dev.balsa.server.member.membership.OptInPolicy;
 import dev.balsa.server.member.membership.Step;
 import dev.balsa.server.member.tasks.PeriodicTask;
@@ -11,8 +13,10 @@ import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.ClusterSnapshot;
+import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.server.state.command.AutopilotProto.Update;
 import java.util.Map;
@@ -101,8 +105,7 @@ public final class Autopilot implements PeriodicTask {
     void step() {
       if (cluster.autopilot().enabled()) {
         cluster.node().awaitRaftStatus(status -> true, run.awaiting(this::decide));
-      } else if (run.nowNanos() - nextQueryNanos >= 0) {
-        nextQueryNanos = run.nowNanos() + node.electionNanos();
+      } else if (isQueryDue()) {
         queryMembers();
       }
     }
@@ -133,8 +136,44 @@ public final class Autopilot implements PeriodicTask {
       // After a restart, the log says that this member is stopping until it has published.
       boolean stale = now.autopilot().profile(self).isStopping() && !isRetiring.getAsBoolean();
       if (now.autopilot().enabled() && !stale) {
-        health.observe(term, now).ifPresent(seen -> execute(config.policy().next(seen), now));
+        health.observe(term, now).ifPresent(seen -> decide(seen, now));
       }
+    }
+
+    private void decide(ClusterObservation seen, ClusterSnapshot now) {
+      Step step = config.policy().next(seen);
+      execute(step, now);
+      if (step instanceof Step.Wait
+          && config.enabled()
+          && GrowthPolicy.mayRaise(seen, config.voters())
+          && isQueryDue()) {
+        MemberStatus.ofOthers(
+            cluster,
+            id -> peers.isConnected(id) ? peers.queriesTo(id) : PeerQueryService.UNREACHABLE,
+            run.awaiting(
+                statuses -> execute(GrowthPolicy.next(seen, config.voters(), statuses), now)));
+      }
+    }
+
+    private boolean isQueryDue() {
+      boolean due = run.nowNanos() - nextQueryNanos >= 0;
+      if (due) {
+        nextQueryNanos = run.nowNanos() + node.electionNanos();
+      }
+      return due;
+    }
+
+    /** An operator's command that is in the log first must not be overwritten. */
+    private void raise(int voters, ClusterSnapshot decidedOn) {
+      writes.propose(
+          CommandKind.AUTOPILOT,
+          Update.newBuilder().setSetVoters(voters).setFollowsSettings(true).build().toByteArray(),
+          Caller.ANONYMOUS,
+          term,
+          unapplied ->
+              unapplied.stream().anyMatch(entry -> CommandKind.AUTOPILOT.begins(entry.data()))
+                  || !cluster.autopilot().equals(decidedOn.autopilot()),
+          CommandReply.during(run, _ -> {}));
     }
 
     private void execute(Step step, ClusterSnapshot now) {
@@ -176,6 +215,10 @@ public final class Autopilot implements PeriodicTask {
           LOG.info("autopilot: switching on", "voters", voters, "reason", reason);
           propose(Update.newBuilder().setEnable(voters));
         }
+        case Step.Raise(int voters, String reason) -> {
+          LOG.info("autopilot: raising the number of voters", "voters", voters, "reason", reason);
+          raise(voters, now);
+        }
         case Step.Disable(String reason) -> {
           LOG.info("autopilot: switching off", "reason", reason);
           propose(Update.newBuilder().setDisable(true));
@@ -211,7 +254,7 @@ public final class Autopilot implements PeriodicTask {
     }
   }
 
-  private static Change.Builder change(Change.Kind kind, long memberId, ClusterSnapshot now) {
+  static Change.Builder change(Change.Kind kind, long memberId, ClusterSnapshot now) {
     return Change.newBuilder()
         .setKind(kind)
         .setMember(memberId)
@@ -221,7 +264,11 @@ public final class Autopilot implements PeriodicTask {
   }
 
   private static void log(String action, String member, Step step) {
-    LOG.info("autopilot: " + action, "member", member, "reason", step.reason());
+    log(action, member, step.reason());
+  }
+
+  static void log(String action, String member, String reason) {
+    LOG.info("autopilot: " + action, "member", member, "reason", reason);
   }
 
   private static String label(ClusterSnapshot now, long id) {

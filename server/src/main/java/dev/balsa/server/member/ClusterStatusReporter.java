@@ -7,6 +7,7 @@ import dev.balsa.server.member.health.HealthField;
 import dev.balsa.server.member.health.MemberHealth;
 import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.member.membership.AutopilotReport;
+import dev.balsa.server.member.membership.VoteNotices;
 import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.ClusterFormat;
@@ -84,7 +85,7 @@ final class ClusterStatusReporter {
             .setSelfManaging(state.enabled())
             .setPaused(state.paused())
             .setConfiguredVoters(state.enabled() ? state.voters() : 0)
-            .setWaitingFor(waitingFor(state, leaderId, reports));
+            .setWaitingFor(waitingFor(now, leaderId, reports));
     reports.values().stream()
         .filter(report -> report.otherClusterId() != 0)
         .findFirst()
@@ -118,8 +119,9 @@ final class ClusterStatusReporter {
     return id == cluster.memberId() || peers.isConnected(id);
   }
 
-  private static String waitingFor(
-      AutopilotState state, long leaderId, Map<Long, AutopilotReport> reports) {
+  private String waitingFor(
+      ClusterSnapshot now, long leaderId, Map<Long, AutopilotReport> reports) {
+    AutopilotState state = now.autopilot();
     AutopilotReport leader = reports.get(leaderId);
     if (!state.enabled() && reports.values().stream().allMatch(each -> each.voters() == 0)) {
       return "";
@@ -127,7 +129,8 @@ final class ClusterStatusReporter {
       return "a majority of the voters both before and after the swap of %x for %x"
           .formatted(state.swap().demoted(), state.swap().promoted());
     } else if (leaderId == 0) {
-      return "a majority of the voters to elect a leader";
+      return "a majority of the voters to elect a leader"
+          + VoteNotices.lackOfVote(now.members(), cluster.memberId()).map("; "::concat).orElse("");
     } else if (!state.enabled() && (leader == null || leader.voters() == 0)) {
       return "all voters to run with --balsa-join";
     }

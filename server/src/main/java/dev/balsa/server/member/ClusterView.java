@@ -83,6 +83,11 @@ public interface ClusterView {
     return AutopilotState.OFF;
   }
 
+  /** Whether the members' settings may raise the number of voters. */
+  default boolean votersFollowSettings() {
+    return false;
+  }
+
   /** Whether the cluster may have etcd members, and what follows from that. */
   default EtcdMode etcdMode() {
     return EtcdMode.OFF;

@@ -14,6 +14,7 @@ import dev.balsa.server.member.membership.ClusterObservation;
 import dev.balsa.server.member.membership.ClusterObservation.Observed;
 import dev.balsa.server.member.membership.HealthAssessor;
 import dev.balsa.server.member.membership.ProgressTracker;
+import dev.balsa.server.member.membership.VoteNotices;
 import dev.balsa.server.member.tasks.PeriodicTask;
 import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
@@ -43,6 +44,7 @@ public final class HealthMonitor implements PeriodicTask {
   private final PeerReports reports;
   private final LeaderHandover handover;
   private final ConditionLog conditions = new ConditionLog(LOG);
+  private final VoteNotices votes;
   private final long firstPollNanos;
 
   /** Null while this member does not lead. */
@@ -62,6 +64,7 @@ public final class HealthMonitor implements PeriodicTask {
         new OutageTracker(cluster.memberId(), 2 * config.voterTimeoutNanos(), peers::isConnected);
     reports = new PeerReports(node.electionNanos(), peers::health);
     handover = new LeaderHandover(cluster);
+    votes = new VoteNotices(cluster.health(), 2 * node.electionNanos());
     firstPollNanos = nowNanos + node.electionNanos(); // the start has more urgent work
   }
 
@@ -72,6 +75,7 @@ public final class HealthMonitor implements PeriodicTask {
     if (!leads && assessor != null) {
       assessor = null;
       verdicts = Map.of();
+      votes.clear();
     }
     ClusterSnapshot now = cluster.state().cluster().snapshot();
     ConsensusStatus status = cluster.status();
@@ -84,6 +88,8 @@ public final class HealthMonitor implements PeriodicTask {
     }
     if (leads && (now.members().size() > 1 || now.autopilot().enabled())) {
       cluster.node().awaitRaftStatus(raft -> true, raft -> assess(raft, nowNanos));
+    } else if (leads) {
+      votes.clear();
     }
   }
 
@@ -120,6 +126,7 @@ public final class HealthMonitor implements PeriodicTask {
         .ifPresent(
             observation -> {
               logChanges(observation, nowNanos);
+              votes.note(observation, nowNanos);
               if (status.transferTarget() == 0) {
                 handover.decide(observation, local.standstill() != Standstill.NONE);
               }

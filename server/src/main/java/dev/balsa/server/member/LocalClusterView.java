@@ -9,6 +9,7 @@ import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.Downgrade;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.apply.MemberRegistry;
 import java.util.List;
 import java.util.Optional;
 
@@ -73,6 +74,11 @@ record LocalClusterView(
   @Override
   public AutopilotState autopilot() {
     return state.cluster().snapshot().autopilot();
+  }
+
+  @Override
+  public boolean votersFollowSettings() {
+    return MemberRegistry.of(state.cluster().snapshot()).votersFollowSettings();
   }
 
   @Override

@@ -8,6 +8,8 @@ import dev.balsa.server.member.membership.AutopilotReport;
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.member.membership.MembershipEntries;
 import dev.balsa.server.member.membership.MembershipPolicy;
+import dev.balsa.server.member.membership.ShrinkOutcome;
+import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -29,7 +31,9 @@ final class LocalMembership implements MembershipApi {
 
   private static final Log LOG = Log.of(LocalMembership.class);
 
+  private final LocalClusterView cluster;
   private final RaftNode<?, ?> node;
+  private final Clock clock;
   private final LocalWrites writes;
   private final PeerLink peers;
   private final MembershipPolicy policy;
@@ -39,7 +43,8 @@ final class LocalMembership implements MembershipApi {
   private final Metrics metrics;
 
   LocalMembership(
-      RaftNode<?, ?> node,
+      LocalClusterView cluster,
+      Clock clock,
       LocalWrites writes,
       PeerLink peers,
       MembershipPolicy policy,
@@ -47,7 +52,9 @@ final class LocalMembership implements MembershipApi {
       Autopilot autopilot,
       PromotionAnswers promotions,
       Metrics metrics) {
-    this.node = node;
+    this.cluster = cluster;
+    this.node = cluster.node();
+    this.clock = clock;
     this.writes = writes;
     this.peers = peers;
     this.policy = policy;
@@ -87,6 +94,11 @@ final class LocalMembership implements MembershipApi {
       throw new IllegalArgumentException("not a number of voters: " + voters);
     }
     writes.proposeUpdate(Update.newBuilder().setSetVoters(voters), Proposal.ANY_TERM, reply);
+  }
+
+  @Override
+  public void shrinkTo(String name, Consumer<ShrinkOutcome> whenDone) {
+    new Shrink(cluster, writes, this, clock, whenDone).keep(name);
   }
 
   @Override

@@ -250,7 +250,16 @@ public final class Member implements AutoCloseable {
             environment.clock(),
             node::nextRequestId);
     LocalMembership membership =
-        new LocalMembership(node, writes, peers, policy, entries, autopilot, promotions, metrics);
+        new LocalMembership(
+            cluster,
+            environment.clock(),
+            writes,
+            peers,
+            policy,
+            entries,
+            autopilot,
+            promotions,
+            metrics);
     MemberApi all =
         new MemberApi(
             cluster,

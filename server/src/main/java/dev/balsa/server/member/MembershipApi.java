@@ -1,6 +1,7 @@
 package dev.balsa.server.member;
 
 import dev.balsa.server.member.membership.MemberChange;
+import dev.balsa.server.member.membership.ShrinkOutcome;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
@@ -44,6 +45,16 @@ public interface MembershipApi {
    */
   default void setVoters(int voters, CommandReply reply) {
     reply.done(new CommandOutcome.Failed(EtcdError.NOT_CAPABLE));
+  }
+
+  /**
+   * Tries for a few seconds to make one member the only one. The caller checks the client's
+   * permission, and that this member has caught up.
+   *
+   * @param name that member's name, or its ID in hexadecimal
+   */
+  default void shrinkTo(String name, Consumer<ShrinkOutcome> whenDone) {
+    whenDone.accept(new ShrinkOutcome.Refused(EtcdError.NOT_CAPABLE.text()));
   }
 
   /** Pauses or resumes the autopilot. The caller checks the client's permission. */

@@ -3,7 +3,9 @@ package dev.balsa.tools.balsactl;
 import com.google.protobuf.Empty;
 import dev.balsa.api.GrpcError;
 import dev.balsa.client.InvalidRequestException;
+import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.server.api.wire.AutopilotMethods;
+import dev.balsa.server.api.wire.ShrinkAttempts;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
@@ -64,6 +66,29 @@ final class ClusterCommand extends CtlCommand {
     }
     return print(
         CommandOutput.of(status).simple("The number of voters is set to " + voters + later));
+  }
+
+  @Command(
+      name = "shrink-to",
+      description = {
+        "Makes one member the only one, so that the other machines can be switched off.",
+        "The other members stop, and join again only with empty directories. After a failure, repeat"
+            + " the command."
+      })
+  int shrinkTo(
+      @Parameters(paramLabel = "NAME", description = "The name or the ID of the member to keep.")
+          List<String> arguments) {
+    String name = only(arguments, "cluster shrink-to needs one argument, the member to keep");
+    ClusterStatus status =
+        call(
+            () ->
+                ShrinkAttempts.run(
+                    name,
+                    OutcomeUnknownException.class,
+                    each -> write(AutopilotMethods.SHRINK_TO, each)));
+    return print(
+        CommandOutput.of(status)
+            .simple(RawBytes.of(name + " is the only member; the others can be switched off")));
   }
 
   @Command(

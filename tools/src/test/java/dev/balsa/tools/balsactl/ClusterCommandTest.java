@@ -108,6 +108,12 @@ class ClusterCommandTest {
           "The number of voters is set to 3; start 2 more with --balsa-join\n",
           ctl.balsactl("", "cluster", "set-voters", "3").out());
       awaitStatus(ctl, "Waiting for: a new member: the cluster has 1 voter and should have 3\n");
+      assertContains("no member has the name", refused(ctl, "cluster", "shrink-to", "other"));
+      String name = member.member(0).name();
+      assertEquals(
+          name + " is the only member; the others can be switched off\n",
+          ctl.balsactl("", "cluster", "shrink-to", name).out());
+      assertEquals(0, ctl.balsactl("", "cluster", "set-voters", "3").exit());
       assertContains("from 1 to 9", refused(ctl, "cluster", "set-voters", "0"));
       assertContains("bad number of voters", refused(ctl, "cluster", "set-voters", "five"));
       assertContains("from 1 to 9", post(endpoint, "/v3/cluster/voters", "{\"voters\":10}"));
@@ -123,13 +129,19 @@ class ClusterCommandTest {
       assertContains("user name is empty", refused(ctl, "cluster", "status"));
       assertContains("denied", refused(ctl, "--user=ann:secret", "cluster", "resume"));
       assertContains("denied", refused(ctl, "--user=ann:secret", "cluster", "set-voters", "5"));
+      assertContains("denied", refused(ctl, "--user=ann:secret", "cluster", "shrink-to", name));
       assertContains(
           "Automation:  paused\n",
           ctl.balsactl("", "--user=ann:secret", "cluster", "status").out());
       assertEquals(0, ctl.balsactl("", "--user=root:secret", "cluster", "resume").exit());
     }
     List<String> lines = Files.readAllLines(audit);
-    for (String words : List.of("SetVoters.*\"voters\":3", "PauseAutopilot", "ResumeAutopilot")) {
+    for (String words :
+        List.of(
+            "ShrinkTo.*kept_member",
+            "SetVoters.*\"voters\":3",
+            "PauseAutopilot",
+            "ResumeAutopilot")) {
       assertTrue(lines.stream().anyMatch(line -> line.matches(".*" + words + ".*")), words + lines);
     }
   }

@@ -112,7 +112,7 @@ class MonitoringTest {
         names.add((String) rule.get("alert"));
         queries.add((String) rule.get("expr"));
         assertTrue(
-            Set.of("warning", "critical")
+            Set.of("info", "warning", "critical")
                 .contains(((Map<?, ?>) rule.get("labels")).get("severity")));
         Map<?, ?> notes = (Map<?, ?>) rule.get("annotations");
         assertTrue(notes.containsKey("summary") && notes.containsKey("description"));

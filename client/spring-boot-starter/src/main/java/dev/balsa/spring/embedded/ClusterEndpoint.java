@@ -57,15 +57,22 @@ final class ClusterEndpoint {
         .orElseGet(() -> new WebEndpointResponse<>(MemberCheck.of(member).details(), 503));
   }
 
-  /** {@code POST voters/COUNT}, {@code backup/FILE}, or without a quorum {@code last-copy/FILE}. */
+  /**
+   * {@code POST voters/COUNT}, {@code shrink-to/NAME}, {@code backup/FILE}, or without a quorum
+   * {@code last-copy/FILE}.
+   */
   @WriteOperation
   public WebEndpointResponse<Object> run(@Selector String command, @Selector String argument) {
     try (BalsaClient client = clients.get()) {
       return switch (command) {
         case "voters" -> setVoters(new ClusterAdmin(client), argument);
+        case "shrink-to" -> shrinkTo(new ClusterAdmin(client), argument);
         case "backup" -> backUp(new ClusterAdmin(client), argument, false);
         case "last-copy" -> backUp(new ClusterAdmin(client), argument, true);
-        default -> error(404, "the commands are voters/COUNT, backup/FILE and last-copy/FILE");
+        default ->
+            error(
+                404,
+                "the commands are voters/COUNT, shrink-to/NAME, backup/FILE and last-copy/FILE");
       };
     } catch (NotAllowedException e) {
       return error(403, "balsa.user needs the role root: " + e.getMessage());
@@ -88,6 +95,12 @@ final class ClusterEndpoint {
     }
     Object status = admin.setVoters(Integer.parseInt(count));
     LOG.log(System.Logger.Level.INFO, "an operator has set the number of voters to " + count);
+    return new WebEndpointResponse<>(status);
+  }
+
+  private static WebEndpointResponse<Object> shrinkTo(ClusterAdmin admin, String name) {
+    Object status = admin.shrinkTo(name);
+    LOG.log(System.Logger.Level.INFO, "an operator has shrunk the cluster to " + name);
     return new WebEndpointResponse<>(status);
   }
 

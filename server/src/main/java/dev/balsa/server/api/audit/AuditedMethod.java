@@ -18,7 +18,7 @@ record AuditedMethod(String name, boolean writes) {
       MemberAdd MemberRemove MemberUpdate MemberPromote SetVoters PauseAutopilot ResumeAutopilot
       Authenticate AuthEnable AuthDisable UserAdd UserDelete UserChangePassword UserGrantRole
       UserRevokeRole RoleAdd RoleDelete RoleGrantPermission RoleRevokePermission
-      Alarm Defragment MoveLeader Downgrade FinishMove FinishUpgrade Snapshot
+      Alarm Defragment MoveLeader ShrinkTo Downgrade FinishMove FinishUpgrade Snapshot
       Lock Unlock Campaign Proclaim Resign""";
 
   private static final String READS =

@@ -47,6 +47,7 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.server.api.audit.JsonLine.Name;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
+import dev.balsa.server.state.command.ClusterStatusProto.ShrinkToRequest;
 import java.util.List;
 
 /**
@@ -65,6 +66,7 @@ public final class RequestDescriber {
   private static final Name COMPACT_REVISION = Name.of("compact_revision");
   private static final Name HASHED_REVISION = Name.of("hashed_revision");
   private static final Name KEY = Name.of("key");
+  private static final Name KEPT_MEMBER = Name.of("kept_member");
   private static final Name LEARNER = Name.of("learner");
   private static final Name LEASE = Name.of("lease");
   private static final Name MEMBER = Name.of("member");
@@ -192,6 +194,7 @@ public final class RequestDescriber {
       case "MemberPromote" -> member(parse(MemberPromoteRequest.parser(), in).getID());
       case "MoveLeader" -> member(parse(MoveLeaderRequest.parser(), in).getTargetID());
       case "SetVoters" -> number(VOTERS, parse(SetVotersRequest.parser(), in).getVoters());
+      case "ShrinkTo" -> text(KEPT_MEMBER, parse(ShrinkToRequest.parser(), in).getName());
       case "HashKV" -> number(HASHED_REVISION, parse(HashKVRequest.parser(), in).getRevision());
       case "Alarm" -> {
         AlarmRequest alarm = parse(AlarmRequest.parser(), in);

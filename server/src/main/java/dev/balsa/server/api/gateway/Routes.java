@@ -41,6 +41,7 @@ final class Routes {
       /v3/cluster/observer/add             balsa.Observers/MemberAdd
       /v3/cluster/status                   balsa.Autopilot/ClusterStatus
       /v3/cluster/voters                   balsa.Autopilot/SetVoters
+      /v3/cluster/shrink-to                balsa.Autopilot/ShrinkTo
       /v3/cluster/pause                    balsa.Autopilot/PauseAutopilot
       /v3/cluster/resume                   balsa.Autopilot/ResumeAutopilot
       /v3/cluster/finish-upgrade           balsa.Autopilot/FinishUpgrade

@@ -10,12 +10,15 @@ import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.member.CommandReply;
+import dev.balsa.server.member.membership.ShrinkOutcome;
 import dev.balsa.server.member.upgrade.UpgradeFinisher;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
+import dev.balsa.server.state.command.ClusterStatusProto.ShrinkToRequest;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import java.io.IOException;
@@ -30,6 +33,7 @@ record AutopilotService(ApiContext context) {
         .unaryOnLearners("ClusterStatus", this::status)
         .unaryOnLearners("Verify", this::verify)
         .unary("SetVoters", this::setVoters)
+        .unary("ShrinkTo", this::shrinkTo)
         .unary("PauseAutopilot", (bytes, call) -> setPaused(bytes, call, true))
         .unary("ResumeAutopilot", (bytes, call) -> setPaused(bytes, call, false))
         .unary("FinishUpgrade", this::finishUpgrade)
@@ -71,6 +75,32 @@ record AutopilotService(ApiContext context) {
                   "the number of voters must be from 1 to " + AutopilotState.MAX_VOTERS)));
     } else {
       change(call, reply -> context.membership().setVoters(voters, reply));
+    }
+  }
+
+  private void shrinkTo(byte[] bytes, UnaryCall call) throws IOException {
+    String name = ShrinkToRequest.parseFrom(bytes).getName();
+    Runnable permitted = () -> context.membership().shrinkTo(name, ended -> shrunk(call, ended));
+    context.authorizer().authorizeAfterCatchUp(call, CallAuthorizer.ROOT, permitted);
+  }
+
+  private void shrunk(UnaryCall call, ShrinkOutcome outcome) {
+    switch (outcome) {
+      case ShrinkOutcome.Done(long kept) -> {
+        // A member may learn of its own removal without the entry.
+        ClusterStatus seen = context.membership().clusterStatus();
+        var only = seen.getMembersList().stream().filter(each -> each.getId() == kept).toList();
+        call.answer(WireMessage.of(seen.toBuilder().clearMembers().addAllMembers(only).build()));
+      }
+      case ShrinkOutcome.Refused(String reason) ->
+          call.fail(
+              Status.FAILED_PRECONDITION.withDescription(
+                  ServerError.prefixed("cannot shrink the cluster: " + reason)));
+      case ShrinkOutcome.Unfinished(String what) ->
+          call.fail(
+              Status.DEADLINE_EXCEEDED.withDescription(
+                  ServerError.prefixed(
+                      "the shrink is unfinished, so repeat it; it has waited for " + what)));
     }
   }
 

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
+import dev.balsa.server.state.command.ClusterStatusProto.ShrinkToRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 
@@ -24,6 +25,13 @@ public final class AutopilotMethods {
   /** Changes the configured number of voters. */
   public static final MethodDescriptor<SetVotersRequest, ClusterStatus> SET_VOTERS =
       method("SetVoters", SetVotersRequest.getDefaultInstance());
+
+  /**
+   * Makes one member the only one. If that takes more than a few seconds, it fails with {@code
+   * DEADLINE_EXCEEDED}, and has to be repeated.
+   */
+  public static final MethodDescriptor<ShrinkToRequest, ClusterStatus> SHRINK_TO =
+      method("ShrinkTo", ShrinkToRequest.getDefaultInstance());
 
   /** Suspends promotions, demotions and removals. */
   public static final MethodDescriptor<Empty, ClusterStatus> PAUSE =

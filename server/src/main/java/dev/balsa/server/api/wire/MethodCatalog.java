@@ -69,6 +69,7 @@ public final class MethodCatalog {
               AutopilotMethods.SET_VOTERS,
               AutopilotMethods.VERIFY,
               AutopilotMethods.FINISH_UPGRADE,
+              AutopilotMethods.SHRINK_TO,
               AutopilotMethods.PAUSE,
               AutopilotMethods.RESUME);
       default -> List.of();

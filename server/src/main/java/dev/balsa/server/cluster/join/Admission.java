@@ -104,10 +104,13 @@ final class Admission {
     // After an operator has changed the stored number, all members still have the old setting.
     AutopilotState state = api.cluster().autopilot();
     int voters = request.getFrom().getVoters();
+    // A cluster that grows may get its new members before the old ones have the new setting.
+    boolean followsSettings = api.cluster().votersFollowSettings();
     if (state.enabled()
         && request.getVotersGiven()
         && voters != state.voters()
-        && voters != context.config().voters()) {
+        && voters != context.config().voters()
+        && !(voters > state.voters() && followsSettings)) {
       return "--balsa-voters is %d, but the cluster has %d; correct the flag, or run balsactl cluster set-voters %d (in Java: ClusterAdmin.setVoters(%d))"
           .formatted(voters, state.voters(), voters, voters);
     }

@@ -45,6 +45,7 @@ final class EmptyPhase implements Phase {
   private List<Report> latest = List.of();
 
   private boolean listed;
+  private boolean warnedOfShortList;
   private long newsNanos;
 
   EmptyPhase(JoinContext context, Backups backups, JoinRules rules) throws IOException {
@@ -145,6 +146,9 @@ final class EmptyPhase implements Phase {
     }
     application.withdraw();
     backups.refresh();
+    if (!seeksFormerPeers) {
+      warnIfListIsShort(result);
+    }
     String obstacle = obstacle(result, missing);
     if (seeksFormerPeers && !formerPeers.stream().allMatch(this::hasAnswered)) {
       waitFor(
@@ -155,6 +159,29 @@ final class EmptyPhase implements Phase {
     } else {
       waitFor(obstacle);
     }
+  }
+
+  /** No wait would help, so this does not have the delay of other reasons. */
+  private void warnIfListIsShort(Survey.Result result) {
+    JoinConfig config = context.config();
+    if (result.foundSelf()
+        && result.addresses() < config.founders()
+        && config.mayFound()
+        && !context.network().mayGrow()
+        && !warnedOfShortList) {
+      warnedOfShortList = true;
+      LOG.warn(
+          ("--balsa-join can never found a cluster: that takes %d members, and it leads to %d. To"
+                  + " start alone, set --balsa-voters=1%s; otherwise list all members")
+              .formatted(
+                  config.founders(),
+                  result.addresses(),
+                  config.founders() == config.voters() ? "" : " and remove --balsa-founders"));
+    }
+  }
+
+  private boolean isAlone(Survey.Result result) {
+    return result.addresses() == 1 && context.config().voters() > 1;
   }
 
   private boolean hasAnswered(Peer peer) {
@@ -193,7 +220,7 @@ final class EmptyPhase implements Phase {
       case Founding.Wait(String reason) ->
           waitFor(
               result.foreign() == 0
-                  ? reason
+                  ? reason + (isAlone(result) ? "; to start alone, set --balsa-voters=1" : "")
                   : "%s (ignoring %d with another --initial-cluster-token)"
                       .formatted(reason, result.foreign()));
       case Founding.Accept(Proposal proposal) -> {

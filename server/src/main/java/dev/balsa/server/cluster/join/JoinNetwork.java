@@ -22,6 +22,11 @@ public interface JoinNetwork {
     }
   }
 
+  /** Whether the join list is one DNS name, which may get more addresses. */
+  default boolean mayGrow() {
+    return true;
+  }
+
   /** Resolves the join list anew. */
   void resolve(Consumer<Resolution> whenDone);
 

@@ -40,6 +40,11 @@ record RemovedPhase(JoinContext context) implements Phase {
     for (Answer answer : result.answers()) {
       Verdict verdict = context.trusts(answer.proof()) ? answer.reply().getVerdict() : Verdict.NONE;
       if (verdict == Verdict.REMOVED_BY_OPERATOR) {
+        LOG.warn(
+            ("an operator has removed this member, so it has no vote and stays out; %s is still a"
+                    + " member. To join as a new member, move %s away and start again")
+                .formatted(
+                    Reports.describe(answer.report().getSelf()), context.config().dataDir()));
         context.driver().fail(new MemberRemovedException());
         return;
       } else if (verdict == Verdict.REMOVED_AUTOMATICALLY) {

@@ -303,7 +303,8 @@ final class RunningPhase implements Phase {
     if (!votersCompared && member.ready().isDone() && state.enabled()) {
       votersCompared = true;
       int voters = context.config().voters();
-      if (context.config().votersGiven() && voters != state.voters()) {
+      boolean grows = voters > state.voters() && cluster.votersFollowSettings();
+      if (context.config().votersGiven() && voters != state.voters() && !grows) {
         LOG.warn(
             "ignoring --balsa-voters=%d: the cluster has stored %d; to change that, run balsactl cluster set-voters %d (in Java: ClusterAdmin.setVoters(%d))"
                 .formatted(voters, state.voters(), voters, voters));

@@ -67,6 +67,12 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
   }
 
   @Override
+  public boolean mayGrow() {
+    String first = joinList.getFirst().host();
+    return joinList.size() == 1 && !UrlList.isAddress(first) && !UrlList.isLoopback(first);
+  }
+
+  @Override
   public void resolve(Consumer<Resolution> whenDone) {
     waiting.clear(); // those surveys have timed out
     waiting.add(whenDone);

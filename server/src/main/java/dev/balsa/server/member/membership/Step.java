@@ -43,6 +43,9 @@ public sealed interface Step {
   /** The autopilot is switched on, with a number of voters. */
   record Enable(int voters, String reason) implements Step {}
 
+  /** The number of voters follows the members' settings. */
+  record Raise(int voters, String reason) implements Step {}
+
   /** The autopilot is switched off. */
   record Disable(String reason) implements Step {}
 }

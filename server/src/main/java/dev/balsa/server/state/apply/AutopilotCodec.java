@@ -101,6 +101,7 @@ public final class AutopilotCodec {
         Stored.newBuilder()
             .setEnabled(state.enabled())
             .setVoters(state.voters())
+            .setSource(Stored.Source.valueOf(state.source().name()))
             .setPaused(state.paused())
             .setPromoted(state.swap().promoted())
             .setDemoted(state.swap().demoted());
@@ -127,11 +128,20 @@ public final class AutopilotCodec {
     TreeMap<Long, MemberProfile> profiles = new TreeMap<>();
     in.getProfilesList().forEach(profile -> profiles.put(profile.getMember(), fromWire(profile)));
     var swap = new AutopilotState.Swap(in.getPromoted(), in.getDemoted());
+    VoterSource source =
+        switch (in.getSource()) {
+          case SETTINGS -> VoterSource.SETTINGS;
+          case OPERATOR -> VoterSource.OPERATOR;
+          case UNKNOWN, UNRECOGNIZED -> VoterSource.UNKNOWN;
+        };
     return new AutopilotState(
-        in.getEnabled(), in.getVoters(), in.getPaused(), profiles, swap, Set.of());
+        in.getEnabled(), in.getVoters(), source, in.getPaused(), profiles, swap, Set.of());
   }
 
-  /** The record of a restored cluster, given that of its backup: the number of voters alone. */
+  /**
+   * The record of a restored cluster, given that of its backup: the number of voters and its
+   * source.
+   */
   public static byte[] restored(byte[] record) {
     return encodeState(decodeState(record).restored());
   }

@@ -117,6 +117,9 @@ public record AutopilotRules(MemberRegistry registry) {
    * runs, it clears the mark by publishing its profile.
    */
   private void admit(Change change) {
+    if (registry.votersFollowSettings()) { // a second member ends the evidence for that
+      registry.setAutopilot(state().withSource(VoterSource.SETTINGS));
+    }
     List<String> urls = change.getPeerUrlsList();
     for (MemberInfo old : registry.members()) {
       boolean sameName = old.isStarted() && old.name().equals(change.getName());
@@ -136,7 +139,9 @@ public record AutopilotRules(MemberRegistry registry) {
       case DISABLE -> registry.setAutopilot(now.withSettings(false, 0, false));
       case SET_VOTERS ->
           registry.setAutopilot(
-              now.withSettings(now.enabled(), update.getSetVoters(), now.paused()));
+              now.withSettings(now.enabled(), update.getSetVoters(), now.paused())
+                  .withSource(
+                      update.getFollowsSettings() ? VoterSource.SETTINGS : VoterSource.OPERATOR));
       case SET_PAUSED ->
           registry.setAutopilot(
               now.withSettings(
@@ -153,7 +158,12 @@ public record AutopilotRules(MemberRegistry registry) {
   /** All voters run with {@code --balsa-join} at this point, or it would not be proposed. */
   private void enable(int voters) {
     if (!state().enabled()) {
-      registry.setAutopilot(state().withSettings(true, voters, false));
+      // The number of a backup stays, unless it is known to follow the settings.
+      boolean stays = state().voters() > 0 && state().source() != VoterSource.SETTINGS;
+      registry.setAutopilot(
+          state()
+              .withSettings(true, voters, false)
+              .withSource(stays ? VoterSource.OPERATOR : VoterSource.SETTINGS));
       registry.voters().forEach(id -> setProfile(id, MemberProfile.running("", true, false)));
     }
   }

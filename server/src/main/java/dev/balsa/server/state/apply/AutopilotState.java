@@ -13,6 +13,7 @@ import java.util.TreeSet;
  *     autopilot may be proposed, because etcd and older releases stop at them
  * @param voters the configured number of voters; 0 if there is none. A restored cluster has the
  *     number of its backup before it is switched on
+ * @param source where that number comes from
  * @param paused whether an operator has suspended promotions, demotions and removals
  * @param profiles by member id
  * @param swap the swap in progress, or {@link Swap#NONE}
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 public record AutopilotState(
     boolean enabled,
     int voters,
+    VoterSource source,
     boolean paused,
     SortedMap<Long, MemberProfile> profiles,
     Swap swap,
@@ -31,7 +33,8 @@ public record AutopilotState(
 
   /** The record of a cluster that an operator manages. */
   public static final AutopilotState OFF =
-      new AutopilotState(false, 0, false, new TreeMap<>(), Swap.NONE, Set.of());
+      new AutopilotState(
+          false, 0, VoterSource.UNKNOWN, false, new TreeMap<>(), Swap.NONE, Set.of());
 
   /**
    * Two members that swap roles. The member list has their new roles already, while Raft's
@@ -43,6 +46,7 @@ public record AutopilotState(
   }
 
   public AutopilotState {
+    source = voters == 1 || voters == 2 ? source : VoterSource.UNKNOWN;
     profiles = Collections.unmodifiableSortedMap(new TreeMap<>(profiles));
     removedAutomatically = Set.copyOf(removedAutomatically);
   }
@@ -70,29 +74,34 @@ public record AutopilotState(
 
   AutopilotState withSettings(boolean on, int number, boolean suspended) {
     return new AutopilotState(
-        on, number, suspended, on ? profiles : OFF.profiles, swap, removedAutomatically);
+        on, number, source, suspended, on ? profiles : OFF.profiles, swap, removedAutomatically);
+  }
+
+  AutopilotState withSource(VoterSource next) {
+    return new AutopilotState(enabled, voters, next, paused, profiles, swap, removedAutomatically);
   }
 
   AutopilotState withProfile(long id, MemberProfile profile) {
     TreeMap<Long, MemberProfile> next = new TreeMap<>(profiles);
     next.put(id, profile);
-    return new AutopilotState(enabled, voters, paused, next, swap, removedAutomatically);
+    return new AutopilotState(enabled, voters, source, paused, next, swap, removedAutomatically);
   }
 
   AutopilotState withoutProfile(long id) {
     TreeMap<Long, MemberProfile> next = new TreeMap<>(profiles);
     next.remove(id);
-    return new AutopilotState(enabled, voters, paused, next, swap, removedAutomatically);
+    return new AutopilotState(enabled, voters, source, paused, next, swap, removedAutomatically);
   }
 
   AutopilotState withSwap(Swap next) {
-    return new AutopilotState(enabled, voters, paused, profiles, next, removedAutomatically);
+    return new AutopilotState(
+        enabled, voters, source, paused, profiles, next, removedAutomatically);
   }
 
   AutopilotState withRemoved(Set<Long> ids) {
     Set<Long> all = new TreeSet<>(removedAutomatically);
     all.addAll(ids);
-    return new AutopilotState(enabled, voters, paused, profiles, swap, all);
+    return new AutopilotState(enabled, voters, source, paused, profiles, swap, all);
   }
 
   /** What a cluster that is restored from a backup keeps: its members are new ones. */

@@ -186,7 +186,7 @@ public enum CommandKind {
   }
 
   /** Whether an entry that {@link CommandCodec} has made is of this kind, one of Balsa's own. */
-  boolean begins(byte[] data) {
+  public boolean begins(byte[] data) {
     int tag = fieldNumber << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     return data.length > 1 && data[0] == (byte) (tag | 0x80) && data[1] == (byte) (tag >>> 7);
   }

@@ -52,6 +52,18 @@ public final class MemberRegistry {
     return autopilot;
   }
 
+  /**
+   * Whether the members' settings may raise the number of voters. A number of unknown source does
+   * so only in a cluster that has never had a second member: there, one voter is no one's choice.
+   */
+  public boolean votersFollowSettings() {
+    return switch (autopilot.source()) {
+      case SETTINGS -> true;
+      case OPERATOR -> false;
+      case UNKNOWN -> autopilot.voters() == 1 && members.size() == 1 && removed.isEmpty();
+    };
+  }
+
   void setAutopilot(AutopilotState next) {
     autopilot = next;
   }

@@ -6,6 +6,7 @@ import dev.balsa.api.StatusResponse;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.apply.VoterSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +50,14 @@ class OptInPolicyTest {
   @Test
   void aRestoredClusterKeepsTheNumberOfVotersOfItsBackup() {
     var restored =
-        new AutopilotState(false, 5, false, new TreeMap<>(), AutopilotState.Swap.NONE, Set.of());
+        new AutopilotState(
+            false,
+            5,
+            VoterSource.UNKNOWN,
+            false,
+            new TreeMap<>(),
+            AutopilotState.Swap.NONE,
+            Set.of());
     var cluster =
         new ClusterSnapshot(
             List.of(member(1, "leader", false)),

@@ -14,6 +14,7 @@ import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberProfile;
 import dev.balsa.server.state.apply.MemberProfile.Stage;
+import dev.balsa.server.state.apply.VoterSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -178,7 +179,13 @@ class VoterPolicyTest {
     ClusterObservation seen = observe(3, "A B C:lost d e");
     var state =
         new AutopilotState(
-            true, 3, false, seen.state().profiles(), new AutopilotState.Swap(0xd, 0xc), Set.of());
+            true,
+            3,
+            VoterSource.UNKNOWN,
+            false,
+            seen.state().profiles(),
+            new AutopilotState.Swap(0xd, 0xc),
+            Set.of());
     var swapping = new ClusterObservation(0xa, state, seen.members(), List.of(), VOTER_TIMEOUT, 0);
     assertEquals(Step.NONE, VoterPolicy.INSTANCE.next(swapping));
   }
@@ -261,7 +268,13 @@ class VoterPolicyTest {
     }
     var state =
         new AutopilotState(
-            true, voters, text.contains(":paused"), profiles, AutopilotState.Swap.NONE, Set.of());
+            true,
+            voters,
+            VoterSource.UNKNOWN,
+            text.contains(":paused"),
+            profiles,
+            AutopilotState.Swap.NONE,
+            Set.of());
     List<Alarm> alarms = text.contains(":tied") ? List.of(DamagePolicy.TIE) : List.of();
     return new ClusterObservation(0xa, state, members, alarms, VOTER_TIMEOUT, OBSERVER_TIMEOUT);
   }

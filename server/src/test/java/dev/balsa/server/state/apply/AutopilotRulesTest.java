@@ -182,6 +182,32 @@ class AutopilotRulesTest {
   }
 
   @Test
+  void theRecordOfThreeVotersHasNoSourceThatAnOlderReleaseWouldLack() throws IOException {
+    assertEquals(VoterSource.UNKNOWN, state().source());
+    apply(Update.newBuilder().setSetVoters(1));
+    assertEquals(VoterSource.OPERATOR, state().source());
+    apply(Update.newBuilder().setSetVoters(1).setFollowsSettings(true));
+    assertEquals(VoterSource.SETTINGS, state().source());
+    apply(Update.newBuilder().setSetVoters(3).setFollowsSettings(true));
+    assertEquals(VoterSource.UNKNOWN, state().source());
+  }
+
+  @Test
+  void oneVoterOfAnOlderReleaseFollowsTheSettingsOnlyIfItHasAlwaysBeenAlone() throws IOException {
+    for (boolean hadOthers : List.of(false, true)) {
+      MemberRegistry registry = new MemberRegistry();
+      registry.put(new MemberInfo(1, "m1", List.of(url(1)), List.of(), false));
+      registry.setAutopilot(AutopilotState.OFF.withSettings(true, 1, false));
+      if (hadOthers) {
+        registry.putRemoved(2);
+      }
+      var unused =
+          new AutopilotRules(registry).take(AutopilotCodec.encode(admit(4, "m4", url(4)).build()));
+      assertEquals(!hadOthers, registry.votersFollowSettings());
+    }
+  }
+
+  @Test
   void aRestoredClusterKeepsOnlyTheNumberOfVoters() throws IOException {
     apply(Update.newBuilder().setSetVoters(5));
     apply(Update.newBuilder().setSetPaused(true));

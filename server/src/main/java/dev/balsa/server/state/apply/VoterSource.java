@@ -1,0 +1,17 @@
+package dev.balsa.server.state.apply;
+
+/**
+ * Where a number of one or two voters comes from. Larger numbers have no source, so that the record
+ * of an ordinary cluster is the same in all releases.
+ *
+ * <p>Release 0.2.0 neither stores nor keeps the source, so members may differ in it. Therefore no
+ * entry's effect on the member list depends on it; only what a leader proposes does.
+ */
+public enum VoterSource {
+  /** The number is three or more, or release 0.2.0 has stored it. It stays. */
+  UNKNOWN,
+  /** The members' settings, or a shrink. The leader raises it when the settings ask for more. */
+  SETTINGS,
+  /** An operator's command. It stays. */
+  OPERATOR
+}
