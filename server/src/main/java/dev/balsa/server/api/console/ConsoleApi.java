@@ -255,14 +255,15 @@ final class ConsoleApi {
             : KeyRange.of(key, arguments.bytes("range_end", ""));
     Supplier<JsonElement> answer =
         () -> {
-          KeyTree tree = new KeyTree(memberApi.reads().view(), prefix, separator, revision);
+          View view = memberApi.reads().view();
+          KeyTree tree = new KeyTree(view, prefix, separator, revision);
           KeyTree.Level level =
               key.length == 0 && contains.length == 0
                   ? tree.read(from, limit)
                   : tree.search(contains, range, from, limit);
           JsonArray entries = new JsonArray();
           level.entries().forEach(entry -> entries.add(entry(entry)));
-          JsonObject json = revisions();
+          JsonObject json = revisions(view);
           json.addProperty("keys", Long.toString(level.keys()));
           json.add("entries", entries);
           if (level.next() != null) {
@@ -310,12 +311,12 @@ final class ConsoleApi {
     int preview = arguments.number("preview", PREVIEW_BYTES, Integer.MAX_VALUE);
     Supplier<JsonElement> answer =
         () -> {
+          View view = memberApi.reads().view();
           ChangeHistory.Part part =
-              new ChangeHistory(memberApi.reads().view(), range, preview, settings.revisionBytes())
-                  .read(before, limit);
+              new ChangeHistory(view, range, preview, settings.revisionBytes()).read(before, limit);
           JsonArray changes = new JsonArray();
           part.changes().forEach(change -> changes.add(change(change)));
-          JsonObject json = revisions();
+          JsonObject json = revisions(view);
           json.add("changes", changes);
           if (part.next() > 0) {
             json.addProperty("next", Long.toString(part.next()));
@@ -378,7 +379,7 @@ final class ConsoleApi {
               name = instant.truncatedTo(ChronoUnit.SECONDS).toString();
             }
           }
-          JsonObject json = revisions();
+          JsonObject json = revisions(view);
           json.addProperty("at_revision", Long.toString(found));
           json.addProperty("moment", name);
           times
@@ -409,15 +410,17 @@ final class ConsoleApi {
         : millis == 0 ? new Moment.Now() : new Moment.Time(Instant.ofEpochMilli(millis));
   }
 
-  private JsonObject revisions() {
+  /** Those of the view that was read: a page takes a later one to mean that it lacks no change. */
+  private static JsonObject revisions(View view) {
     JsonObject json = new JsonObject();
-    json.addProperty("revision", Long.toString(memberApi.reads().view().revision()));
-    json.addProperty("compact_revision", Long.toString(memberApi.reads().view().compactRevision()));
+    json.addProperty("revision", Long.toString(view.revision()));
+    json.addProperty("compact_revision", Long.toString(view.compactRevision()));
     return json;
   }
 
   private static Authority.AccessRule mayRead(KeyRange range) {
-    ByteString key = ByteString.copyFrom(range.key());
+    // No key is empty, so a permission for all keys may begin with a zero byte.
+    ByteString key = ByteString.copyFrom(range.key().length == 0 ? new byte[1] : range.key());
     ByteString end =
         range.isSingle()
             ? ByteString.EMPTY

@@ -1,20 +1,18 @@
 // @ts-check
 /** Users, their roles, and the permissions of the roles. */
-import { call, user as self } from './api.js';
-import { decode, encode, fromField, prefixEnd } from './bytes.js';
-import { ask, button, complain, field, fill, h, icon, keyText, notify } from './dom.js';
+import { call, change } from './api.js';
+import { encode, fromField, prefixEnd } from './bytes.js';
+import { ask, button, complain, field, fill, h, icon, notify, refill } from './dom.js';
+import { keepFresh } from './fresh.js';
+import { fromFields, rangeText } from './ranges.js';
+import { currentCaller, readAbout } from './rights.js';
 import { problem } from './trouble.js';
 
-const auth = (/** @type {string} */ what, /** @type {object} */ body = {}) => call('/v3/auth/' + what, body);
+const REFRESH_MILLIS = 5000;
 
-/** @param {any} right */
-function range(right) {
-  const key = decode(right.key);
-  const end = decode(right.range_end);
-  if (!end) return keyText(key);
-  if (end === '\0') return key && key !== '\0' ? ['from ', keyText(key), ' on'] : 'all keys';
-  return end === prefixEnd(key) ? [keyText(key), '…'] : [keyText(key), ' up to ', keyText(end)];
-}
+const auth = (/** @type {string} */ what, /** @type {object} */ body = {}) => change('/v3/auth/' + what, body);
+
+const self = () => currentCaller().user;
 
 /** @type {Record<string, string>} */
 const WORDS = { READ: 'read', WRITE: 'write', READWRITE: 'read and write' };
@@ -24,37 +22,51 @@ export default function access(_, leaving) {
   const state = h('div');
   const users = h('div', { class: 'card scroll' });
   const roles = h('div', { class: 'members' });
-  const newUser = h('header', null, h('h2', null, 'Users'), button('New user', addUser, { icon: 'plus', kind: 'writes' }));
-  const newRole = button('New role', addRole, { icon: 'plus', kind: 'writes' });
+  const newUser = h('header', { class: 'administers' }, h('h2', null, 'Users'), button('New user', addUser, { icon: 'plus', kind: 'writes' }));
+  const newRole = button('New role', addRole, { icon: 'plus', kind: 'writes administers' });
+  /** The revision of the users and roles that are shown, as far as root has asked. */
+  let shown = '';
 
-  async function load() {
-    const [{ auth_enabled: enabled }, listed] = await Promise.all([call('/balsa/about'), auth('user/list').catch(e => {
+  /** @param {AbortSignal} signal */
+  async function show(signal) {
+    const read = (/** @type {string} */ what, /** @type {object} */ body = {}) => call('/v3/auth/' + what, body, { signal });
+    const readRoles = (/** @type {string[]} */ names) => Promise.all(names.map(async role => ({ role, perm: (await read('role/get', { role })).perm || [] })));
+    const listed = await read('user/list').catch(e => {
       if (e.isDenied) return null;
       throw e;
-    })]);
-    if (!listed) return ownRights();
+    });
+    const { auth_enabled: enabled } = await readAbout(signal);
+    if (!listed) {
+      showOwn(await readRoles((await read('user/get', { name: self() })).roles || []));
+      return;
+    }
+    const revision = [(await read('status')).authRevision, enabled, self()].join();
+    if (revision === shown) return;
     /** @type {string[]} */
-    const names = listed.users || [];
+    const names = (await read('user/list')).users || [];
     /** @type {string[]} */
-    const all = (await auth('role/list')).roles || [];
-    const found = await Promise.all(names.map(async (/** @type {string} */ name) => ({ name, roles: (await auth('user/get', { name })).roles || [] })));
-    const rights = await Promise.all(all.map(async (/** @type {string} */ role) => ({ role, perm: (await auth('role/get', { role })).perm || [] })));
-    if (leaving.aborted) return;
+    const all = (await read('role/list')).roles || [];
+    const found = await Promise.all(names.map(async name => ({ name, roles: (await read('user/get', { name })).roles || [] })));
+    const rights = await readRoles(all);
+    shown = revision;
     const ready = found.some(each => each.name === 'root' && each.roles.includes('root'));
     fill(state, enabled
       ? h('div', { class: 'note good' }, icon('locks'), h('p', null, h('b', null, 'Authentication is on. '), 'Every client must log in', self() ? ['; you are ', h('b', null, self())] : '', '.'), button('Turn off…', switchOff, { kind: 'danger writes' }))
       : h('div', { class: 'note' }, icon('locks'), h('p', null, h('b', null, 'Authentication is off. '), 'Every client that can reach this server has full access.', !ready && ' To turn it on, create the user root first.'),
-        ready ? button('Turn on…', switchOn, { kind: 'primary writes' }) : button('Create root…', makeRoot, { kind: 'primary writes' })));
+        ready ? button('Turn on…', switchOn, { kind: 'primary writes' }) : button('Create root…', () => makeRoot(names.includes('root')), { kind: 'primary writes' })));
     fill(users, h('table', { class: 'users' }, h('thead', null, h('tr', null, ['User', 'Roles', ''].map(title => h('th', null, title)))),
       h('tbody', null, found.map(each => userRow(each, all)), !found.length && h('tr', null, h('td', { colspan: 3, class: 'nothing' }, 'No users yet.')))));
     fill(roles, rights.map(each => roleCard(each)), !rights.length && h('p', { class: 'nothing' }, 'No roles yet. A role grants its users access to keys or prefixes.'));
   }
 
-  /** What a user sees who is not root. */
-  async function ownRights() {
-    newUser.hidden = newRole.hidden = true;
-    const { roles: has = [] } = await auth('user/get', { name: self() });
-    const rights = await Promise.all(has.map(async (/** @type {string} */ role) => ({ role, perm: (await auth('role/get', { role })).perm || [] })));
+  /**
+   * What a user sees who is not root.
+   *
+   * @param {{role: string, perm: any[]}[]} rights
+   */
+  function showOwn(rights) {
+    shown = '';
+    fill(users);
     fill(state, h('div', { class: 'note' }, icon('locks'), h('p', null, 'You are ', h('b', null, self()), '. These are your roles; only root can see and change all users and roles.')));
     fill(roles, rights.map(each => roleCard(each, true)));
   }
@@ -73,7 +85,7 @@ export default function access(_, leaving) {
   /** @param {{role: string, perm: any[]}} each @param {boolean} [looking] without buttons */
   function roleCard({ role, perm }, looking = false) {
     return h('article', { class: 'card member' }, h('header', null, h('h2', null, role)),
-      h('ul', { class: 'rights' }, perm.map(right => h('li', null, h('span', { class: 'what' }, WORDS[right.permType || 'READ']), h('span', { class: 'label' }, range(right)),
+      h('ul', { class: 'rights' }, perm.map(right => h('li', null, h('span', { class: 'what' }, WORDS[right.permType || 'READ']), h('span', { class: 'label' }, rangeText(fromFields(right))),
         !looking && button('', () => act(auth('role/revoke', { role, key: right.key, range_end: right.range_end })), { icon: 'close', kind: 'quiet writes', title: 'Revoke this permission' }))),
       !perm.length && h('li', { class: 'faint' }, role === 'root' ? 'full access' : 'no permissions yet')),
       !looking && h('div', { class: 'bar' }, role !== 'root' && button('Grant access…', () => grant(role), { icon: 'plus', kind: 'writes' }),
@@ -87,6 +99,7 @@ export default function access(_, leaving) {
     } catch (e) {
       complain(e);
     }
+    shown = ''; // resets the list of roles that was used
     await load();
   }
 
@@ -107,11 +120,13 @@ export default function access(_, leaving) {
       { ok: 'Add', act: form => auth('user/add', { name: form.get('name'), password: form.get('password') }) })) await load();
   }
 
-  async function makeRoot() {
-    if (await ask('Create root', [h('p', null, 'Root has full access. Store its password safely: without it, users can no longer be managed.'), secret()], {
+  /** @param {boolean} exists whether there is a user root, who lacks the role */
+  async function makeRoot(exists) {
+    if (await ask('Create root', [
+      h('p', null, exists && 'The user root exists, and gets this password and the role root. ', 'Root has full access. Store its password safely: without it, users can no longer be managed.'), secret(),
+    ], {
       ok: 'Create', act: async form => {
-        const { users: names = [] } = await auth('user/list');
-        await (names.includes('root') ? auth('user/changepw', { name: 'root', password: form.get('password') }) : auth('user/add', { name: 'root', password: form.get('password') }));
+        await auth(exists ? 'user/changepw' : 'user/add', { name: 'root', password: form.get('password') });
         await auth('user/grant', { user: 'root', role: 'root' });
       },
     })) await load();
@@ -145,12 +160,11 @@ export default function access(_, leaving) {
     if (await ask('Turn off authentication?', h('p', null, 'Every client that can reach this server then has full access.'), { ok: 'Turn off', danger: true, act: () => auth('disable') })) await load();
   }
 
-  const begin = () => load().catch(e => fill(state, problem(e, begin)));
-  begin();
+  /** @type {() => Promise<void>} */
+  const load = keepFresh(leaving, REFRESH_MILLIS, show, (e, loaded) => loaded || refill(state, problem(e, load)));
   return {
     element: h('div', { class: 'page' },
       h('header', null, h('h1', null, 'Users and roles')), state,
       newUser, users, h('header', null, h('h2', null, 'Roles'), newRole), roles),
   };
 }
-

@@ -21,6 +21,15 @@ if (linkToken) {
 
 const currentToken = () => (throughBalsactl ? localStorage.getItem(LINK) : sessionStorage.getItem(TOKEN));
 
+/** The gRPC codes of requests that were not applied. */
+const REFUSALS = [3, 5, 6, 7, 8, 9, 11, 12, 16];
+
+/** The same for answers without such a code, as a proxy gives them. */
+const HTTP_REFUSALS = [400, 401, 403, 404, 405, 413, 429];
+
+/** A connection that answers nothing for so long counts as lost. */
+const SILENCE_MILLIS = 5000;
+
 /** An error of the server, in its words. */
 export class CallError extends Error {
   /** @param {string} message @param {number} status @param {number} code */
@@ -38,6 +47,11 @@ export class CallError extends Error {
   get isDenied() {
     return /permission denied/.test(this.message);
   }
+
+  /** Whether the request is known to have had no effect. */
+  get isRefusal() {
+    return this.code ? REFUSALS.includes(this.code) || /unhealthy cluster/.test(this.message) : HTTP_REFUSALS.includes(this.status);
+  }
 }
 
 const UNAVAILABLE = 14;
@@ -45,7 +59,7 @@ const UNAVAILABLE = 14;
 /** What a proxy answers if it cannot reach the member, and a member while it waits for its cluster. */
 const NOT_SERVED = [502, 503, 504];
 
-const noAnswer = (reason = '') => new CallError(reason || 'this member does not answer', 0, UNAVAILABLE);
+export const noAnswer = (reason = '') => new CallError(reason || 'this member does not answer', 0, UNAVAILABLE);
 
 /** @param {string} message */
 const withoutPrefix = message => message.replace(/^(rpc error: .*? desc = )?(etcdserver: )?/, '');
@@ -80,10 +94,35 @@ export async function login(name, password) {
   sessionStorage.setItem(USER, name);
 }
 
-export function logout() {
+/** @returns {Promise<string>} what has become of the token */
+export async function logout() {
+  const token = sessionStorage.getItem(TOKEN);
   localStorage.removeItem(LINK);
   sessionStorage.removeItem(TOKEN);
   sessionStorage.removeItem(USER);
+  if (throughBalsactl) return 'This browser has forgotten the link. The link itself works until you stop balsactl console.';
+  const ended = await promptly(async signal => (await (await send('/balsa/logout', {}, { signal }, token)).json()).ended).catch(() => false);
+  return 'This tab has forgotten your token' + (ended
+    ? ', and this member refuses it until it restarts. Other members accept it until it expires, or your password is changed.'
+    : '. A copy of it would work until it expires, or your password is changed.');
+}
+
+/**
+ * For requests that a member answers at once: fails if it does not.
+ *
+ * @template T
+ * @param {(signal: AbortSignal) => Promise<T>} ask
+ */
+export async function promptly(ask) {
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), SILENCE_MILLIS);
+  try {
+    return await ask(late.signal);
+  } catch (e) {
+    throw late.signal.aborted ? noAnswer() : e;
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 /**
@@ -103,7 +142,7 @@ async function send(path, body, options, token) {
     throw options.signal?.aborted ? e : noAnswer();
   }
   if (answer.ok) return answer;
-  const text = await answer.text();
+  const text = await answer.text().catch(() => '');
   let message = text.trim();
   let code = 0;
   try {
@@ -118,6 +157,9 @@ async function send(path, body, options, token) {
 
 /** @type {Promise<boolean>|null} */
 let asking = null;
+
+/** Whether requests wait for the user, and not for the member. */
+export const waitsForLogin = () => !!asking;
 
 /** @typedef {{signal?: AbortSignal, quiet?: boolean}} Options quiet: never opens the login form */
 
@@ -146,7 +188,24 @@ async function request(path, body, options) {
  * @returns {Promise<any>}
  */
 export async function call(path, body = {}, options = {}) {
-  return (await request(path, body, options)).json();
+  const answer = await (await request(path, body, options)).json().catch(e => { throw options.signal?.aborted ? e : noAnswer(); });
+  if (answer.error) throw streamError(answer.error); // a stream of one message
+  return answer;
+}
+
+/**
+ * A unary call that changes something. Unless the server has refused it, its error says that it may have had its effect.
+ * Beware that a browser sends a request again by itself if the connection breaks: a refusal may be that of the repetition.
+ *
+ * @param {string} path @param {object} [body]
+ */
+export async function change(path, body) {
+  try {
+    return await call(path, body);
+  } catch (e) {
+    if (e instanceof CallError && !e.isRefusal) e.message = `It is not known whether this took effect: ${e.message}.`;
+    throw e;
+  }
 }
 
 /**
@@ -225,7 +284,14 @@ async function* watchAnswers(range, signal) {
     wake();
   };
   socket.onopen = () => socket.send(JSON.stringify(query));
+  // Without traffic, nothing would show that a firewall has forgotten the connection.
+  let silences = 0;
+  const probe = setInterval(() => {
+    if (++silences > 2) end();
+    else if (silences === 2 && socket.readyState === WebSocket.OPEN) socket.send('{"progress_request":{}}');
+  }, SILENCE_MILLIS);
   socket.onmessage = event => {
+    silences = 0;
     arrived.push(event.data);
     wake();
   };
@@ -248,6 +314,8 @@ async function* watchAnswers(range, signal) {
       }
     }
   } finally {
+    clearInterval(probe);
+    signal.removeEventListener('abort', end);
     socket.close();
   }
   if (!any && !signal.aborted) yield* stream('/v3/watch', query, signal);

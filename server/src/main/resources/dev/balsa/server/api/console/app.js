@@ -1,9 +1,12 @@
 // @ts-check
 /** The frame around the pages: navigation, the user, the state of this member. */
-import { call, loginWith, login, logout, user } from './api.js';
-import { ask, button, complain, discard, field, fill, h, icon } from './dom.js';
+import { call, loginWith, login, logout, noAnswer, promptly, throughBalsactl, user } from './api.js';
+import { ask, button, complain, discard, field, fill, h, icon, notify, renewTimes } from './dom.js';
+import { markStale, refreshAll, retryFailed, staleNote } from './fresh.js';
 import * as keys from './keys.js';
+import { readAbout, renewOffers } from './rights.js';
 import { address, discardEdits, go, here, losesEdits } from './route.js';
+import { problem } from './trouble.js';
 
 /**
  * A page: its content, what to do when only the parameters in the address change, when its first content is there, and
@@ -25,6 +28,13 @@ const PAGES = [
   ['jobs', 'jobs', 'Jobs', 'j', () => import('./jobs.js')],
   ['access', 'access', 'Access', 'a', () => import('./access.js')],
 ];
+
+const LOOK_MILLIS = 3000;
+
+/** Carries the outcome of a log-out over the reload that clears the page. */
+const FAREWELL = 'balsa-farewell';
+let farewell = sessionStorage.getItem(FAREWELL);
+sessionStorage.removeItem(FAREWELL);
 
 const main = h('main', { id: 'main', tabindex: '-1' });
 const links = h('nav', { 'aria-label': 'Pages' }, PAGES.map(([name, sign, title]) =>
@@ -59,7 +69,11 @@ async function show() {
   leaving = new AbortController();
   const { signal } = leaving;
   shown = found[0];
-  const made = await found[4]();
+  page = null;
+  const made = await found[4]().catch(() => ({
+    // A browser remembers that a script has failed.
+    default: () => ({ element: problem(noAnswer(), () => location.reload()) || h('div') }),
+  }));
   if (signal.aborted) return;
   page = made.default(params, signal);
   document.title = found[2] + ' · Balsa';
@@ -67,12 +81,14 @@ async function show() {
   main.scrollTop = 0;
 }
 
-/** Asks what the server allows. It enforces that itself, too. */
-async function lookAround() {
+/**
+ * Asks what the server allows.
+ *
+ * @param {AbortSignal} [signal]
+ */
+async function lookAround(signal) {
   try {
-    const about = await call('/balsa/about', {}, { quiet: true });
-    observer = about.observer;
-    document.documentElement.toggleAttribute('data-read-only', about.read_only);
+    ({ observer } = await readAbout(signal));
   } catch (e) {
     if (/** @type {any} */ (e).status !== 403) throw e;
     refused = true;
@@ -82,39 +98,61 @@ async function lookAround() {
   }
 }
 
-/** Shows the state of this member, every few seconds. */
+let gone = false;
+
+/** Shows the state of this member. What it knows without a leader may be old, on every page. */
 async function look() {
+  const wasGone = gone;
   try {
-    const status = await call('/v3/maintenance/status', {}, { quiet: true });
+    const status = await promptly(signal => lookAround(signal).then(() => call('/v3/maintenance/status', {}, { signal, quiet: true })));
     const [alarm] = status.errors || [];
     const leads = status.leader && status.leader === status.header.member_id;
+    gone = false;
     state.className = alarm || !status.leader ? 'bad' : 'good';
     state.textContent = !status.leader ? 'no leader' : alarm ? 'alarm: ' + alarm.replace(/^etcdserver: /, '')
       : leads ? 'leader' : !status.isLearner ? 'follower' : observer ? 'observer' : 'learner';
+    markStale(look, status.leader ? null : new Error('this member has no leader, so it may lack changes'));
   } catch (e) {
-    const gone = /** @type {any} */ (e).status === 0;
+    gone = /** @type {any} */ (e).status === 0;
     state.className = gone ? 'bad' : '';
     state.textContent = gone ? 'unreachable' : '';
+    markStale(look, gone ? e : null); // a page asks for a login by itself
   }
-  setTimeout(look, document.hidden ? 30000 : 5000);
+  if (wasGone && !gone) retryFailed(); // their requests may hang on the old connections
+}
+
+async function keepLooking() {
+  while (!refused) {
+    await look();
+    renewTimes();
+    await new Promise(resolve => setTimeout(resolve, document.hidden ? 10 * LOOK_MILLIS : LOOK_MILLIS));
+  }
+}
+
+document.addEventListener('visibilitychange', () => document.hidden || look());
+
+async function logOut() {
+  if (losesEdits({ page: '', params: {} }) && !await discard()) return;
+  discardEdits();
+  leaving.abort();
+  sessionStorage.setItem(FAREWELL, await logout());
+  location.reload();
 }
 
 function showPerson() {
   const name = user();
-  fill(person, name && button(name, () => {
-    logout();
-    showPerson();
-    location.reload();
-  }, { icon: 'user', kind: 'quiet', title: 'Log out ' + name }));
+  fill(person, name && button(name, logOut, { icon: 'user', kind: 'quiet', title: 'Log out ' + name }));
 }
 
 loginWith(async () => {
   const done = await ask('Log in', [
-    h('p', null, 'This server requires a user. Your login ends when you close this tab.'),
+    h('p', null, farewell || 'This server requires a user. Only this tab keeps your token.'),
     field('Name', h('input', { name: 'name', required: true, autofocus: true, autocomplete: 'username', value: user() })),
     field('Password', h('input', { name: 'password', type: 'password', autocomplete: 'current-password' })),
-  ], { ok: 'Log in', act: form => login(String(form.get('name')), String(form.get('password'))) });
+  ], { ok: 'Log in', act: form => login(String(form.get('name')), String(form.get('password'))).then(() => lookAround()) });
+  farewell = null;
   showPerson();
+  if (done) refreshAll();
   return !!done;
 });
 
@@ -175,8 +213,9 @@ addEventListener('hashchange', async () => {
 });
 
 const begun = show().catch(complain);
+const rights = look();
 // The frame and what is in it are painted together, unless the server takes longer than the eye notices.
-await Promise.race([begun.then(() => page?.ready), new Promise(resolve => setTimeout(resolve, 150))]);
+await Promise.race([Promise.all([rights, begun.then(() => page?.ready)]), new Promise(resolve => setTimeout(resolve, 150))]);
 document.body.append(
   h('a', { class: 'skip', href: '#main', onclick: (/** @type {Event} */ event) => {
     event.preventDefault();
@@ -187,12 +226,11 @@ document.body.append(
     h('span', { id: 'host' }, location.host), state, h('span', { class: 'read-only' }, 'read-only'), h('span', { class: 'gap' }), person,
     button('', otherTheme, { icon: 'theme', kind: 'quiet', title: 'Light or dark' }),
     button('', help, { icon: 'help', kind: 'quiet', title: 'Keyboard shortcuts' })),
-  links, main);
+  staleNote, links, main);
+renewOffers();
+if (farewell && throughBalsactl) notify(farewell);
 addEventListener('beforeunload', event => {
   if (losesEdits({ page: '', params: {} })) event.preventDefault();
 });
 showPerson();
-begun.finally(() => {
-  lookAround().catch(complain);
-  look();
-});
+setTimeout(keepLooking, LOOK_MILLIS);

@@ -8,9 +8,9 @@ import { encode } from './bytes.js';
 /**
  * Keys to write, and how far that has come.
  *
- * @typedef {{pairs: Pair[], keep: boolean, outcomes: Map<Bytes, string>, interruption?: string}} Transfer
+ * @typedef {{pairs: Pair[], keep: boolean, outcomes: Map<Bytes, string>, interruption?: string, begun?: string}} Transfer
  *   keep: whether existing keys stay as they are; outcomes: one of the constants, or the server's reason to refuse the key;
- *   interruption: why the last run ended early
+ *   interruption: why the last run ended early; begun: a revision from before the first write
  */
 /** @typedef {Pair & {expires?: boolean}} Write expires: whether the stored key is known to have a lease */
 
@@ -28,9 +28,6 @@ const MAX_RETRIES = 8;
 
 const TOO_LARGE = /too large|larger than max/i;
 const NO_LEASE = /requested lease not found/;
-
-/** The gRPC codes of requests that were not applied; after any other error they may have been. */
-const REFUSALS = [3, 5, 7, 8, 9, 11, 16];
 
 /** @param {Transfer} transfer @param {Pair} pair */
 export const outcomeOf = (transfer, pair) => transfer.outcomes.get(pair.key) || PENDING;
@@ -62,10 +59,12 @@ function transaction({ key: bytes, value, lease, expires }, keep, gone) {
   const key = encode(bytes);
   const compare = keep ? [{ key, target: 'VERSION', result: 'EQUAL', version: '0' }]
     : lease ? [] : [{ key, target: 'LEASE', result: expires ? 'NOT_EQUAL' : 'EQUAL', lease: '0' }];
-  return { compare, success: gone ? [] : [{ request_put: { key, value: encode(value), lease, ignore_lease: expires } }] };
+  return { compare,
+    success: gone ? [] : [{ request_put: { key, value: encode(value), lease, ignore_lease: expires } }],
+    failure: keep ? [{ request_range: { key, keys_only: true } }] : [] };
 }
 
-/** @param {object[]} transactions @returns {Promise<boolean[]>} whether the comparison of each held */
+/** @param {object[]} transactions @returns {Promise<any[]>} the answer to each */
 async function commit(transactions) {
   // Nesting needs room in --max-txn-ops, which may be 1.
   const nested = transactions.length > 1;
@@ -73,7 +72,7 @@ async function commit(transactions) {
   for (let retries = 0; ; retries++) {
     try {
       const answer = await call('/v3/kv/txn', request);
-      return nested ? answer.responses.map((/** @type {any} */ each) => !!each.response_txn?.succeeded) : [!!answer.succeeded];
+      return nested ? answer.responses.map((/** @type {any} */ each) => each.response_txn || {}) : [answer];
     } catch (e) {
       if (retries === MAX_RETRIES || !/too many requests/.test(String(e))) throw e;
       await new Promise(resolve => setTimeout(resolve, 50 * 2 ** retries));
@@ -111,6 +110,13 @@ export async function writeAll(transfer, stop, progressed) {
   /** @param {Write} write */
   const isGone = ({ lease }) => !!lease && (ended.has(lease) || leases?.has(lease) === false);
 
+  /**
+   * A key that exists may stem from an attempt whose answer was lost, even one that the browser has repeated by itself.
+   *
+   * @param {any} answer
+   */
+  const isNew = answer => BigInt(answer.responses?.[0].response_range?.kvs?.[0].create_revision || 0) > BigInt(transfer.begun || 0);
+
   function nextBatch() {
     let count = 1;
     let bytes = sizeOf(queue[queue.length - 1]);
@@ -123,12 +129,11 @@ export async function writeAll(transfer, stop, progressed) {
 
   /** @param {Write[]} batch */
   async function write(batch) {
-    const held = await commit(batch.map(each => transaction(each, keep, isGone(each))));
+    const answers = await commit(batch.map(each => transaction(each, keep, isGone(each))));
     for (const [i, each] of batch.entries()) {
-      if (held[i]) outcomes.set(each.key, isGone(each) ? LEASE_GONE : WRITTEN);
+      if (answers[i].succeeded) outcomes.set(each.key, isGone(each) ? LEASE_GONE : WRITTEN);
       else if (!keep) queue.push({ ...each, expires: !each.expires });
-      // The key exists, perhaps because of an attempt whose answer was lost.
-      else outcomes.set(each.key, outcomes.get(each.key) === UNKNOWN && await isStored(each) ? WRITTEN : KEPT);
+      else outcomes.set(each.key, isNew(answers[i]) && await isStored(each) ? WRITTEN : KEPT);
     }
     keys = Math.min(maxKeys, 2 * keys);
   }
@@ -153,12 +158,13 @@ export async function writeAll(transfer, stop, progressed) {
     } else if (aboutAKey) {
       outcomes.set(batch[0].key, tooLarge ? `too large for ${e.status === 413 ? 'a proxy or for ' : ''}--max-request-bytes` : e.message);
     } else {
-      if (!REFUSALS.includes(e.code)) batch.forEach(each => outcomes.set(each.key, UNKNOWN));
+      if (!e.isRefusal) batch.forEach(each => outcomes.set(each.key, UNKNOWN));
       throw e;
     }
   }
 
   try {
+    if (keep && queue.length) transfer.begun ??= (await call('/balsa/moment', { at: 'now' })).revision;
     if (queue.some(each => each.lease)) leases = await existingLeases();
     while (queue.length && !stop.aborted) {
       const batch = nextBatch();

@@ -2,13 +2,15 @@
 /** The latest changes of all keys, or of those with a prefix, newest first. */
 import { call } from './api.js';
 import { decode, prefixRange } from './bytes.js';
-import { button, count, fill, h, icon, keyText, stamp, when } from './dom.js';
+import { button, count, fill, h, icon, keyText, refill, stamp, when } from './dom.js';
 import { prefixField, row } from './events.js';
+import { keepFresh } from './fresh.js';
 import { before as beforePast } from './moment.js';
 import { ownRanges, problem } from './trouble.js';
 
 const PAGE = 100;
 const FEW = 12;
+const REFRESH_MILLIS = 3000;
 
 /** @param {any} change as the server sends it */
 function shown({ type, kv, preview, size, time_ms: time }) {
@@ -29,8 +31,10 @@ export function recentChanges(prefix, signal, past) {
   const list = h('ol', { class: 'recent' });
   const load = () => call('/balsa/changes', { ...prefixRange(prefix), before: beforePast(past), limit: FEW }, { signal, quiet: true }).then(answer => {
     fill(list, answer.changes.slice(0, FEW + 3).map(shown), !answer.changes.length && h('li', { class: 'nothing' }, 'Changes of keys will appear here.'));
+    if (!list.parentNode) fill(element, title, list);
   }).catch(() => fill(element, h('p', { class: 'nothing' }, 'Select a key to see its value.')));
-  const element = h('div', { onrenew: load }, h('h2', null, 'Recent changes'), list);
+  const title = h('h2', null, 'Recent changes');
+  const element = h('div', { onrenew: load }, title, list);
   load();
   return element;
 }
@@ -43,15 +47,20 @@ export default function changes(first, leaving) {
   const summary = h('p', { class: 'summary' });
   /** @type {string|undefined} */
   let day;
+  const newer = h('p', { class: 'note', role: 'status', hidden: true }, 'There are newer changes. Refresh shows them.');
+  /** The revision up to which there is no change that the list lacks; empty before it is loaded. */
+  let checked = '';
 
-  /** @param {string} [before] */
-  async function load(before) {
+  /** @param {AbortSignal} signal @param {string} [before] */
+  async function load(signal, before) {
     const asked = params.at;
-    const answer = await call('/balsa/changes', { ...prefixRange(params.at || ''), before, limit: PAGE }, { signal: leaving });
+    const answer = await call('/balsa/changes', { ...prefixRange(params.at || ''), before, limit: PAGE }, { signal });
     if (asked !== params.at) return;
     if (!before) {
       fill(list);
       day = undefined;
+      checked = answer.revision;
+      newer.hidden = true;
       fill(summary, 'Revision ', count(answer.revision), answer.compact_revision > 0 && [' · compacted up to ', count(answer.compact_revision)]);
     }
     for (const change of answer.changes) {
@@ -67,7 +76,7 @@ export default function changes(first, leaving) {
     }
     if (answer.next) {
       const more = h('li', null, button('Show older changes', async () => {
-        await load(answer.next);
+        await load(leaving, answer.next);
         more.remove();
       }, { kind: 'more' }));
       list.append(more);
@@ -77,17 +86,37 @@ export default function changes(first, leaving) {
     }
   }
 
-  const begin = () => load().catch(async e => {
-    if (leaving.aborted) return;
+  /**
+   * The list does not move while the user reads it.
+   *
+   * @param {AbortSignal} signal
+   */
+  async function lookForNewer(signal) {
+    const { revision } = await call('/balsa/moment', { at: 'now' }, { signal });
+    if (revision === checked || !newer.hidden) return;
+    const { changes: [latest] } = await call('/balsa/changes', { ...prefixRange(params.at || ''), limit: 1, preview: 1 }, { signal });
+    newer.hidden = !latest || BigInt(latest.kv.mod_revision) <= BigInt(checked);
+    checked = revision;
+  }
+
+  const again = keepFresh(leaving, REFRESH_MILLIS, signal => (checked ? lookForNewer(signal) : load(signal)), async (e, loaded) => {
+    if (loaded) return;
+    const why = e.isDenied ? await ownRanges('history').catch(problem) : problem(e, begin);
+    if (checked) return;
     fill(summary);
-    fill(list, h('li', null, e.isDenied ? await ownRanges('history') : problem(e, begin)));
+    refill(list, h('li', null, why));
   });
 
-  begin();
+  function begin() {
+    checked = '';
+    newer.hidden = true;
+    return again(true);
+  }
+
   return {
     element: h('div', { class: 'page' },
       h('header', null, h('h1', null, 'History'), h('p', null, 'All changes, newest first. Select a key to see its versions.')),
-      h('div', { class: 'bar' }, prefix.element, button('Refresh', begin, { icon: 'history' })), summary, list),
+      h('div', { class: 'bar' }, prefix.element, button('Refresh', begin, { icon: 'history' })), newer, summary, list),
     update(next) {
       params = next;
       prefix.update();

@@ -1,10 +1,13 @@
 // @ts-check
 /** The members, their state and what can be done with them, and charts of this one. */
-import { call } from './api.js';
-import { button, complain, count, fill, h, icon, refill, size, some, span } from './dom.js';
+import { call, change, throughBalsactl } from './api.js';
+import { button, count, fill, h, icon, refill, size, some, span } from './dom.js';
+import { keepFresh } from './fresh.js';
+import { addMember } from './newmember.js';
 import { plot } from './plot.js';
+import { readAbout } from './rights.js';
 import { problem } from './trouble.js';
-import { addMember, compact, defragment, moveLeader, promote, remedy, remove, snapshot } from './maintenance.js';
+import { compact, defragment, moveLeader, promote, remedy, remove, snapshot } from './maintenance.js';
 
 /**
  * @typedef {{ID: string, name?: string, peerURLs?: string[], clientURLs?: string[], isLearner?: boolean}} Member
@@ -54,7 +57,6 @@ export default function cluster(_, leaving) {
   const members = h('div', { class: 'members' });
   const plots = h('div', { class: 'plots' });
   const store = h('div', { class: 'card store' });
-  const options = { signal: leaving };
 
   /**
    * The last status of each member by its ID: null if it did not answer, undefined before the first answer.
@@ -87,16 +89,15 @@ export default function cluster(_, leaving) {
 
   let readingAlarms = false;
 
-  /**
-   * Without a leader this takes seconds, so nothing waits for it.
-   *
-   * @param {() => void} render
-   */
-  async function readAlarms(render) {
+  /** Shows the latest answers; nothing while the member does not answer. */
+  let render = () => {};
+
+  /** Without a leader this takes seconds, so nothing waits for it. */
+  async function readAlarms() {
     if (readingAlarms) return;
     readingAlarms = true;
     try {
-      alarms = (await call('/v3/maintenance/alarm', { action: 'GET' }, options)).alarms || [];
+      alarms = (await call('/v3/maintenance/alarm', { action: 'GET' }, { signal: leaving, quiet: true })).alarms || [];
       render();
     } catch {
       // The last ones stay; without a leader the page says so.
@@ -104,8 +105,13 @@ export default function cluster(_, leaving) {
     readingAlarms = false;
   }
 
-  /** Shows each answer when it arrives: members that are down take seconds. */
-  async function look() {
+  /**
+   * Shows each answer when it arrives: members that are down take seconds.
+   *
+   * @param {AbortSignal} signal
+   */
+  async function look(signal) {
+    const options = { signal };
     const [own, listed] = await Promise.all([
       call('/v3/maintenance/status', {}, options),
       call('/v3/cluster/member/list', { linearizable: false }, options),
@@ -116,17 +122,45 @@ export default function cluster(_, leaving) {
     statuses.set(self, {
       version: own.version, db_size: own.dbSize || '0', raft_index: own.raftIndex, raft_applied_index: own.raftAppliedIndex,
     });
-    const render = () => show(own, list.map(member => ({ member, self: member.ID === self, status: statuses.get(member.ID) })));
+    render = () => show(own, list.map(member => ({ member, self: member.ID === self, status: statuses.get(member.ID) })));
     render();
-    readAlarms(render);
+    readAlarms();
     await Promise.all([
-      call('/balsa/about', {}, options).then(answer => { about = answer; }, () => {}).then(render),
-      call('/v3/cluster/status', {}, options).then(answer => { overview = answer; }, () => {}).then(render),
-      ...list.filter(member => member.ID !== self).map(async member => {
-        statuses.set(member.ID, await call('/balsa/member', { id: member.ID }, options).catch(() => null));
-        render();
+      readAbout(signal).then(answer => { about = answer; }),
+      call('/v3/cluster/status', {}, options).then(answer => { overview = answer; }, e => {
+        if (signal.aborted) throw e;
+        overview = {}; // the members' own answers then tell their health
       }),
-    ]);
+      ...list.filter(member => member.ID !== self).map(async member => {
+        statuses.set(member.ID, await call('/balsa/member', { id: member.ID }, options).catch(e => {
+          if (/unreachable from this member/.test(e.message)) return null;
+          throw e;
+        }));
+      }),
+    ].map(answered => answered.then(() => render())));
+  }
+
+  /**
+   * Old roles and health would mislead, even with a warning.
+   *
+   * @param {any} e
+   */
+  function forget(e) {
+    render = () => {};
+    statuses.clear();
+    overview = {};
+    [summary, notices, store].forEach(part => fill(part));
+    refill(members, problem(e, again));
+  }
+
+  /**
+   * A browser does not have the secret, or the credentials of balsactl.
+   *
+   * @param {Member|undefined} member
+   */
+  function consoleOf(member) {
+    const client = member?.clientURLs?.[0] || '';
+    return /^https?:/.test(client) && !throughBalsactl && !about.shared_flags?.['balsa-join-secret-file'] && client + '/console/#/cluster';
   }
 
   /** @param {any} own @param {Seen[]} seen */
@@ -145,9 +179,9 @@ export default function cluster(_, leaving) {
     refill(members, seen.map(each => card(each, each === leader, head, !!leader?.self, leader, voters(seen.map(other => other.member)).length)));
     refill(store, h('h2', null, 'Storage of this member'), gauge(own),
       h('div', { class: 'bar' },
-        button('Compact history', () => compact(own.header.revision), { icon: 'history', kind: 'writes' }),
-        button('Defragment', () => defragment(own).then(again), { icon: 'cluster', kind: 'writes' }),
-        button('Take a snapshot', () => snapshot(own), { icon: 'down' })));
+        button('Compact history', () => compact(own.header.revision), { icon: 'history', kind: 'writes administers' }),
+        button('Defragment', () => defragment(own).then(again), { icon: 'cluster', kind: 'writes administers' }),
+        button('Take a snapshot', () => snapshot(own), { icon: 'down', kind: 'administers' })));
   }
 
   /**
@@ -163,11 +197,11 @@ export default function cluster(_, leaving) {
   /** What a cluster that manages its own membership does, or waits for. */
   function automation() {
     const { self_managing: on, paused, configured_voters: wanted, waiting_for: waiting } = overview;
-    const toggle = () => call(paused ? '/v3/cluster/resume' : '/v3/cluster/pause', {}, options).then(again, complain);
+    const toggle = () => change(paused ? '/v3/cluster/resume' : '/v3/cluster/pause').finally(again);
     return h('div', { class: 'note automation' + (paused || waiting ? '' : ' good') },
       h('p', null, h('b', null, `Automation is ${!on ? 'not on yet' : paused ? 'paused' : 'on'}. `),
         on && `The cluster should have ${some(wanted, 'voter')}. `, waiting && !paused && `Waiting for ${waiting}.`),
-      on && button(paused ? 'Resume' : 'Pause', toggle, { kind: 'writes', title: 'Automatic promotions, demotions and removals' }));
+      on && button(paused ? 'Resume' : 'Pause', toggle, { kind: 'writes administers', title: 'Automatic promotions, demotions and removals' }));
   }
 
   /** @param {any} own */
@@ -199,7 +233,7 @@ export default function cluster(_, leaving) {
         troubled && h('span', { class: 'role health ' + (lost ? 'gone' : 'warn') }, health), self && h('span', { class: 'pill' }, 'this member')),
       h('dl', null,
         detail && [h('dt', null, 'Problem'), h('dd', null, detail)],
-        h('dt', null, 'Client URL'), h('dd', null, client && /^https?:/.test(client) ? h('a', { href: client + '/console/#/cluster', rel: 'noreferrer', title: 'Open its console' }, client) : '—'),
+        h('dt', null, 'Client URL'), h('dd', null, consoleOf(member) ? h('a', { href: consoleOf(member), rel: 'noreferrer', title: 'Open its console' }, client) : client || '—'),
         h('dt', null, 'Peer URL'), h('dd', null, (member.peerURLs || []).join(', ')),
         zone && [h('dt', null, 'Zone'), h('dd', null, zone)],
         priority !== 1 && [h('dt', null, 'Leader priority'), h('dd', null, String(priority))],
@@ -212,13 +246,14 @@ export default function cluster(_, leaving) {
         ],
         h('dt', null, 'ID'), h('dd', null, h('code', null, BigInt(member.ID).toString(16)))),
       leader && h('div', { class: 'bar' },
-        member.isLearner && button('Promote', () => promote(member).then(again), { kind: 'writes', title: 'Give this ' + kind + ' a vote' }),
-        !leads && !member.isLearner && status && button('Transfer leadership', () => moveLeader(member, atLeader, leader?.member).then(again), { kind: 'writes', title: 'Make ' + name + ' the leader' }),
-        (member.isLearner || votes > 1) && button('Remove…', () => remove(member, !!status, !!self).then(again), { kind: 'danger writes' })));
+        member.isLearner && button('Promote', () => promote(member).then(again), { kind: 'writes administers', title: 'Give this ' + kind + ' a vote' }),
+        !leads && !member.isLearner && status && button('Transfer leadership', () => moveLeader(member, atLeader, consoleOf(leader?.member)).then(again), { kind: 'writes administers', title: 'Make ' + name + ' the leader' }),
+        (member.isLearner || votes > 1) && button('Remove…', () => remove(member, status !== null, !!self).then(again), { kind: 'danger writes administers' })));
   }
 
-  async function draw() {
-    const { series, interval_ms: interval } = await call('/balsa/figures', {}, options);
+  /** @param {AbortSignal} signal */
+  async function draw(signal) {
+    const { series, interval_ms: interval } = await call('/balsa/figures', {}, { signal, quiet: true });
     const times = series.time_ms || [];
     if (times.length < 2) {
       fill(plots, h('p', { class: 'nothing' }, 'The charts begin a few seconds after the member has started.'));
@@ -242,18 +277,12 @@ export default function cluster(_, leaving) {
   }
 
   const since = h('p', { class: 'faint' });
-  const again = () => look().catch(complain);
-  async function follow() {
-    while (!leaving.aborted) {
-      const failed = (/** @type {any} */ e) => members.firstChild || leaving.aborted || fill(members, problem(e));
-      await Promise.all([look().catch(failed), draw().catch(() => {})]);
-      await new Promise(resolve => setTimeout(resolve, document.hidden ? 6 * EVERY : EVERY));
-    }
-  }
-  follow();
+  const refresh = keepFresh(leaving, EVERY, look, forget);
+  const again = () => refresh();
+  keepFresh(leaving, EVERY, draw);
   return {
     element: h('div', { class: 'page' },
-      h('header', null, h('h1', null, 'Cluster'), summary, button('Add a member', () => addMember().then(again), { icon: 'plus', kind: 'writes' })),
+      h('header', null, h('h1', null, 'Cluster'), summary, button('Add a member', () => addMember().then(again), { icon: 'plus', kind: 'writes administers' })),
       notices, members, store, h('header', null, h('h2', null, 'Charts'), since), plots),
   };
 }

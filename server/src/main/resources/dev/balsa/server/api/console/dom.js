@@ -172,13 +172,17 @@ export function complain(e) {
   notify(e?.message || String(e), 'bad');
 }
 
+/** After so long, the user may leave a dialog whose request has no answer. */
+const WAIT_MILLIS = 5000;
+
 /**
- * A modal dialog with a form.
+ * A modal dialog with a form. A request that has been sent cannot be cancelled, so its outcome is reported even if the
+ * dialog is gone by then.
  *
  * @param {string} title
  * @param {Child} content the form's fields
- * @param {{ok: string, danger?: boolean, wide?: boolean, act: (form: FormData, closed: AbortSignal) => any, cancel?: string|false}} ways
- *   act may refuse by throwing; cancel: false for no such button
+ * @param {{ok: string, danger?: boolean, wide?: boolean, stops?: boolean, act: (form: FormData, closed: AbortSignal) => any, cancel?: string|false}} ways
+ *   act may refuse by throwing; stops: whether act ends when the dialog is closed; cancel: false for no such button
  * @returns {Promise<any>} what act returned; undefined if the user cancelled
  */
 export function ask(title, content, ways) {
@@ -189,6 +193,15 @@ export function ask(title, content, ways) {
     const wrong = h('p', { class: 'wrong', role: 'alert' });
     const ok = h('button', { class: ways.danger ? 'danger' : 'primary' }, ways.ok);
     const cancel = h('button', { type: 'button', hidden: ways.cancel === false, onclick: () => close() }, ways.cancel || 'Cancel');
+    const sent = h('p', { class: 'hint', role: 'status', hidden: true }, 'The request has been sent, and cannot be cancelled. Waiting for the answer…');
+    /** Whether act is running, and goes on without the dialog. */
+    let committed = false;
+    /** @param {boolean} now */
+    const commit = now => {
+      committed = cancel.disabled = now;
+      sent.hidden = !now;
+      cancel.textContent = ways.cancel || 'Cancel';
+    };
     const form = h('form', {
       method: 'dialog',
       onsubmit: async (/** @type {SubmitEvent} */ event) => {
@@ -196,22 +209,32 @@ export function ask(title, content, ways) {
         if (ok.disabled) return;
         ok.disabled = true;
         wrong.textContent = '';
+        commit(!ways.stops);
+        const waited = setTimeout(() => {
+          cancel.disabled = false;
+          if (committed) cancel.textContent = 'Continue in the background';
+        }, WAIT_MILLIS);
         try {
           result = await ways.act(new FormData(form), closed.signal);
           if (result === undefined) result = true;
           dialog.close();
         } catch (e) {
           wrong.textContent = /** @type {any} */ (e)?.message || String(e);
+          if (committed && !dialog.open) complain(e);
         }
+        clearTimeout(waited);
+        commit(false);
         ok.disabled = false;
+        if (closed.signal.aborted) resolve(result);
       },
       onkeydown: (/** @type {KeyboardEvent} */ event) => {
         if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) form.requestSubmit(ok);
       },
-    }, h('h2', null, title), content, wrong, h('footer', null, cancel, ok));
+    }, h('h2', null, title), content, wrong, sent, h('footer', null, cancel, ok));
     const texts = [...form.querySelectorAll('textarea')].map(area => ({ area, before: area.value }));
     const close = async () => {
-      if (texts.every(({ area, before }) => area.value === before) || await discard()) dialog.close();
+      if (cancel.disabled) return;
+      if (committed || texts.every(({ area, before }) => area.value === before) || await discard()) dialog.close();
     };
     const dialog = h('dialog', {
       class: ways.wide ? 'wide' : '', 'aria-label': title,
@@ -222,7 +245,8 @@ export function ask(title, content, ways) {
       onclose: () => {
         closed.abort();
         dialog.remove();
-        resolve(result);
+        if (committed) notify('The request is not cancelled. Its outcome will be shown here.');
+        else resolve(result);
       },
     }, form);
     document.body.append(dialog);
@@ -247,10 +271,11 @@ export async function copy(text, what) {
     await navigator.clipboard.writeText(text);
   } else { // Without TLS, browsers offer the clipboard to pages from localhost only.
     const area = h('textarea', { value: text });
-    document.body.append(area);
+    (document.querySelector('dialog[open]') || document.body).append(area); // nothing behind a dialog can be selected
     area.select();
-    document.execCommand('copy');
+    const copied = document.execCommand('copy');
     area.remove();
+    if (!copied) throw new Error('The browser has refused to copy this.');
   }
   notify(what + ' copied');
 }
@@ -299,8 +324,18 @@ const offset = date => {
 export function when(millis) {
   if (!millis) return null;
   const date = new Date(Number(millis));
-  const ago = (Date.now() - date.getTime()) / 1000;
-  return h('time', { datetime: date.toISOString(), title: stamp(date) + ' ' + offset(date) }, ago < 5 ? 'just now' : ago < 7200 ? span(ago) + ' ago' : stamp(date));
+  return h('time', { datetime: date.toISOString(), title: stamp(date) + ' ' + offset(date) }, ago(date));
+}
+
+/** @param {Date} date */
+function ago(date) {
+  const seconds = (Date.now() - date.getTime()) / 1000;
+  return seconds < 5 ? 'just now' : seconds < 7200 ? span(seconds) + ' ago' : stamp(date);
+}
+
+/** "Just now" does not stay true. */
+export function renewTimes() {
+  for (const time of document.querySelectorAll('time[datetime]')) refill(time, ago(new Date(String(time.getAttribute('datetime')))));
 }
 
 /**

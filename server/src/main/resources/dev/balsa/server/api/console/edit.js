@@ -1,6 +1,6 @@
 // @ts-check
 /** Writing values: a new key, a new value, an old version restored. */
-import { call } from './api.js';
+import { call, change } from './api.js';
 import { decode, encode, fromField, fromText, toField, toText } from './bytes.js';
 import { ask, button, complain, count, discard, field, fill, h, keyText, notify, oneAtATime } from './dom.js';
 import { here, protect } from './route.js';
@@ -16,27 +16,30 @@ export async function read(key, signal, revision) {
 }
 
 /**
- * Puts a value if the key has not changed since it was read.
+ * Puts a value if the key has not changed since it was read. The change may be that of an attempt whose answer was lost.
  *
  * @param {Bytes} key @param {Bytes} value
  * @param {any} known the version that was read; null if there was none
- * @param {object} lease the field of the put that attaches or keeps a lease
+ * @param {{lease?: string, ignore_lease?: boolean}} lease the field of the put that attaches or keeps a lease
+ * @returns {Promise<boolean>} whether the key has this value and lease now
  */
 async function putIfUnchanged(key, value, known, lease) {
-  const answer = await call('/v3/kv/txn', {
+  const answer = await change('/v3/kv/txn', {
     compare: [{ key: encode(key), target: 'MOD', result: 'EQUAL', mod_revision: known?.mod_revision || '0' }],
     success: [{ request_put: { key: encode(key), value: encode(value), ...lease } }],
+    failure: [{ request_range: { key: encode(key) } }],
   }).catch(e => {
-    throw /requested lease not found/.test(e.message) ? new Error('The lease has just ended. Nothing was written; close this window and try again.') : e;
+    throw /requested lease not found/.test(e.message) ? new Error('The lease has just ended. Close this window and try again.') : e;
   });
-  return !!answer.succeeded;
+  const now = answer.responses?.[0].response_range?.kvs?.[0];
+  return !!answer.succeeded || (!!now && decode(now.value) === value && now.lease === (lease.ignore_lease ? known.lease : lease.lease));
 }
 
 /**
  * The lease of a key that gets the value of an earlier version: that version's if it still exists, else the current one.
  *
  * @param {any} earlier @param {any} current null if the key does not exist
- * @returns {Promise<{lease: object, permanent: boolean, note: import('./dom.js').Child}>} lease: the field of the put;
+ * @returns {Promise<{lease: {lease?: string, ignore_lease?: boolean}, permanent: boolean, note: import('./dom.js').Child}>} lease: the field of the put;
  *   permanent: whether the earlier version was meant to expire and the key will not, which the user has to confirm
  */
 async function leaseFor(earlier, current) {
@@ -85,6 +88,8 @@ function jsonTrouble(text) {
 export async function editNew(prefix, changed, original) {
   const { written, read: readValue } = writing(decode(original?.value));
   const name = h('input', { name: 'key', required: true, spellcheck: 'false', autocapitalize: 'off', autocomplete: 'off', value: toField(prefix), autofocus: true });
+  /** @type {{made: Bytes, ttl: any, granted?: string}|null} the last attempt, if it may have created the key */
+  let unanswered = null;
   const key = await ask('New key', [
     field('Key', name, 'Write bytes that are not text as \\x00'),
     field('Value', h('textarea', { name: 'value', rows: '8', spellcheck: 'false', value: written })),
@@ -94,13 +99,17 @@ export async function editNew(prefix, changed, original) {
     ok: 'Create', wide: true, act: async form => {
       const made = fromField(String(form.get('key')));
       const value = readValue(String(form.get('value')).replace(/\r\n/g, '\n'));
-      const granted = form.get('ttl') ? (await call('/v3/lease/grant', { TTL: form.get('ttl') })).ID : undefined;
+      const ttl = form.get('ttl');
+      const exists = new Error('This key already exists. Open it to change it.');
+      const repeated = unanswered?.made === made && unanswered.ttl === ttl ? unanswered : null;
+      if (!repeated && (await call('/v3/kv/range', { key: encode(made), count_only: true })).count) throw exists;
+      const granted = repeated ? repeated.granted : ttl ? (await call('/v3/lease/grant', { TTL: ttl })).ID : undefined;
       try {
-        if (!await putIfUnchanged(made, value, null, { lease: granted || (form.get('shared') ? original.lease : undefined) })) {
-          throw new Error('This key already exists. Open it to change it.');
-        }
+        if (!await putIfUnchanged(made, value, null, { lease: granted || (form.get('shared') ? original.lease : undefined) })) throw exists;
       } catch (e) {
-        if (granted) await call('/v3/lease/revoke', { ID: granted }, { quiet: true }).catch(complain);
+        // Revoking the lease would delete a key that has been created after all.
+        unanswered = repeated || /** @type {any} */ (e).isRefusal === false ? { made, ttl, granted } : null;
+        if (granted && !unanswered) await call('/v3/lease/revoke', { ID: granted }, { quiet: true }).catch(complain);
         throw e;
       }
       return made;
@@ -127,7 +136,7 @@ export async function restore(key, old) {
     note, showChange(decode(latest?.value), value),
   ], {
     ok: permanent ? 'Restore as a permanent key' : 'Restore', danger: permanent, wide: true, act: async () => {
-      if (!await putIfUnchanged(key, value, latest, lease)) throw new Error('Another client has just changed this key. Close this window and compare again.');
+      if (!await putIfUnchanged(key, value, latest, lease)) throw new Error('Another client has just changed this key, and it does not have this value now. Close this window and compare again.');
     },
   });
   if (done) notify('Restored');
@@ -141,7 +150,7 @@ export async function restore(key, old) {
  * @param {any} base the version that is edited
  * @param {AbortSignal} signal
  * @param {(saved: boolean) => void} closed
- * @returns {{actions: HTMLElement[], body: HTMLElement[], focus: () => void}}
+ * @returns {{actions: HTMLElement[], body: HTMLElement[], focus: () => void, isTyped: (value: Bytes) => boolean}}
  */
 export function editor(key, base, signal, closed) {
   const { plain, written, read: readValue } = writing(decode(base.value));
@@ -165,13 +174,18 @@ export function editor(key, base, signal, closed) {
     const mine = readValue(area.value);
     const theirs = await read(key);
     const conflict = theirs?.mod_revision !== base.mod_revision;
+    if (conflict && theirs && decode(theirs.value) === mine) {
+      notify('The key has this value already');
+      close(true);
+      return;
+    }
     const { lease, permanent, note } = await leaseFor(theirs || base, theirs);
     const done = await ask(conflict ? 'Another client has changed this key' : 'Save this change?', [
       conflict && h('p', null, theirs ? 'This is how your version differs from theirs.' : 'It has been deleted. Saving creates it again.'),
       note, showChange(decode(theirs?.value), mine),
     ], {
       ok: permanent ? 'Save as a permanent key' : conflict ? 'Overwrite their version' : 'Save', danger: conflict, wide: true, cancel: 'Keep editing', act: async () => {
-        if (!await putIfUnchanged(key, mine, theirs, lease)) throw new Error('Another client has just changed this key. Nothing was saved; keep editing and save again.');
+        if (!await putIfUnchanged(key, mine, theirs, lease)) throw new Error('Another client has just changed this key, and it does not have your value now. Keep editing and save again.');
       },
     });
     if (done) {
@@ -191,6 +205,7 @@ export function editor(key, base, signal, closed) {
   return {
     actions: [button('Save…', save, { kind: 'primary', title: 'Ctrl+Enter' }), button('Cancel', cancel, { title: 'Esc' })],
     body: [...(plain ? [] : [h('p', { class: 'hint' }, 'This value is not text. Edit it as hexadecimal digits.')]), area, trouble],
+    isTyped: value => writing(value).written === area.value,
     focus: () => {
       area.focus();
       area.setSelectionRange(0, 0);

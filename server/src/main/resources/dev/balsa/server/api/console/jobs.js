@@ -1,9 +1,12 @@
 // @ts-check
 /** Scheduled jobs and partition groups of the Java client: how they fare, and what an operator can ask of a job. */
-import { call } from './api.js';
+import { change } from './api.js';
 import { encode, fromField, prefixRange } from './bytes.js';
 import { ask, button, fill, h, icon, keyText, notify, refill, some, span, stamp, when } from './dom.js';
+import { keepFresh } from './fresh.js';
+import { ofKey, ofPrefix } from './ranges.js';
 import { GROUP, JOB, group, job, names } from './recipes.js';
+import { mayRead, mayWrite, offer } from './rights.js';
 import { problem } from './trouble.js';
 
 /** @typedef {import('./recipes.js').Job} Job */
@@ -12,8 +15,9 @@ const PAGE = 100;
 const AT_ONCE = 50;
 const REFRESH_MILLIS = 4000;
 
-/** How often the keys are searched for new jobs and groups. */
-const SEARCH_MILLIS = 60000;
+/** The search for new jobs and groups scans all keys, so the next one waits this many times as long as it took. */
+const SEARCH_PAUSE = 20;
+const MAX_SEARCH_PAUSE_MILLIS = 60000;
 
 /** A job is always a little late while its leader records the run. */
 const LATE_MILLIS = 2000;
@@ -50,7 +54,6 @@ async function readAll(all, read) {
 
 /** @type {import('./app.js').MakePage} */
 export default function jobs(_, leaving) {
-  const options = { signal: leaving };
   const summary = h('p');
   const prefix = h('input', { type: 'search', placeholder: 'Names that begin with…', 'aria-label': 'Prefix of the names', onchange: () => begin() });
   const trouble = h('div');
@@ -61,70 +64,83 @@ export default function jobs(_, leaving) {
   /** Troubled jobs come first, but a row keeps its place until the next search: the pointer may be on its button. */
   const order = new Set(/** @type {string[]} */ ([]));
   let searched = 0;
+  let nextSearch = 0;
   let shown = PAGE;
-  let loads = 0;
-  let busy = false;
 
-  async function load() {
-    const turn = ++loads;
-    if (Date.now() - searched > SEARCH_MILLIS) {
-      const found = await Promise.all([JOB, GROUP].map(infix => names(infix, fromField(prefix.value), options)));
-      if (turn !== loads) return;
-      known = found;
+  /** @param {AbortSignal} signal */
+  async function load(signal) {
+    const options = { signal };
+    const begun = Date.now();
+    if (begun >= nextSearch) {
+      known = await Promise.all([JOB, GROUP].map(infix => names(infix, fromField(prefix.value), options)));
       searched = Date.now();
+      nextSearch = searched + Math.min(MAX_SEARCH_PAUSE_MILLIS, SEARCH_PAUSE * (searched - begun));
     }
     const [allJobs, groups] = await Promise.all([readAll(known[0], name => job(name, options)), readAll(known[1], name => group(name, options))]);
-    if (turn !== loads) return;
     const troubled = allJobs.filter(isTroubled);
     [...troubled, ...allJobs].forEach(each => order.add(each.name));
     const byName = new Map(allJobs.map(each => [each.name, each]));
     const listed = [...order].flatMap(name => byName.get(name) || []).slice(0, shown);
     fill(trouble);
-    fill(summary, `${some(allJobs.length, 'job')} and ${some(groups.length, 'partition group')}.`, !!troubled.length && ` Late or failing: ${troubled.length}.`);
-    refill(jobList, !!listed.length && h('table', null,
+    fill(summary, `${some(allJobs.length, 'job')} and ${some(groups.length, 'partition group')}`, !mayRead(ofPrefix('')) && ' among the keys that you may read', '.',
+      !!troubled.length && ` Late or failing: ${troubled.length}.`, searched < begun && [' Searched for new ones ', when(searched), '.']);
+    refill(jobList, !!listed.length && h('table', { class: 'stacked' },
       h('thead', null, h('tr', null, ['Job', 'State', 'Leader', 'Last success', 'Next', 'Late', ''].map(title => h('th', null, title)))), listed.map(rows)));
     refill(more, allJobs.length > shown && button('Show more', () => {
       shown += PAGE;
-      return load();
+      return again();
     }, { kind: 'more' }));
     refill(groupList, groups.map(card), !allJobs.length && !groups.length && h('div', { class: 'nothing' }, icon('jobs'), h('h3', null, 'No jobs or partition groups'),
       h('p', null, 'Those of Java applications appear here. ', h('code', null, '@BalsaScheduled'))));
   }
 
-  /** @param {Job} each @param {string} request @param {string} value */
-  const put = (each, request, value = '') => call('/v3/kv/put', { key: encode(each.name + JOB + request), value: encode(value) });
+  /**
+   * A request for a job that has been deleted would wait for the next job of that name.
+   *
+   * @param {Job} each @param {string} request @param {string} value
+   */
+  async function put(each, request, value = '') {
+    const { succeeded } = await change('/v3/kv/txn', {
+      compare: [{ key: encode(each.name + JOB + 'record'), target: 'VERSION', result: 'GREATER', version: '0' }],
+      success: [{ request_put: { key: encode(each.name + JOB + request), value: encode(value) } }],
+    });
+    if (!succeeded) throw new Error('This job no longer exists.');
+  }
 
   /** @param {Job} each @param {string} title @param {string} ok @param {string} effect @param {() => Promise<any>} act */
   async function confirm(each, title, ok, effect, act) {
     if (await ask(title, [h('p', null, keyText(each.name)), h('p', null, effect)], { ok, act })) {
       notify('Requested');
-      await load();
+      await again();
     }
   }
 
   /** @param {Job} each */
   async function remove(each) {
     const act = async () => {
-      const { succeeded } = await call('/v3/kv/txn', {
+      const { succeeded } = await change('/v3/kv/txn', {
         compare: [{ ...prefixRange(each.name + JOB + 'leader/'), target: 'LEASE', lease: '0' }],
         success: [{ request_delete_range: prefixRange(each.name + JOB) }],
       });
       if (!succeeded) throw new Error('A live instance has this job. Remove it from the application first.');
     };
     const effect = 'Use this for a job that was renamed or removed. If an instance starts it again, it begins as a new job, without missed times.';
-    if (await ask('Delete this job?', [h('p', null, keyText(each.name)), h('p', null, effect)], { ok: 'Delete', danger: true, act })) await load();
+    if (await ask('Delete this job?', [h('p', null, keyText(each.name)), h('p', null, effect)], { ok: 'Delete', danger: true, act })) await again();
   }
+
+  /** @param {Job} each @param {string} request @param {HTMLElement} control */
+  const ifWritable = (each, request, control) => offer(control, () => mayWrite(ofKey(each.name + JOB + request)));
 
   /** @param {Job} each */
   const actions = each => [
-    !each.leader && button('Delete…', () => remove(each), { kind: 'danger writes' }),
-    button('Run now…', () => confirm(each, 'Run this job now?', 'Run', 'It runs for the time that is due or failing, or else once in addition to its schedule.',
-      () => put(each, 'run')), { kind: 'writes' }),
-    each.skippable && each.state !== 'waiting' && button('Skip…', () => confirm(each, 'Skip the due time?', 'Skip', 'The run that is due or failing is given up for good, so that later ones can run.',
-      () => put(each, 'skip', Date.parse(each.due) <= Date.now() || each.attempts ? each.due : '')), { kind: 'danger writes' }),
-    each.paused
-      ? button('Resume', () => call('/v3/kv/deleterange', { key: encode(each.name + JOB + 'paused') }).then(load), { kind: 'writes' })
-      : button('Pause', () => put(each, 'paused').then(load), { kind: 'writes' }),
+    !each.leader && offer(button('Delete…', () => remove(each), { kind: 'danger writes' }), () => mayWrite(ofPrefix(each.name + JOB))),
+    ifWritable(each, 'run', button('Run now…', () => confirm(each, 'Run this job now?', 'Run', 'It runs for the time that is due or failing, or else once in addition to its schedule.',
+      () => put(each, 'run')), { kind: 'writes' })),
+    each.skippable && each.state !== 'waiting' && ifWritable(each, 'skip', button('Skip…', () => confirm(each, 'Skip the due time?', 'Skip', 'The run that is due or failing is given up for good, so that later ones can run.',
+      () => put(each, 'skip', Date.parse(each.due) <= Date.now() || each.attempts ? each.due : '')), { kind: 'danger writes' })),
+    ifWritable(each, 'paused', each.paused
+      ? button('Resume', () => change('/v3/kv/deleterange', { key: encode(each.name + JOB + 'paused') }).finally(again), { kind: 'writes' })
+      : button('Pause', () => put(each, 'paused').finally(again), { kind: 'writes' })),
   ];
 
   /** @param {Job} each */
@@ -141,10 +157,10 @@ export default function jobs(_, leaving) {
       h('tr', null,
         h('td', null, keyText(each.name)),
         h('td', null, h('span', { class: 'role ' + (LOOKS[each.state] || '') }, each.state), !!each.attempts && h('small', null, ' attempt ' + each.attempts)),
-        h('td', null, each.leader || none()),
-        h('td', null, when(each.success) || none()),
-        h('td', null, each.next ? upcoming(each.next) : none()),
-        h('td', { class: 'error' }, each.late > LATE_MILLIS ? span(each.late / 1000) : none()),
+        h('td', { 'data-label': 'Leader' }, each.leader || none()),
+        h('td', { 'data-label': 'Last success' }, when(each.success) || none()),
+        h('td', { 'data-label': 'Next' }, each.next ? upcoming(each.next) : none()),
+        h('td', { class: 'error', 'data-label': 'Late' }, each.late > LATE_MILLIS ? span(each.late / 1000) : none()),
         h('td', null, actions(each))),
       !!notes.length && h('tr', { class: 'notes' }, h('td', { colspan: 7 }, notes)));
   }
@@ -156,21 +172,17 @@ export default function jobs(_, leaving) {
     h('dl', null, each.instances.map(instance => [h('dt', null, instance.name),
       h('dd', null, ranges(instance.owned) || 'none', !!instance.failing.length && h('span', { class: 'error' }, ' · fails on ' + ranges(instance.failing)))])));
 
-  /** @param {any} e */
-  const failed = e => leaving.aborted || fill(trouble, problem(e, begin));
+  const again = keepFresh(leaving, REFRESH_MILLIS, load, (e, loaded) => {
+    if (loaded) return;
+    [summary, jobList, more, groupList].forEach(part => fill(part));
+    refill(trouble, problem(e, begin));
+  });
 
   function begin() {
-    searched = 0;
+    nextSearch = 0;
     order.clear();
-    return load().catch(failed);
+    return again(true);
   }
 
-  begin();
-  const timer = setInterval(() => {
-    if (busy || !searched || document.hidden || document.querySelector('dialog[open]')) return;
-    busy = true;
-    load().catch(failed).finally(() => { busy = false; });
-  }, REFRESH_MILLIS);
-  leaving.addEventListener('abort', () => clearInterval(timer));
   return { element: h('div', { class: 'page' }, h('header', null, h('h1', null, 'Jobs and partitions'), summary, prefix), trouble, jobList, more, groupList) };
 }

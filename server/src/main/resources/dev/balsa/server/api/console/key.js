@@ -1,16 +1,22 @@
 // @ts-check
 /** One key: its value now or at a moment of the past, its versions, and changing it. */
-import { call, watch } from './api.js';
+import { call, change, watch } from './api.js';
 import { decode, encode, fromText, toAddress, toField } from './bytes.js';
-import { ask, button, complain, copy, count, fill, h, icon, keyText, save, size, span, notify, when } from './dom.js';
+import { ask, button, copy, count, fill, h, icon, keyText, refill, save, size, span, notify, when } from './dom.js';
 import { editNew, editor, read, restore } from './edit.js';
+import { keepFresh } from './fresh.js';
 import { before } from './moment.js';
+import { ofKey } from './ranges.js';
+import { mayWrite, mayWriteSome, offer } from './rights.js';
 import { address } from './route.js';
 import { problem } from './trouble.js';
 import { showValue } from './values.js';
 import { showVersions } from './versions.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
+
+const RETRY_MILLIS = 2000;
+const LEASE_MILLIS = 2000;
 
 /**
  * A lease and the time it has left.
@@ -19,26 +25,11 @@ import { showVersions } from './versions.js';
  * @param {AbortSignal} signal
  */
 function leaseChip(id, signal) {
-  const chip = h('a', { class: 'chip', href: address('leases', { id: fromText(BigInt(id).toString(16)) }) }, icon('leases'), 'lease');
-  const look = async () => {
-    const lease = await call('/v3/lease/timetolive', { ID: id }, { signal, quiet: true });
-    let left = Number(lease.TTL || 0);
-    const tick = () => {
-      fill(chip, icon('leases'), left > 0 ? 'expires in ' + span(left) + ' unless renewed' : 'expired');
-      left--;
-    };
-    tick();
-    const timer = setInterval(tick, 1000);
-    const again = setTimeout(() => {
-      clearInterval(timer);
-      look().catch(() => {});
-    }, 5000);
-    signal.addEventListener('abort', () => {
-      clearInterval(timer);
-      clearTimeout(again);
-    });
-  };
-  look().catch(() => {});
+  const chip = h('a', { class: 'chip', href: address('leases', { id: fromText(BigInt.asUintN(64, BigInt(id)).toString(16)) }) }, icon('leases'), 'lease');
+  keepFresh(signal, LEASE_MILLIS, async turn => {
+    const left = Number((await call('/v3/lease/timetolive', { ID: id }, { signal: turn, quiet: true })).TTL || 0);
+    fill(chip, icon('leases'), left >= 0 ? 'expires in ' + span(left) + ' unless renewed' : 'lease has ended');
+  }, () => fill(chip, icon('leases'), 'lease'));
   return chip;
 }
 
@@ -58,7 +49,8 @@ export function showKey(key, params, changed, signal, past) {
   /** @type {any} in the past: the current version; null if there is none */
   let latest = null;
   let here = params;
-  let editing = false;
+  /** @type {ReturnType<typeof editor>|null} */
+  let editing = null;
   /** @type {string|undefined} */
   let look;
   /** @type {string|undefined} when the version that is shown was written, if the member knows */
@@ -102,29 +94,34 @@ export function showKey(key, params, changed, signal, past) {
   const download = () =>
     button('Download', () => save(toAddress(key).replace(/[^\w.-]+/g, '_'), [Uint8Array.from(decode(kv.value), c => c.charCodeAt(0))], 'application/octet-stream'), { icon: 'down', kind: 'minor', title: 'Download the value' });
 
-  function render() {
-    editing = false;
+  /** @param {HTMLElement} control */
+  const ifWritable = control => offer(control, () => mayWrite(ofKey(key)));
+
+  /** @param {boolean} [keepBody] */
+  function render(keepBody) {
+    editing = null;
     const history = here.tab === 'history';
     fill(notice);
     fill(tabs, [['', 'Value'], ['history', 'History']].map(([tab, title]) =>
       h('a', { href: address('keys', { ...here, tab, rev: undefined, to: undefined }), 'aria-current': (here.tab || '') === tab ? 'page' : null }, title)));
     fill(actions, kv && (past ? [
-      latest?.mod_revision !== kv.mod_revision && button('Restore', () => back(kv), { icon: 'history', kind: 'primary restores', title: 'Give the key this value again' }),
+      latest?.mod_revision !== kv.mod_revision && ifWritable(button('Restore', () => back(kv), { icon: 'history', kind: 'primary restores', title: 'Give the key this value again' })),
       download(),
     ] : [
-      button('Edit', edit, { icon: 'edit', kind: 'writes' }),
-      button('Duplicate', () => editNew(key, changed, kv), { icon: 'copy', kind: 'minor writes', title: 'Duplicate this key' }),
+      ifWritable(button('Edit', edit, { icon: 'edit', kind: 'writes' })),
+      offer(button('Duplicate', () => editNew(key, changed, kv), { icon: 'copy', kind: 'minor writes', title: 'Duplicate this key' }), mayWriteSome),
       download(),
-      button('Delete', remove, { icon: 'trash', kind: 'danger writes', title: 'Delete this key' }),
+      ifWritable(button('Delete', remove, { icon: 'trash', kind: 'danger writes', title: 'Delete this key' })),
     ]));
     if (!past) actions.firstElementChild?.setAttribute('data-key', 'e');
     renderChips();
+    if (keepBody) return;
     if (history) fill(body, showVersions(key, here, signal, back, past));
     else if (kv) fill(body, showValue(decode(kv.value), look, name => { look = name; }));
     else {
       fill(body, h('div', { class: 'nothing' }, past ? 'This key did not exist at this time.' : 'This key does not exist.', h('p', null,
         h('a', { href: address('keys', { ...here, tab: 'history' }) }, 'Show its history'), ' ',
-        !past && h('button', { type: 'button', class: 'writes', onclick: () => editNew(key, changed).catch(complain) }, 'Create it'))));
+        !past && ifWritable(button('Create it', () => editNew(key, changed), { kind: 'writes' })))));
     }
   }
 
@@ -132,7 +129,7 @@ export function showKey(key, params, changed, signal, past) {
   async function back(old) {
     if (await restore(key, old)) {
       changed(key);
-      await refresh();
+      again();
     }
   }
 
@@ -140,37 +137,32 @@ export function showKey(key, params, changed, signal, past) {
     const shown = kv;
     const done = await ask('Delete this key?', h('p', null, keyText(key), ' is deleted for all clients. You can restore it from its history until the next compaction.'), {
       ok: 'Delete', danger: true, act: async () => {
-        const answer = await call('/v3/kv/txn', {
+        const answer = await change('/v3/kv/txn', {
           compare: [{ key: encode(key), target: 'MOD', result: 'EQUAL', mod_revision: shown.mod_revision }],
           success: [{ request_delete_range: { key: encode(key) } }],
+          failure: [{ request_range: { key: encode(key), count_only: true } }],
         });
-        if (!answer.succeeded) throw new Error('Another client has just changed this key. Look at the new value before you delete it.');
+        if (answer.succeeded) return 'Deleted';
+        if (!answer.responses[0].response_range.count) return 'The key is gone already';
+        throw new Error('Another client has just changed this key. Look at the new value before you delete it.');
       },
     });
     if (done) {
-      notify('Deleted');
+      notify(done);
       changed();
     }
   }
 
   function edit() {
-    const { actions: buttons, body: fields, focus } = editor(key, kv, signal, saved => {
-      if (saved) {
-        editing = false;
-        changed(key);
-      }
-      refresh().catch(complain);
+    editing = editor(key, kv, signal, saved => {
+      editing = null;
+      if (saved) changed(key);
+      render();
+      again();
     });
-    editing = true;
-    fill(actions, buttons);
-    fill(body, fields);
-    focus();
-  }
-
-  async function refresh() {
-    [kv, latest] = await Promise.all([read(key, signal, past?.revision), past && read(key, signal)]);
-    render();
-    await date();
+    fill(actions, editing.actions);
+    fill(body, editing.body);
+    editing.focus();
   }
 
   /** Finds out when the version that is shown was written: the version itself has only its revision. */
@@ -182,40 +174,62 @@ export function showKey(key, params, changed, signal, past) {
     }
   }
 
-  /** @param {any} event another client has put or deleted the key */
-  function happened(event) {
-    if (event.kv.mod_revision === kv?.mod_revision) return;
-    if (editing) {
-      fill(notice, h('p', { class: 'note' }, 'Another client has just ' + (event.type === 'DELETE' ? 'deleted' : 'changed') + ' this key. You can compare before you save.'));
+  /** Whether the panel shows the key, and not why it cannot. */
+  let shown = false;
+
+  /** @param {any} now the current version; null if there is none @param {string} [time] when it was written */
+  function happened(now, time) {
+    if (now?.mod_revision === (past ? latest : kv)?.mod_revision) return;
+    if (past) {
+      latest = now;
+      render(true);
       return;
     }
-    kv = event.type === 'DELETE' ? null : event.kv;
-    changedAt = String(Date.now());
+    kv = now;
+    changedAt = time;
+    if (editing) {
+      fill(notice, !(now && editing.isTyped(decode(now.value))) && h('p', { class: 'note' },
+        now ? 'Another client has just changed this key.' : 'This key has just been deleted, or has expired.', ' You can compare before you save.'));
+      renderChips();
+      return;
+    }
+    if (here.tab === 'history' && here.rev) { // the user is reading a version
+      render(true);
+      fill(notice, h('div', { class: 'note' }, h('p', null, 'This key has a newer version.'), button('Refresh', () => render())));
+      return;
+    }
     render();
     panel.classList.remove('fresh');
     void panel.offsetWidth; // Restarts the animation.
     panel.classList.add('fresh');
   }
 
-  /** Follows the key, so that the panel shows its current value; what was missed is read again. */
-  async function follow() {
-    while (!signal.aborted) {
-      try {
-        for await (const answer of watch({ key: encode(key) }, signal)) {
-          if (answer.created && !editing) {
-            const now = await read(key, signal);
-            if (now?.mod_revision !== kv?.mod_revision) happened(now ? { kv: now } : { type: 'DELETE', kv: {} });
-          }
-          const event = (answer.events || []).pop();
-          if (event) happened(event);
-        }
-      } catch (e) {
-        if (signal.aborted || !(/** @type {any} */ (e).status === 0)) throw e;
+  /**
+   * Reads the key, and follows it. What happens before the watch has begun is read again.
+   *
+   * @param {AbortSignal} turn @param {() => void} current
+   */
+  async function follow(turn, current) {
+    if (!shown) {
+      [kv, latest] = await Promise.all([read(key, turn, past?.revision), past && read(key, turn)]);
+      shown = true;
+      render();
+      current();
+    } else {
+      happened(await read(key, turn));
+    }
+    for await (const answer of watch({ key: encode(key) }, turn)) {
+      if (answer.created) {
+        happened(await read(key, turn));
+        current();
+        if (!changedAt) await date();
       }
-      await new Promise(resolve => setTimeout(resolve, 2000));
+      const event = (answer.events || []).pop();
+      if (event) happened(event.type === 'DELETE' ? null : event.kv, String(Date.now()));
     }
   }
 
-  refresh().then(() => (past ? undefined : follow())).catch(e => kv ? complain(e) : fill(body, problem(e)));
+  /** @type {() => Promise<void>} */
+  const again = keepFresh(signal, RETRY_MILLIS, follow, (e, loaded) => loaded || refill(body, problem(e, again)));
   return panel;
 }

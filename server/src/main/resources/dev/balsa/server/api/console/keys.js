@@ -1,17 +1,21 @@
 // @ts-check
 /** The page with all keys as a tree, and the selected one beside it; now, or at a moment of the past. */
 import { call } from './api.js';
-import { decode, encode, fromField, fromText, prefixEnd, toField, toLooseText } from './bytes.js';
+import { decode, encode, fromField, fromText, toField, toLooseText } from './bytes.js';
 import { recentChanges } from './changes.js';
 import { button, complain, count, fill, h, icon, keyText, some, stamp, when } from './dom.js';
 import { editNew } from './edit.js';
 import { prefixField } from './events.js';
+import { keepFresh } from './fresh.js';
 import { showKey } from './key.js';
 import { pastAt } from './moment.js';
+import { ofKey, ofPrefix } from './ranges.js';
+import { currentCaller, mayRead, mayWriteSome, offer } from './rights.js';
 import { address, go } from './route.js';
+import { search as searchNames } from './search.js';
 import { prefixMenu, restoreAll } from './transfer.js';
 import { keyTree } from './tree.js';
-import { ownRanges, ownRights, problem } from './trouble.js';
+import { ownRanges, problem } from './trouble.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
 
@@ -19,6 +23,7 @@ const PAGE = 100;
 
 /** How often to look for changes of other clients; less often where reading the tree takes long. */
 const EVERY = 1000;
+const AT_LEAST_EVERY = 10000;
 
 /** @type {import('./app.js').MakePage} */
 export default function keys(first, leaving) {
@@ -26,11 +31,18 @@ export default function keys(first, leaving) {
   let params = first;
   /** @type {import('./moment.js').Past|null} the moment that is shown; null for now */
   let past = null;
-  /** The newest revision that the tree has. */
+  /** The revision and the permissions that the tree was read with; empty if it has none. */
   let shown = '';
-  /** Counts the searches, so that only the latest one shows its result. */
-  let searches = 0;
+  /** Whether the user may not read all keys that begin with the text. */
+  let denied = false;
+  /** @type {import('./transfer.js').Selection} the keys that are shown */
+  let selection = { prefix: null, hits: [] };
+  let searching = new AbortController();
+  leaving.addEventListener('abort', () => searching.abort());
+  let searched = Promise.resolve();
 
+  /** @param {string} revision */
+  const stateAt = revision => revision + JSON.stringify(currentCaller());
   const at = () => params.at || '';
   const separator = () => (params.sep === ' ' ? '' : params.sep || '/');
   const create = () => editNew(at(), changed).catch(complain);
@@ -61,8 +73,8 @@ export default function keys(first, leaving) {
   const element = h('div', { class: 'keys' }, banner,
     h('section', { class: 'browse', 'aria-label': 'Keys' },
       h('div', { class: 'bar' }, search.element, separatorField,
-        h('button', { type: 'button', class: 'primary writes', title: 'New key (n)', 'data-key': 'n', onclick: create }, icon('plus'), h('span', null, 'New')),
-        prefixMenu(at, changed, () => past?.revision)),
+        offer(h('button', { type: 'button', class: 'primary writes', title: 'New key (n)', 'data-key': 'n', onclick: create }, icon('plus'), h('span', null, 'New')), mayWriteSome),
+        prefixMenu(shownKeys, changed, () => past?.revision)),
       h('label', { class: 'moment' }, 'View at', moment, h('datalist', { id: 'moments' }, ['10m', '1h', '1d', 'yesterday 18:00'].map(value => h('option', { value })))),
       summary, tree.element),
     detail);
@@ -76,85 +88,101 @@ export default function keys(first, leaving) {
     load(true).catch(complain);
   }
 
+  /** Waits for a search that is under way. */
+  async function shownKeys() {
+    await ready;
+    await searched;
+    return selection;
+  }
+
   /** @param {boolean} [again] whether the same keys are read again: what is open stays open */
   async function load(again = false) {
     const wanted = () => [at(), separator(), params.then].join('\n');
     const asked = wanted();
+    if (!again) {
+      searching.abort();
+      selection = { prefix: null, hits: [] };
+    }
     try {
-      const level = await readTree({ prefix: encode(at()), limit: again ? tree.size() : PAGE });
+      const level = await tree.readFirstLevel(at(), again);
       if (asked !== wanted()) return;
       if (!again) tree.clear();
-      shown = level.revision;
+      denied = false;
       await tree.show(level, at());
       if (asked !== wanted()) return;
+      shown = stateAt(level.revision);
+      selection = { ...selection, prefix: level.keys === '0' ? null : at() };
       fill(summary, at() && level.keys === '0' ? ['No key begins with ', keyText(at())] : [some(level.keys, 'key'), at() && [' under ', keyText(at())]], ' · revision ', count(past?.revision || level.revision));
       if (level.keys === '0' && !at()) fill(tree.element, empty());
       if (!at() || (level.keys !== '0' && at().endsWith(separator()))) {
-        tree.showFound(null, []);
+        searching.abort();
+        await showFound(null, []);
         return;
       }
     } catch (e) {
-      const denied = /** @type {any} */ (e).isDenied;
-      if (!again && !leaving.aborted) { // else what was read before stays
-        const why = denied ? await ownRanges('keys') : problem(e, () => load());
-        if (asked !== wanted()) return;
+      if (asked !== wanted() || leaving.aborted) return;
+      const { isDenied } = /** @type {any} */ (e);
+      if (again && !isDenied) throw e; // what was read before stays, marked as out of date
+      const why = isDenied ? await ownRanges('keys').catch(problem) : problem(e, load);
+      if (asked !== wanted()) return;
+      if (again && denied) {
+        tree.element.firstElementChild?.replaceWith(why || h('div'));
+      } else {
         fill(summary);
         tree.clear();
-        fill(tree.element, why, tree.found);
+        fill(tree.element, why || h('div'), tree.found);
+        selection = { prefix: null, hits: [] };
       }
-      if (!denied || !at()) return;
+      denied = isDenied;
+      shown = '';
+      if (!isDenied || !at()) return;
     }
-    const number = ++searches;
-    const searching = searchInside(at(), again, () => asked === wanted() && number === searches);
-    if (again) await searching; // the next look for changes waits for it; the first paint does not
+    const done = searchInside(at(), again);
+    searched = done.catch(() => {}); // it shows its failure itself
+    if (again) await done; // the next look for changes waits for it; the first paint does not
   }
 
   const empty = () => h('div', { class: 'nothing' }, icon('keys'), h('h3', null, past ? 'There were no keys at this time' : 'No keys yet'), !past && [
-    h('p', { class: 'writes' }, button('Create the first key', create, { kind: 'primary' })),
+    offer(h('p', { class: 'writes' }, button('Create the first key', create, { kind: 'primary' })), mayWriteSome),
     h('p', null, 'or in a terminal: ', h('code', null, 'etcdctl put greeting hello')),
   ]);
 
+  /** @param {import('./dom.js').Child} heading @param {any[]} entries */
+  function showFound(heading, entries) {
+    selection = { ...selection, hits: entries.map(entry => (entry.prefix ? ofPrefix(decode(entry.prefix)) : ofKey(decode(entry.key)))) };
+    return tree.showFound(heading, entries);
+  }
+
   /**
-   * Shows the keys that contain a text but do not begin with it.
+   * Shows the keys that contain a text, except those that the tree has because they begin with it.
    *
-   * @param {Bytes} text @param {boolean} again whether the last result stays meanwhile @param {() => boolean} wanted
+   * @param {Bytes} text @param {boolean} again whether the last result stays meanwhile
    */
-  async function searchInside(text, again, wanted) {
-    if (!again) tree.showFound('Searching…', []);
-    try {
-      const { entries, more, where } = await find(text, [''], wanted).then(all => ({ ...all, where: '' }), async e => {
-        if (!e.isDenied) throw e;
-        return { ...await find(text, await ownPrefixes(), wanted), where: ' under the prefixes that you may read' };
-      });
-      if (!wanted()) return;
-      const heading = entries.length ? ['Names that contain ', keyText(text), where, more && ` (the first ${entries.length})`]
-        : !tree.element.querySelector(':scope > .level .row') && ['No name contains ', keyText(text), where];
-      tree.showFound(heading, entries);
-    } catch (e) {
-      if (wanted() && !leaving.aborted) tree.showFound('The search has failed: ' + /** @type {Error} */ (e).message, []);
-    }
-  }
-
-  /** @param {Bytes} text @param {Bytes[]} prefixes @param {() => boolean} wanted */
-  async function find(text, prefixes, wanted) {
-    /** @type {any[]} */
+  async function searchInside(text, again) {
+    searching.abort();
+    searching = new AbortController();
+    const { signal } = searching;
+    if (!again) await showFound('Searching…', []);
     const entries = [];
-    for (const prefix of prefixes) {
-      let from = '';
-      do {
-        if (entries.length >= PAGE || !wanted()) return { entries, more: true };
-        const part = await readTree({ prefix: encode(prefix), contains: encode(text), from, limit: PAGE });
-        entries.push(...part.entries.filter((/** @type {any} */ entry) => !decode(entry.prefix || entry.key).startsWith(text)));
-        from = part.next;
-      } while (from);
+    let more = false;
+    try {
+      for await (const entry of searchNames(text, ofPrefix(''), { separator: encode(separator()), revision: past?.revision, limit: PAGE }, signal)) {
+        if (!denied && decode(entry.prefix || entry.key).startsWith(text)) continue;
+        more = entries.length === PAGE;
+        if (more) break;
+        entries.push(entry);
+      }
+    } catch (e) {
+      if (signal.aborted) return;
+      await showFound('The search has failed: ' + /** @type {Error} */ (e).message, []);
+      if (/** @type {any} */ (e).isDenied) return;
+      shown = ''; // so that it is repeated
+      throw e;
     }
-    return { entries, more: false };
-  }
-
-  /** The prefixes that the user may read, without those inside another one. */
-  async function ownPrefixes() {
-    const all = (await ownRights()).filter(right => decode(right.range_end) === prefixEnd(decode(right.key))).map(right => decode(right.key));
-    return [...new Set(all)].filter(prefix => !all.some(other => other !== prefix && prefix.startsWith(other))).sort();
+    if (signal.aborted) return;
+    const where = !mayRead(ofPrefix('')) && ' among the keys that you may read';
+    await showFound(entries.length ? ['Names that contain ', keyText(text), where, more && ` (the first ${entries.length})`]
+      : selection.prefix === null && ['No name contains ', keyText(text), where], entries);
   }
 
   /** Finds the revision of the moment in the address, and names the moment there so that the link means the same everywhere. */
@@ -178,7 +206,8 @@ export default function keys(first, leaving) {
     element.classList.toggle('then', !!past);
     fill(banner, past && [
       icon('history'), h('p', null, h('b', null, 'You are viewing ', name), isTime ? [' · revision ', count(past.revision)] : past.millis && [' · ', when(past.millis)], ' ', h('span', null, 'You can restore keys from here, but not edit them.')),
-      button(at() ? 'Restore this prefix…' : 'Restore all…', () => past && restoreAll(at(), past.revision), { icon: 'history', kind: 'restores' }), toNow(),
+      offer(button(at() ? 'Restore this prefix…' : 'Restore all…', () => past && restoreAll({ prefix: at(), hits: [] }, past.revision), { icon: 'history', kind: 'restores' }),
+        () => mayRead(ofPrefix(at())) && mayWriteSome(ofPrefix(at()))), toNow(),
     ]);
   }
 
@@ -193,24 +222,26 @@ export default function keys(first, leaving) {
     fill(detail, params.key === undefined ? recentChanges(at(), looking.signal, past) : showKey(params.key, params, changed, looking.signal, past));
   }
 
-  /** Shows what other clients have changed. */
-  async function follow() {
-    let pause = EVERY;
-    while (!leaving.aborted) {
-      await new Promise(resolve => setTimeout(resolve, pause));
-      if (document.hidden || past || params.then || document.querySelector('dialog[open]')) continue;
-      try {
-        const { revision } = await call('/balsa/moment', { at: 'now' }, { ...options, quiet: true });
-        if (revision === shown || past || params.then) continue;
-        const begun = performance.now();
-        await load(true);
-        shown = revision;
-        if (params.key === undefined) detail.firstElementChild?.dispatchEvent(new Event('renew'));
-        pause = Math.max(EVERY, 10 * (performance.now() - begun));
-      } catch {
-        // The state at the top of the page says that the member does not answer.
-      }
-    }
+  /** Without permission for the tree, the state that the search has seen. */
+  let searchedState = '';
+
+  /**
+   * Shows what other clients have changed.
+   *
+   * @param {AbortSignal} signal
+   */
+  async function follow(signal) {
+    await ready;
+    if (params.then) return EVERY;
+    await searched;
+    const { revision } = await call('/balsa/moment', { at: 'now' }, { signal, quiet: !shown && !denied });
+    const state = stateAt(revision);
+    if (state === (denied ? searchedState : shown) || params.then) return EVERY;
+    const begun = performance.now();
+    await load(true);
+    searchedState = state;
+    if (params.key === undefined) detail.firstElementChild?.dispatchEvent(new Event('renew'));
+    return Math.min(AT_LEAST_EVERY, 10 * (performance.now() - begun));
   }
 
   /** @param {import('./route.js').Params} next @param {boolean} [start] */
@@ -233,6 +264,7 @@ export default function keys(first, leaving) {
         moment.value = toLooseText(next.then || '');
         fill(summary);
         fill(detail);
+        selection = { prefix: null, hits: [] };
         fill(tree.element, problem(e), h('p', { class: 'nothing' }, toNow()));
       });
       return;
@@ -247,6 +279,6 @@ export default function keys(first, leaving) {
 
   let ready = Promise.resolve();
   update(first, true);
-  follow();
+  keepFresh(leaving, EVERY, follow);
   return { element, update, ready, focus: tree.focus };
 }

@@ -21,6 +21,8 @@ export default function live(first, leaving) {
   let missed = false;
   /** Whether the server has confirmed the watch: no change is missed from then on. */
   let there = false;
+  /** Why no changes arrive. */
+  let trouble = '';
   /** @type {{text: string, element: HTMLElement}[]} newest last */
   let rows = [];
   /** @type {{text: string, element: HTMLElement}[]} arrived while paused */
@@ -46,7 +48,7 @@ export default function live(first, leaving) {
     showState();
   } });
 
-  function showState(/** @type {string} */ trouble = '') {
+  function showState() {
     fill(pause, icon(paused ? 'play' : 'pause'), h('span', null, paused ? 'Resume' : 'Pause'));
     const changes = some(seen, 'change') + (seen > MOST ? `. The latest ${MOST} are listed.` : '.');
     fill(state, trouble || (paused ? 'Paused. ' + some(seen - seenBeforePause, 'new change') + '.' : seen ? changes : there ? 'Waiting for changes…' : 'Connecting…'),
@@ -65,15 +67,15 @@ export default function live(first, leaving) {
     if (rows.length > MOST) rows.shift()?.element.remove();
   }
 
-  /** @param {any} event */
-  function arrived(event) {
+  /** @param {any} event @param {boolean} late whether it happened while the connection was lost, at a time that is not known */
+  function arrived(event, late) {
     const key = decode(event.kv.key);
     const value = decode(event.kv.value);
     const entry = {
       text: (toLooseText(key) + '\n' + toLooseText(value.slice(0, 4096))).toLowerCase(),
       element: row({
         deleted: event.type === 'DELETE', created: event.kv.version === '1', key, revision: event.kv.mod_revision, value, more: false,
-        time: h('time', null, new Date().toLocaleTimeString()),
+        time: !late && h('time', null, new Date().toLocaleTimeString()),
       }),
     };
     entry.element.classList.add('new');
@@ -96,9 +98,11 @@ export default function live(first, leaving) {
     seenBeforePause = 0;
     missed = false;
     there = false;
+    trouble = '';
     fill(list, empty);
     showState();
     let from = 0n;
+    let connectedAt = 0n;
     while (!signal.aborted) {
       try {
         for await (const answer of watch({ ...prefixRange(params.at || ''), start_revision: from ? String(from) : undefined }, signal)) {
@@ -108,11 +112,13 @@ export default function live(first, leaving) {
             break;
           }
           there = true;
+          trouble = '';
+          if (answer.created) connectedAt = BigInt(answer.header.revision);
           if (!from) from = BigInt(answer.header.revision) + 1n;
           const events = answer.events || [];
           seen += events.length;
           for (const event of events.slice(-MOST)) {
-            arrived(event);
+            arrived(event, BigInt(event.kv.mod_revision) <= connectedAt);
             from = BigInt(event.kv.mod_revision) + 1n;
           }
           showState();
@@ -120,13 +126,17 @@ export default function live(first, leaving) {
       } catch (e) {
         if (signal.aborted) return;
         if (/** @type {any} */ (e).status !== 0) {
-          state.textContent = '';
+          trouble = 'Not watching.';
+          showState();
           const why = /** @type {any} */ (e).isDenied ? await ownRanges('live').catch(() => problem(e)) : problem(e, () => { follow().catch(complain); });
           if (!signal.aborted) fill(list, h('li', null, why));
           return;
         }
-        showState('This member does not answer. Reconnecting…');
+        trouble = 'This member does not answer. Reconnecting…';
       }
+      if (signal.aborted) return;
+      trouble ||= 'Reconnecting…';
+      showState();
       await new Promise(resolve => setTimeout(resolve, 1000));
     }
   }

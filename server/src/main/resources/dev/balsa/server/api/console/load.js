@@ -2,10 +2,13 @@
 /** Load: which prefixes, keys, users, clients and methods cost most at present. */
 import { call } from './api.js';
 import { decode, encode, prefixRange } from './bytes.js';
-import { button, complain, count, fill, h, keyText, refill, size, some, span } from './dom.js';
+import { button, count, fill, h, keyText, refill, size, some, span } from './dom.js';
+import { keepFresh } from './fresh.js';
 import { address } from './route.js';
+import { problem } from './trouble.js';
 
 const LIMIT = 10;
+const REFRESH_MILLIS = 3000;
 const ORDERS = [['requests', 'Requests'], ['bytes', 'Bytes'], ['cpu', 'CPU']];
 
 /** @param {import('./bytes.js').Bytes} name */
@@ -50,12 +53,13 @@ export default function load({ client, key, at }, leaving) {
   let sort = 'requests';
   const orders = h('div', { class: 'choice', role: 'group', 'aria-label': 'Sort by' }, ORDERS.map(([name, title]) => button(title, () => {
     sort = name;
-    return show();
+    return again();
   })));
 
-  async function show() {
+  /** @param {AbortSignal} signal */
+  async function show(signal) {
     ORDERS.forEach(([name], i) => orders.children[i].setAttribute('aria-pressed', String(name === sort)));
-    const now = await call('/balsa/top', { sort, limit: LIMIT, ...only }, { signal: leaving });
+    const now = await call('/balsa/top', { sort, limit: LIMIT, ...only }, { signal });
     fill(summary, `This member in the last ${span(now.seconds)}: ${figure(now.requests_per_second)} requests/s, ${size(now.bytes_per_second)}/s, ${figure(now.cpu_percent)} % of a core.`);
     refill(lists,
       LISTS.map(([list, title, nothing, name, keys]) => table([title, 'Requests/s', 'Bytes/s', 'CPU %'],
@@ -70,11 +74,8 @@ export default function load({ client, key, at }, leaving) {
         [h('a', { href: address('leases') }, some(row.leases, 'lease')), span(row.in_seconds)]), 'All leases are renewed in time.'));
   }
 
-  /** @param {Error} e */
-  const showFailure = e => fill(summary, `These figures are out of date: ${e.message}.`);
-
-  show().catch(complain);
-  const timer = setInterval(() => !document.hidden && show().catch(showFailure), 3000);
-  leaving.addEventListener('abort', () => clearInterval(timer));
+  /** @type {() => Promise<void>} */
+  const again = keepFresh(leaving, REFRESH_MILLIS, show,
+    (e, loaded) => (loaded ? fill(summary, 'These figures are out of date.') : refill(lists, problem(e, again))));
   return { element: h('div', { class: 'page' }, h('header', null, h('h1', null, 'Load'), summary), filter, orders, lists) };
 }

@@ -9,7 +9,8 @@
 import { call } from './api.js';
 import { beginning, decode, encode } from './bytes.js';
 import { button, fill, h, icon, keyText, refill, some, span } from './dom.js';
-import { inspect, revoke } from './leases.js';
+import { keepFresh } from './fresh.js';
+import { hex, ifOwn, inspect, revoke } from './leases.js';
 import { GROUP, JOB } from './recipes.js';
 import { address } from './route.js';
 import { problem } from './trouble.js';
@@ -20,22 +21,24 @@ import { problem } from './trouble.js';
 /** Leases that are searched for locks. */
 const MOST = 1000;
 const AT_ONCE = 50;
+const REFRESH_MILLIS = 4000;
 
 /** @type {import('./app.js').MakePage} */
 export default function locks(_, leaving) {
-  const options = { signal: leaving };
   const list = h('div', { class: 'members' });
   const summary = h('p');
 
-  async function load() {
+  /** @param {AbortSignal} signal */
+  async function load(signal) {
+    const options = { signal };
     const { leases: all = [] } = await call('/v3/lease/leases', {}, options);
     /** @type {Map<Bytes, Place[]>} */
     const found = new Map();
     for (let at = 0; at < Math.min(all.length, MOST); at += AT_ONCE) {
       const some = await Promise.all(all.slice(at, at + AT_ONCE).map((/** @type {any} */ lease) => inspect(lease.ID, options)));
       for (const lease of some) {
-        const end = new RegExp(`/${BigInt.asUintN(64, BigInt(lease.ID)).toString(16)}(-[0-9a-f]+)?$`);
-        for (const key of (lease.keys || []).map(decode)) {
+        const end = new RegExp(`/${hex(lease.ID)}(-[0-9a-f]+)?$`);
+        for (const key of lease.keys) {
           const name = key.replace(end, '');
           if (name !== key && !key.includes(JOB) && !key.includes(GROUP)) found.set(name, [...(found.get(name) || []), { key, lease, kv: null }]);
         }
@@ -43,8 +46,7 @@ export default function locks(_, leaving) {
     }
     const places = [...found.values()].flat();
     await Promise.all(places.map(async place => {
-      // A user may see the leases and still not read every key.
-      place.kv = (await call('/v3/kv/range', { key: encode(place.key), serializable: true }, options).catch(() => null))?.kvs?.[0];
+      place.kv = (await call('/v3/kv/range', { key: encode(place.key), serializable: true }, options)).kvs?.[0];
     }));
     fill(summary, some(found.size, 'lock or election', 'locks and elections') + '.',
       all.length > MOST && ` Searched the first ${MOST} of ${all.length} leases.`);
@@ -59,20 +61,18 @@ export default function locks(_, leaving) {
     const [holder, ...others] = queue;
     const election = queue.some(place => place.kv.value);
     /** @param {Place} place */
-    const who = place => h('a', { href: address('keys', { key: place.key }) }, place.kv.value ? keyText(beginning(decode(place.kv.value), 200)) : h('code', null, BigInt(place.lease.ID).toString(16)));
+    const who = place => h('a', { href: address('keys', { key: place.key }) }, place.kv.value ? keyText(beginning(decode(place.kv.value), 200)) : h('code', null, hex(place.lease.ID)));
     return h('article', { class: 'card member' },
       h('header', null, h('h2', null, keyText(name)), h('span', { class: 'role leader' }, election ? 'election' : 'lock')),
       h('dl', null,
         h('dt', null, election ? 'Leader' : 'Holder'), h('dd', null, who(holder)),
-        h('dt', null, 'Session'), h('dd', null, 'expires in ', span(Number(holder.lease.TTL)), ' unless renewed'),
+        h('dt', null, 'Session'), h('dd', null, 'expires in ', span(holder.lease.TTL), ' unless renewed'),
         h('dt', null, election ? 'Candidates' : 'Waiting'), h('dd', null, others.length ? others.slice(0, 20).map((place, i) => [i ? ', ' : '', who(place)]) : 'none', others.length > 20 && ` and ${others.length - 20} more`)),
-      h('div', { class: 'bar' }, button(election ? 'End the leader’s session…' : 'Release…', () => revoke(holder.lease).then(load), { kind: 'danger writes', title: 'Revokes the lease of the holder, with all locks under it; the next one in line follows' })));
+      h('div', { class: 'bar' }, ifOwn(button(election ? 'End the leader’s session…' : 'Release…', () => revoke(holder.lease).then(() => again()), { kind: 'danger writes', title: 'Revokes the lease of the holder, with all locks under it; the next one in line follows' }), holder.lease)));
   }
 
-  const begin = () => load().catch(e => fill(list, problem(e, begin)));
-  begin();
-  const timer = setInterval(() => !document.hidden && !document.querySelector('dialog[open]') && load().catch(() => {}), 4000);
-  leaving.addEventListener('abort', () => clearInterval(timer));
+  /** @type {() => Promise<void>} */
+  const again = keepFresh(leaving, REFRESH_MILLIS, load, (e, loaded) => loaded || refill(list, problem(e, again)));
   return { element: h('div', { class: 'page' }, h('header', null, h('h1', null, 'Locks and elections'), summary), list) };
 }
 

@@ -1,8 +1,8 @@
 // @ts-check
 /** Operations on members. Each explains its effect before it starts. */
-import { call, stream } from './api.js';
+import { call, change, stream } from './api.js';
 import { decode, toArray } from './bytes.js';
-import { ask, button, copy, count, field, h, icon, save, size, notify } from './dom.js';
+import { ask, button, count, field, h, icon, save, size, notify } from './dom.js';
 
 /** @typedef {import('./cluster.js').Member} Member */
 
@@ -16,10 +16,10 @@ import { ask, button, copy, count, field, h, icon, save, size, notify } from './
 export function remedy(alarm, seen, again) {
   const name = seen?.member.name || BigInt(alarm.memberID || 0).toString(16);
   const disarm = button('Clear the alarm', async () => {
-    await call('/v3/maintenance/alarm', { action: 'DEACTIVATE', memberID: alarm.memberID, alarm: alarm.alarm });
+    await change('/v3/maintenance/alarm', { action: 'DEACTIVATE', memberID: alarm.memberID, alarm: alarm.alarm });
     notify('Alarm cleared');
     await again();
-  }, { kind: 'writes' });
+  }, { kind: 'writes administers' });
   if (alarm.alarm === 'NOSPACE') {
     return h('div', { class: 'note bad' }, h('h2', null, icon('cluster'), name, ' has no space left'),
       h('p', null, 'Its database has reached the quota. All members refuse writes until the alarm is cleared; reads and deletes still work.'),
@@ -33,17 +33,20 @@ export function remedy(alarm, seen, again) {
 /** @param {Member} member */
 export async function promote(member) {
   const done = await ask(`Promote ${member.name || 'this learner'}?`, h('p', null, 'It becomes a voting member and counts for the majority that every write needs. The server refuses this while it still lags behind. If it replaces a lost member, remove that one, too.'),
-    { ok: 'Promote', act: () => call('/v3/cluster/member/promote', { ID: member.ID }) });
+    { ok: 'Promote', act: () => change('/v3/cluster/member/promote', { ID: member.ID }) });
   if (done) notify('Promoted');
 }
 
-/** @param {Member} member @param {boolean} atLeader @param {Member|undefined} leader */
-export async function moveLeader(member, atLeader, leader) {
-  const address = leader?.clientURLs?.[0];
+/** @param {Member} member @param {boolean} atLeader @param {string|false} leaderConsole its address, if a browser can open it */
+export async function moveLeader(member, atLeader, leaderConsole) {
+  if (!atLeader) {
+    await ask('Only the leader can transfer leadership', h('p', null, leaderConsole && [h('a', { href: leaderConsole, rel: 'noreferrer' }, 'Open its console'), ', or run '],
+      !leaderConsole && 'Run ', h('code', null, 'balsactl move-leader ' + BigInt(member.ID).toString(16)), '.'), { ok: 'Close', cancel: false, act: () => true });
+    return;
+  }
   const done = await ask(`Transfer leadership to ${member.name}?`, [
     h('p', null, 'Writes pause for a few milliseconds and continue through the new leader. No data is lost.'),
-    !atLeader && h('p', { class: 'note' }, 'Only the leader can do this. ', address && /^https?:/.test(address) ? h('a', { href: address + '/console/#/cluster' }, 'Open the console of ' + leader?.name) : 'Use its console.'),
-  ], { ok: 'Transfer', act: () => call('/v3/maintenance/transfer-leadership', { targetID: member.ID }) });
+  ], { ok: 'Transfer', act: () => change('/v3/maintenance/transfer-leadership', { targetID: member.ID }) });
   if (done) notify(member.name + ' is the leader');
 }
 
@@ -58,47 +61,24 @@ export async function remove(member, runs, self) {
   ], {
     ok: 'Remove', danger: true, act: form => {
       if (String(form.get('name')).trim() !== name) throw new Error(`Type ${name} to confirm.`);
-      return call('/v3/cluster/member/remove', { ID: member.ID });
+      return change('/v3/cluster/member/remove', { ID: member.ID });
     },
   });
   if (done) notify(name + ' removed');
-}
-
-/** What a new member can be. */
-const KINDS = {
-  learner: 'Learner: gets all data first, then a vote when you promote it',
-  observer: 'Observer: serves clients as a read replica, without a vote',
-  voter: 'Voter: counts for the majority at once',
-};
-
-export async function addMember() {
-  const added = await ask('Add a member', [
-    h('p', null, 'Announces the member to the cluster. The next step shows the command that starts it.'),
-    field('Name', h('input', { name: 'name', required: true, placeholder: 'm4' })),
-    field('Peer URL', h('input', { name: 'url', required: true, placeholder: 'http://10.0.0.4:2380' }), 'Its --initial-advertise-peer-urls; separate several by commas'),
-    field('Kind', h('select', { name: 'kind' }, Object.entries(KINDS).map(([value, text]) => h('option', { value }, text)))),
-  ], {
-    ok: 'Add', act: async form => {
-      const urls = String(form.get('url')).split(',').map(url => url.trim()).filter(url => url);
-      const kind = form.get('kind');
-      const answer = await call(kind === 'observer' ? '/v3/cluster/observer/add' : '/v3/cluster/member/add', { peerURLs: urls, isLearner: kind !== 'voter' });
-      const name = String(form.get('name')).trim();
-      const all = answer.members.flatMap((/** @type {Member} */ each) => (each.peerURLs || []).map(url => (each.ID === answer.member.ID ? name : each.name || '') + '=' + url));
-      return `balsa --name ${name} \\\n  --initial-cluster-state existing \\\n  --initial-cluster ${all.join(',')} \\\n  --initial-advertise-peer-urls ${urls.join(',')} \\\n  --listen-peer-urls ${urls.join(',')}`
-        + (kind === 'observer' ? ' \\\n  --balsa-observer' : '');
-    },
-  });
-  if (typeof added === 'string') {
-    await ask('Start the new member', [h('p', null, 'Run this on its machine, with an empty data directory:'), h('pre', { class: 'value' }, added)], { ok: 'Copy', wide: true, cancel: 'Close', act: () => copy(added, 'Command') });
-  }
 }
 
 /** @param {string} revision */
 export async function compact(revision) {
   const done = await ask('Compact the history?', [
     h('p', null, 'Removes old versions up to this revision, on all members: they can no longer be viewed or restored. Current values stay.'),
-    field('Up to revision', h('input', { name: 'revision', type: 'number', min: '1', max: revision, required: true, value: revision }), 'The current one is ' + count(revision)),
-  ], { ok: 'Compact', danger: true, act: form => call('/v3/kv/compaction', { revision: String(form.get('revision')), physical: true }) });
+    field('Up to revision', h('input', { name: 'revision', inputmode: 'numeric', autocomplete: 'off', required: true, value: revision }), 'The member was at ' + count(revision) + ' a moment ago'),
+  ], {
+    ok: 'Compact', danger: true, act: form => {
+      const typed = String(form.get('revision')).replace(/\s/g, '');
+      if (!/^[1-9]\d*$/.test(typed)) throw new Error('Enter a revision.');
+      return change('/v3/kv/compaction', { revision: typed, physical: true });
+    },
+  });
   if (done) notify('Compacted');
 }
 
@@ -107,7 +87,7 @@ export async function defragment(own) {
   const idle = Number(own.dbSize || 0) - Number(own.dbSizeInUse || 0);
   const done = await ask('Defragment this member?', h('p', null,
     'Returns unused space to the disk, about ', size(Math.max(0, idle)), '. Reads and writes continue; the other members are not affected.'),
-  { ok: 'Defragment', act: () => call('/v3/maintenance/defragment') });
+  { ok: 'Defragment', act: () => change('/v3/maintenance/defragment') });
   if (done) notify('Defragmented');
 }
 
@@ -135,7 +115,7 @@ export async function snapshot(own) {
     h('label', { class: 'check' }, h('input', { type: 'checkbox', name: 'lastCopy' }), 'Also without a quorum; the data may then be old'),
     progress,
   ], {
-    ok: 'Download', act: async (form, closed) => {
+    ok: 'Download', stops: true, act: async (form, closed) => {
       if (!form.has('lastCopy')) await catchUp(closed);
       progress.hidden = false;
       /** @type {Uint8Array[]} */

@@ -1,7 +1,9 @@
 // @ts-check
 /** Finds scheduled jobs and partition groups and reads their keys, as JobStatus and GroupStatus of the Java client do. */
 import { call } from './api.js';
-import { decode, encode, prefixRange, toLooseText } from './bytes.js';
+import { decode, prefixRange, toLooseText } from './bytes.js';
+import { ofPrefix } from './ranges.js';
+import { search } from './search.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
 /** @typedef {{signal: AbortSignal}} Options */
@@ -26,14 +28,9 @@ export const GROUP = '/#group/';
 export async function names(infix, prefix, options) {
   /** @type {Bytes[]} */
   const found = [];
-  /** @type {string|undefined} */
-  let from = '';
-  while (from !== undefined) {
-    /** @type {{entries: any[], next?: string}} */
-    const page = await call('/balsa/tree', { prefix: encode(prefix), contains: encode(infix), from, limit: 1000 }, options);
-    found.push(...page.entries.map((/** @type {any} */ entry) => decode(entry.prefix))
-      .filter((/** @type {Bytes} */ branch) => branch.endsWith(infix)).map((/** @type {Bytes} */ branch) => branch.slice(0, -infix.length)));
-    from = page.next;
+  for await (const entry of search(infix, ofPrefix(prefix), { limit: 1000 }, options.signal)) {
+    const branch = decode(entry.prefix);
+    if (branch.endsWith(infix)) found.push(branch.slice(0, -infix.length));
   }
   return found;
 }

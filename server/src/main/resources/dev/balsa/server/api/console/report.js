@@ -35,7 +35,7 @@ async function askAndWrite(title, content, ways, prepare) {
   let transfer;
   let writing = Promise.resolve();
   await ask(title, [content, progress], {
-    ...ways, act: async (form, closed) => {
+    ...ways, stops: true, act: async (form, closed) => {
       progress.hidden = false;
       fill(progress, h('progress'));
       const begun = await prepare(form, closed).finally(() => { progress.hidden = true; });

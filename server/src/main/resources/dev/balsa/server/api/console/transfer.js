@@ -1,18 +1,22 @@
 // @ts-check
 /**
- * Works on all keys with a prefix: export, import, copy, restore, delete.
+ * Works on all keys that are shown: export, import, copy, restore, delete.
  *
  * A file has a line for each key, {"key":"/a","value":"b"}; bytes that are not UTF-8 are in base64 as
  * "key_base64" and "value_base64". A key that expires also has its "lease", in hexadecimal.
  */
-import { call, CallError } from './api.js';
-import { decode, encode, fromArray, fromField, fromText, prefixRange, toAddress, toField, toText } from './bytes.js';
+import { call, CallError, change } from './api.js';
+import { decode, encode, fromArray, fromField, fromText, toAddress, toField, toText } from './bytes.js';
 import { ask, complain, count, field, fill, h, icon, keyText, save, some, notify } from './dom.js';
+import { ofPrefix, rangeText, toFields } from './ranges.js';
 import { transferKeys } from './report.js';
-import { go } from './route.js';
+import { mayWrite, mayWriteSome, readAbout } from './rights.js';
+import { go, here } from './route.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
 /** @typedef {import('./batches.js').Pair} Pair */
+/** @typedef {import('./ranges.js').Range} Range */
+/** @typedef {{prefix: Bytes|null, hits: Range[]}} Selection the keys with a prefix, and those that a search has found beside them */
 
 /** Pages grow and shrink with the size of the values. */
 const MOST_KEYS = 1000;
@@ -23,17 +27,44 @@ const RESOURCE_EXHAUSTED = 8;
 /** Any other field may be a misspelt lease, or belong to a format whose "key" is in base64. */
 const FIELDS = ['key', 'value', 'key_base64', 'value_base64', 'lease'];
 
+/** @param {Selection} selection */
+const rangesOf = ({ prefix, hits }) => (prefix === null ? hits : [ofPrefix(prefix), ...hits]);
+
 /**
- * All keys with a prefix, as of one revision. They are read before any is written, so that a
+ * Names the keys of an action.
+ *
+ * @param {Selection} selection
+ * @param {import('./dom.js').Child} rest of the sentence
+ */
+const describe = (selection, rest) => (selection.hits.length
+  ? [h('p', null, 'These keys ', rest), h('ul', { class: 'few listed' }, rangesOf(selection).map(range => h('li', null, rangeText(range))))]
+  : h('p', null, selection.prefix ? ['All keys that begin with ', keyText(selection.prefix), ' '] : 'All keys ', rest));
+
+/**
+ * The current revision. A member answers this only when it has every acknowledged write.
+ *
+ * @param {Range} range one that the user may read @param {AbortSignal} [signal]
+ * @returns {Promise<string>}
+ */
+const latestRevision = async ({ key }, signal) => (await call('/v3/kv/range', { key: encode(key), count_only: true }, { signal })).header.revision;
+
+/**
+ * The keys of several ranges, as of one revision. They are read before any is written, so that a
  * compaction cannot end a copy halfway.
  *
- * @param {Bytes} prefix
+ * @param {Range[]} ranges
  * @param {string} [revision] the latest one if there is none
  * @param {AbortSignal} [signal]
- * @returns {Promise<Pair[]>}
  */
-async function readAll(prefix, revision, signal) {
-  const range = prefixRange(prefix);
+async function readAll(ranges, revision, signal) {
+  revision ??= await latestRevision(ranges[0], signal);
+  const found = [];
+  for (const range of ranges) found.push(await readRange(toFields(range), revision, signal));
+  return found.flat();
+}
+
+/** @param {{key: string}} range as the gateway takes it @param {string} revision @param {AbortSignal} [signal] */
+async function readRange(range, revision, signal) {
   /** @type {Pair[]} */
   const pairs = [];
   for (let key = range.key, limit = 20; ;) {
@@ -47,7 +78,6 @@ async function readAll(prefix, revision, signal) {
       limit = Math.ceil(limit / 8);
       continue;
     }
-    revision ??= answer.header.revision;
     /** @type {Pair[]} */
     const page = (answer.kvs || []).map((/** @type {any} */ kv) => ({ key: decode(kv.key), value: decode(kv.value), lease: kv.lease }));
     pairs.push(...page);
@@ -115,10 +145,10 @@ async function readFile(file) {
   return [...pairs.values()];
 }
 
-/** @param {Bytes} prefix @param {string} [revision] */
-async function exportAll(prefix, revision) {
-  const lines = (await readAll(prefix, revision)).map(toLine);
-  save((toAddress(prefix).replace(/[^\w.-]+/g, '_').replace(/^_|_$/g, '') || 'keys') + '.jsonl', lines, 'application/jsonl');
+/** @param {Selection} selection @param {string} [revision] */
+async function exportAll(selection, revision) {
+  const lines = (await readAll(rangesOf(selection), revision)).map(toLine);
+  save((toAddress(selection.prefix || '').replace(/[^\w.-]+/g, '_').replace(/^_|_$/g, '') || 'keys') + '.jsonl', lines, 'application/jsonl');
   notify(some(lines.length, 'key') + ' exported');
 }
 
@@ -144,7 +174,7 @@ async function copyAll(prefix, changed) {
   ], { ok: 'Copy', done: 'copied' }, async (form, closed) => {
     to = fromField(String(form.get('to')));
     if (to === prefix) throw new Error('This is the current prefix. Enter another one.');
-    return (await readAll(prefix, undefined, closed)).map(pair => ({ ...pair, key: to + pair.key.slice(prefix.length) }));
+    return (await readAll([ofPrefix(prefix)], undefined, closed)).map(pair => ({ ...pair, key: to + pair.key.slice(prefix.length) }));
   });
   if (done) {
     changed();
@@ -153,39 +183,53 @@ async function copyAll(prefix, changed) {
 }
 
 /**
- * Gives all keys with a prefix the values of a past revision again.
+ * Gives keys the values of a past revision again.
  *
- * @param {Bytes} prefix @param {string} revision
+ * @param {Selection} selection @param {string} revision
  */
-export async function restoreAll(prefix, revision) {
+export async function restoreAll(selection, revision) {
   const done = await transferKeys('Restore keys?', [
-    h('p', null, prefix ? ['All keys that begin with ', keyText(prefix), ' get'] : 'All keys get', ' the values and leases again that they had at revision ', count(revision),
-      '. Keys that expire now still expire, and keys created since then stay.'), keepExisting(false),
+    describe(selection, ['get the values and leases again that they had at revision ', count(revision),
+      '. Keys that expire now still expire, and keys created since then stay.']), keepExisting(false),
   ], { ok: 'Restore', done: 'restored' }, async (_form, closed) => {
-    const past = await readAll(prefix, revision, closed);
-    const current = new Map((await readAll(prefix, undefined, closed)).map(pair => [pair.key, pair]));
+    const past = await readAll(rangesOf(selection), revision, closed);
+    if (!past.length) throw new Error('There were no such keys at that revision.');
+    const current = new Map((await readAll(rangesOf(selection), undefined, closed)).map(pair => [pair.key, pair]));
     const changed = past.filter(({ key, value, lease }) => current.get(key)?.value !== value || (lease && current.get(key)?.lease !== lease));
     if (!changed.length) throw new Error('These keys already have the values of that revision.');
     return changed;
   });
-  if (done) go('keys', { at: prefix });
+  if (done) go('keys', { ...here().params, then: undefined, rev: undefined, to: undefined });
 }
 
-/** @param {Bytes} prefix @param {() => void} changed */
-async function deleteAll(prefix, changed) {
-  const there = await call('/v3/kv/range', { ...prefixRange(prefix), count_only: true });
-  const number = there.count || '0';
+/**
+ * Deletes the keys that the dialog has counted: nothing, if one has been added or changed since.
+ *
+ * @param {Selection} selection @param {() => void} changed
+ */
+async function deleteAll(selection, changed) {
+  const revision = await latestRevision(rangesOf(selection)[0]);
+  const ranges = rangesOf(selection).map(toFields);
+  const counted = await Promise.all(ranges.map(range => call('/v3/kv/range', { ...range, revision, count_only: true })));
+  const number = counted.reduce((sum, each) => sum + Number(each.count || 0), 0);
+  if (!number) throw new Error('These keys are gone already.');
   const done = await ask('Delete ' + some(number, 'key') + '?', [
-    h('p', null, prefix ? ['All keys that begin with ', keyText(prefix), ' are'] : 'All keys are', ' deleted for all clients. You can restore them from their history until the next compaction.'),
+    describe(selection, 'are deleted for all clients. You can restore them from their history until the next compaction.'),
     field('Type ' + number + ' to confirm', h('input', { name: 'sure', required: true, autocomplete: 'off', inputmode: 'numeric' })),
   ], {
     ok: 'Delete all', danger: true, act: async form => {
-      if (String(form.get('sure')).replace(/\D/g, '') !== number) throw new Error('Type ' + number + ' to confirm.');
-      return call('/v3/kv/deleterange', prefixRange(prefix));
+      if (String(form.get('sure')).replace(/\D/g, '') !== String(number)) throw new Error('Type ' + number + ' to confirm.');
+      const answer = await change('/v3/kv/txn', {
+        compare: ranges.map(range => ({ ...range, target: 'MOD', result: 'LESS', mod_revision: String(BigInt(revision) + 1n) })),
+        success: ranges.map(range => ({ request_delete_range: range })),
+      });
+      if (!answer.succeeded) throw new Error('Keys have been added or changed since they were counted, so this request was refused. Close this window and look again.');
+      return answer.responses;
     },
   });
   if (done) {
-    notify(some(done.deleted || 0, 'key') + ' deleted');
+    const deleted = done.reduce((/** @type {number} */ sum, /** @type {any} */ each) => sum + Number(each.response_delete_range?.deleted || 0), 0);
+    notify(deleted === number ? some(number, 'key') + ' deleted' : `${some(number - deleted, 'key was', 'keys were')} gone already; ${some(deleted, 'key')} deleted`);
     changed();
   }
 }
@@ -193,12 +237,12 @@ async function deleteAll(prefix, changed) {
 /**
  * The menu of what can be done with all keys that are shown.
  *
- * @param {() => Bytes} prefix
+ * @param {() => Promise<Selection>} shown
  * @param {() => void} changed
  * @param {() => string|undefined} revision the one that is shown; undefined for now
  */
-export function prefixMenu(prefix, changed, revision) {
-  /** @param {import('./dom.js').Icon} sign @param {string} title @param {() => any} act @param {string} [kind] */
+export function prefixMenu(shown, changed, revision) {
+  /** @param {import('./dom.js').Icon} sign @param {import('./dom.js').Child} title @param {() => any} act @param {string} [kind] */
   const item = (sign, title, act, kind = '') => h('button', {
     type: 'button', class: kind, onclick: async () => {
       menu.open = false;
@@ -209,23 +253,38 @@ export function prefixMenu(prefix, changed, revision) {
       }
     },
   }, icon(sign), h('span', null, title));
-  /** The past can be read and restored, not changed. */
-  const items = () => {
+  /**
+   * The past can be read and restored, not changed.
+   *
+   * @param {Selection} selection
+   */
+  const items = selection => {
     const past = revision();
+    const { prefix, hits } = selection;
+    const ranges = rangesOf(selection);
+    // These take a prefix, so they must not seem to cover what a search has found.
+    const under = hits.length > 0 && prefix !== null && [' (only ', rangeText(ofPrefix(prefix)), ')'];
+    const at = hits.length ? prefix : here().params.at || '';
     return [
-      past && item('history', 'Restore these keys…', () => restoreAll(prefix(), past), 'restores'),
-      !past && item('history', 'Recent changes', () => go('history', { at: prefix() })),
-      !past && item('live', 'Watch live', () => go('live', { at: prefix() })),
-      item('down', 'Export', () => exportAll(prefix(), past)),
-      !past && [
+      past && ranges.some(range => mayWriteSome(range)) && item('history', 'Restore these keys…', () => restoreAll(selection, past), 'restores'),
+      !past && at !== null && [
+        item('history', ['Recent changes', under], () => go('history', { at })),
+        item('live', ['Watch live', under], () => go('live', { at })),
+      ],
+      ranges.length ? item('down', 'Export', () => exportAll(selection, past)) : h('p', { class: 'summary' }, 'No keys are shown.'),
+      !past && mayWriteSome() && [
         item('up', 'Import…', () => importAll(changed), 'writes'),
-        item('copy', 'Copy to another prefix…', () => copyAll(prefix(), changed), 'writes'),
-        item('trash', 'Delete all…', () => deleteAll(prefix(), changed), 'writes danger'),
+        prefix !== null && item('copy', ['Copy to another prefix…', under], () => copyAll(prefix, changed), 'writes'),
+        ranges.length > 0 && ranges.every(mayWrite) && item('trash', 'Delete all…', () => deleteAll(selection, changed), 'writes danger'),
       ],
     ];
   };
   const list = h('div');
-  const menu = h('details', { class: 'menu', ontoggle: () => { if (menu.open) fill(list, items()); } },
+  const ontoggle = async () => {
+    fill(list, h('p', { class: 'summary' }, 'Waiting for the keys…'));
+    if (menu.open) fill(list, items((await Promise.all([shown(), readAbout().catch(complain)]))[0]));
+  };
+  const menu = h('details', { class: 'menu', ontoggle },
     h('summary', { title: 'Actions for all keys shown', 'aria-label': 'Actions for all keys shown' }, icon('more')), list);
   addEventListener('click', event => {
     if (!menu.contains(/** @type {Node} */ (event.target))) menu.open = false;

@@ -28,6 +28,23 @@ export function keyTree({ read, params, leaveUp }) {
   const open = new Set();
 
   /**
+   * Reads as many entries of a level as an element shows, and no fewer than a page.
+   *
+   * @param {Bytes} prefix @param {HTMLElement|null} parent
+   */
+  async function readShown(prefix, parent) {
+    // The user may scroll on meanwhile.
+    const shown = () => Math.max(PAGE, parent?.querySelectorAll(':scope > [data-row]').length || 0);
+    const level = await read(prefix, '', Math.min(MAX_ENTRIES, shown()));
+    while (level.next && parent && level.entries.length < shown()) {
+      const rest = await read(prefix, decode(level.next), Math.min(MAX_ENTRIES, shown() - level.entries.length));
+      level.entries.push(...rest.entries);
+      level.next = rest.next;
+    }
+    return level;
+  }
+
+  /**
    * Makes the rows of a level match what was read, and leaves those that have not changed in place,
    * so that focus and scroll position stay.
    *
@@ -133,7 +150,11 @@ export function keyTree({ read, params, leaveUp }) {
       row.setAttribute('aria-expanded', 'false');
     } else {
       open.add(name);
-      await expand(row, name, depth);
+      await expand(row, name, depth).catch(e => {
+        open.delete(name);
+        row.setAttribute('aria-expanded', 'false'); // else it would look empty
+        throw e;
+      });
       mark();
     }
   }
@@ -147,16 +168,9 @@ export function keyTree({ read, params, leaveUp }) {
     row.setAttribute('aria-expanded', 'true');
     const there = /** @type {HTMLElement|null} */ (row.querySelector('[role=group]'));
     const group = there || h('div', { role: 'group' });
-    await fit(group, await read(name, '', shownIn(group)), name, depth + 1);
+    await fit(group, await readShown(name, there), name, depth + 1);
     if (!there && row.getAttribute('aria-expanded') === 'true' && !row.querySelector('[role=group]')) row.append(group);
   }
-
-  /**
-   * As many entries as are shown already, and no fewer than a page.
-   *
-   * @param {HTMLElement} parent
-   */
-  const shownIn = parent => Math.min(MAX_ENTRIES, Math.max(PAGE, parent.childElementCount));
 
   /** Shows which key is selected. */
   function mark() {
@@ -215,8 +229,8 @@ export function keyTree({ read, params, leaveUp }) {
     mark,
     /** Moves the focus to the selected key, or to the first one. */
     focus: () => focusRow(element.querySelector('.row[tabindex="0"]')?.parentElement),
-    /** How many entries of the first level to read. */
-    size: () => shownIn(root),
+    /** @param {Bytes} prefix @param {boolean} again whether it is the level that is shown */
+    readFirstLevel: (prefix, again) => readShown(prefix, again ? root : null),
     /** Another tree: nothing of the last one stays. */
     clear() {
       open.clear();
@@ -241,7 +255,7 @@ export function keyTree({ read, params, leaveUp }) {
     showFound(title, entries) {
       found.hidden = !title;
       fill(heading, title);
-      fit(results, { entries }, '', 1).then(mark).catch(complain);
+      return fit(results, { entries }, '', 1).then(mark);
     },
   };
 }

@@ -2,12 +2,18 @@
 /** Every version of a key that is not compacted, and the difference between two of them. */
 import { call } from './api.js';
 import { decode, encode } from './bytes.js';
-import { button, complain, count, fill, h, size, when } from './dom.js';
+import { button, count, fill, h, size, when } from './dom.js';
 import { before as beforePast } from './moment.js';
+import { ofKey } from './ranges.js';
+import { mayWrite, offer } from './rights.js';
 import { address, go } from './route.js';
+import { problem } from './trouble.js';
 import { showChange, showValue } from './values.js';
 
 const PAGE = 50;
+
+/** For the way to a version that the address names. */
+const LONG_PAGE = 1000;
 
 /**
  * @param {import('./bytes.js').Bytes} key @param {import('./route.js').Params} params
@@ -17,6 +23,7 @@ const PAGE = 50;
 export function showVersions(key, params, signal, back, past) {
   const list = h('ol', { class: 'versions' });
   const difference = h('div', { class: 'difference' });
+  const more = h('li');
   /** @type {any[]} */
   const versions = [];
   let oldest = 0n;
@@ -32,12 +39,25 @@ export function showVersions(key, params, signal, back, past) {
     return answer.kvs?.[0] || null;
   };
 
+  /** @param {string|undefined} revision */
+  const indexOf = revision => versions.findIndex(each => each.kv.mod_revision === revision);
+
+  /** @param {string} label @param {any} version */
+  const restore = (label, version) => offer(button(label, () => back(version), { icon: 'history', kind: 'primary restores' }), () => mayWrite(ofKey(key)));
+
   async function choose() {
-    const chosen = Math.max(0, versions.findIndex(each => each.kv.mod_revision === params.rev));
+    const missing = [params.rev, params.to].find(revision => revision && indexOf(revision) < 0);
+    if (missing) {
+      fill(difference, h('p', { class: 'nothing' }, `This history has no version of revision ${missing}.`, oldest > 0 && ' It may be compacted.'));
+      return;
+    }
+    const chosen = params.rev ? indexOf(params.rev) : 0;
     const version = versions[chosen];
     if (!version) return;
     const base = params.to || versions[chosen + 1]?.kv.mod_revision;
     for (const row of list.children) row.setAttribute('aria-current', String(row.getAttribute('data-revision') === version.kv.mod_revision));
+    const marked = /** @type {HTMLElement} */ (list.children[chosen]);
+    list.scrollTop += marked.getBoundingClientRect().top - list.getBoundingClientRect().top - list.clientHeight / 2;
     const [before, after] = await Promise.all([at(base), at(version.kv.mod_revision)]);
     const deleted = after ? null : await at(String(BigInt(version.kv.mod_revision) - 1n));
     const choice = h('select', {
@@ -46,16 +66,17 @@ export function showVersions(key, params, signal, back, past) {
     fill(difference,
       h('div', { class: 'bar' }, h('span', null, 'Revision ', h('b', null, version.kv.mod_revision)), choice.options.length > 0 && ['compared with', choice],
         !past && h('a', { href: address('keys', { key, then: version.kv.mod_revision }) }, 'View all keys at this revision'),
-        after && (chosen > 0 || past) && button('Restore this version', () => back(after), { icon: 'history', kind: 'primary restores' }),
-        deleted && button('Restore the deleted value', () => back(deleted), { icon: 'history', kind: 'primary restores' })),
+        after && (chosen > 0 || past) && restore('Restore this version', after),
+        deleted && restore('Restore the deleted value', deleted)),
       after ? before ? showChange(decode(before.value), decode(after.value)) : showValue(decode(after.value))
         : h('p', { class: 'nothing' }, 'The key was deleted at this revision.'));
   }
 
-  /** @param {string} [before] */
-  async function load(before) {
-    const answer = await call('/balsa/changes', { key: encode(key), before, limit: PAGE, preview: 1 }, { signal });
+  /** @param {string|undefined} before @param {number} limit @returns {Promise<string|undefined>} where older versions begin */
+  async function load(before, limit) {
+    const answer = await call('/balsa/changes', { key: encode(key), before, limit, preview: 1 }, { signal });
     oldest = BigInt(answer.compact_revision);
+    more.remove();
     versions.push(...answer.changes);
     list.append(...answer.changes.map((/** @type {any} */ change) => {
       const { kv, type } = change;
@@ -65,17 +86,24 @@ export function showVersions(key, params, signal, back, past) {
           h('span', { class: 'what ' + what }, what), h('b', null, count(kv.mod_revision)), h('span', { class: 'faint' }, type === 'PUT' && size(change.size)), change.user && h('span', { class: 'faint' }, change.user), when(change.time_ms)));
     }));
     if (answer.next) {
-      const more = h('li', null, h('button', { type: 'button', class: 'more', onclick: () => {
-        more.remove();
-        load(answer.next).catch(complain);
-      } }, 'Show older versions'));
+      fill(more, button('Show older versions', () => load(answer.next, PAGE), { kind: 'more' }));
       list.append(more);
     } else {
       list.append(h('li', { class: 'end' }, answer.compact_revision > 0 ? 'Older versions are compacted (up to revision ' + count(answer.compact_revision) + ').' : versions.length ? 'No older versions.' : 'This key has no history.'));
     }
+    return answer.next;
+  }
+
+  /** Whether the list reaches the versions that the address names, and the one before them. */
+  const isLongEnough = () => versions.length > 0 && [params.rev, params.to].every(revision =>
+    !revision || !/^\d+$/.test(revision) || BigInt(versions[versions.length - 1].kv.mod_revision) < BigInt(revision));
+
+  async function begin() {
+    let next = await load(beforePast(past), PAGE);
+    while (next && !isLongEnough()) next = await load(next, LONG_PAGE);
     await choose();
   }
 
-  load(beforePast(past)).catch(complain);
+  begin().catch(e => fill(difference, problem(e)));
   return h('div', { class: 'past' }, list, difference);
 }

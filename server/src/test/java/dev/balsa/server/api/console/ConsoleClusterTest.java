@@ -55,6 +55,8 @@ class ConsoleClusterTest {
       browser.open(other.endpoint() + "/console/#/cluster");
       browser.see(".member.lost", third.name());
       browser.see(".note", "No leader");
+      browser.open(other.endpoint() + "/console/#/keys");
+      browser.see("#stale", "this member has no leader");
     }
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.server.api.console;
 
 import dev.balsa.client.Auth;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.KeyRange;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
@@ -63,6 +64,22 @@ abstract class ConsoleFixture {
       auth.grantRole(user, user).await();
     }
     auth.enable().await();
+  }
+
+  /** Enables authentication, and gives ann these permissions. */
+  final void letAnn(Auth.Access access, KeyRange... ranges) {
+    Auth auth = balsa.client().auth();
+    auth.addRole("ann").await();
+    for (KeyRange range : ranges) {
+      auth.allow("ann", new Auth.Grant(access, range)).await();
+    }
+    enableUsers();
+  }
+
+  /** Picks an action for all keys that are shown. */
+  final void choose(String action) throws IOException {
+    browser.click("summary", "Actions for all keys shown");
+    browser.click(".menu button", action);
   }
 
   final BalsaClient root() {

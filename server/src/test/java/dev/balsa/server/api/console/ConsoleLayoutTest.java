@@ -2,7 +2,14 @@ package dev.balsa.server.api.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.gson.JsonElement;
+import dev.balsa.client.Put;
+import dev.balsa.programs.Eventually;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -25,9 +32,13 @@ class ConsoleLayoutTest extends ConsoleFixture {
   @ValueSource(ints = {360, 800, 1300})
   void theLoadPageShowsAllFigures(int width) throws Exception {
     resize(width);
-    balsa.client().kv().put(LONG_NAME, "1").await();
     open("load");
-    browser.see(".card td", LONG_NAME);
+    Eventually.until(
+        "the key is listed",
+        () -> {
+          balsa.client().kv().put(LONG_NAME, "1").await(); // a report forgets it after seconds
+          return browser.count(".card td", LONG_NAME) > 0;
+        });
     assertNothingIsCutOff();
   }
 
@@ -60,6 +71,26 @@ class ConsoleLayoutTest extends ConsoleFixture {
                 "return [...document.querySelectorAll('nav a')].filter(a => a.scrollWidth > a.clientWidth"
                     + " || a.getBoundingClientRect().right > innerWidth).map(a => a.textContent).join()")
             .getAsString());
+  }
+
+  /** Leaves screenshots in the build directory. */
+  @ParameterizedTest
+  @ValueSource(ints = {390, 800, 1300})
+  void thePagesOfLeasesAndJobsShowAllButtons(int width) throws Exception {
+    resize(width);
+    balsa.client().kv().put(Put.of(LONG_NAME, "").withLease(grant())).await();
+    String record = "after=2026-01-01T00:00:00Z due=2026-01-02T00:00:00Z attempts=1";
+    balsa.client().kv().put(LONG_NAME + "/#job/record", record).await();
+    balsa.client().kv().put("jobs/invoices/#job/record", record).await();
+    for (String page : List.of("leases", "jobs")) {
+      open(page);
+      browser.see("td button", page.equals("jobs") ? "Pause" : "Revoke");
+      JsonElement image = browser.devTools("Page.captureScreenshot", Map.of());
+      Files.write(
+          Path.of("target/console-%s-%d.png".formatted(page, width)),
+          Base64.getDecoder().decode(image.getAsJsonObject().get("data").getAsString()));
+      assertNothingIsCutOff();
+    }
   }
 
   private void resize(int width) throws IOException {

@@ -310,11 +310,6 @@ class ConsoleTransferTest extends ConsoleFixture {
             .toList());
   }
 
-  private void choose(String action) throws IOException {
-    browser.click("summary", "Actions for all keys shown");
-    browser.click("button", action);
-  }
-
   private void importFile(Path file) throws IOException {
     choose("Import");
     browser.answer("Import", "input[type=file]", file.toString());

@@ -157,17 +157,18 @@ class ConsoleViewsTest extends ConsoleFixture {
   @Test
   void aRefusedSnapshotSaysWhy() throws Exception {
     letAnnRead("");
-    open("cluster");
-    logIn("ann");
-    browser.click("button", "napshot");
+    try (BalsaClient root = root()) {
+      root.auth().grantRole("ann", "root").await();
+      open("cluster");
+      logIn("ann");
+      browser.click("button", "napshot");
+      root.auth().revokeRole("ann", "root").await();
+    }
     browser.click("dialog button", "Download");
     browser.see("dialog", "permission denied");
   }
 
   private void letAnnRead(String prefix) {
-    Auth auth = balsa.client().auth();
-    auth.addRole("ann").await();
-    auth.allow("ann", new Auth.Grant(Auth.Access.READ, KeyRange.prefix(prefix))).await();
-    enableUsers();
+    letAnn(Auth.Access.READ, KeyRange.prefix(prefix));
   }
 }
