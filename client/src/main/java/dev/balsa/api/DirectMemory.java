@@ -30,6 +30,11 @@ public final class DirectMemory {
     return Runtime.getRuntime().maxMemory();
   }
 
+  /** Returns how much of the heap is in use, garbage included. */
+  public static long usedHeapBytes() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+
   /** Sets up a connection that no event loop has yet. */
   public static void conserve(Channel connection) {
     if (isScarce()) {

@@ -18,8 +18,10 @@ import io.grpc.ClientInterceptor;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * A client of a Balsa or etcd cluster. It is thread-safe, keeps one connection to each server and
@@ -72,7 +74,9 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     watches = new Watches(watchStreams, keys);
     StmScope stm = ClientEnvironment.shared(this, StmScope.class, StmScope::new);
     kv = new Kv(calls, keys, watches, stm, KeyClaims.of(this));
-    var form = new FollowerCore.Form<KeyValue>(stored -> stored, KeyValue::equals, true);
+    var form =
+        new FollowerCore.Form<CacheEntry<KeyValue>>(
+            Bytes.EMPTY, CacheEntry::of, (kept, now) -> kept.value.equals(now), true);
     RangeCopy.Factory copies = range -> kv.follower((KeyRange) range, form).start();
     var unused = ClientEnvironment.shared(this, RangeCopy.Factory.class, () -> copies);
     EndpointWait wait = engine.endpoints()::awaitConnections;
@@ -115,6 +119,14 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
   /** Returns the API for keys, values and transactions. */
   public Kv kv() {
     return kv;
+  }
+
+  /**
+   * Calls an observer for each open cache of this client, and then for each new one, on the thread
+   * that creates it. Use it to register gauges; the starter for Spring Boot does that by itself.
+   */
+  public void onCache(Consumer<CacheSize> observer) {
+    kv.caches.observe(Objects.requireNonNull(observer, "observer"));
   }
 
   /** Returns the API for watches. */

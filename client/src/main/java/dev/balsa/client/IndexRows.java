@@ -1,137 +1,228 @@
 package dev.balsa.client;
 
 import dev.balsa.client.FollowerCore.Change;
-import dev.balsa.client.MapCache.Cached;
-import dev.balsa.client.SharedMap.Entry;
 import dev.balsa.client.env.Recovery;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The content of a {@link MapIndex}. The monitor of the cache's {@link RangeContent} guards it, but
- * the codec and the application's functions run outside that.
+ * The content of a {@link MapIndex}: a tree of rows for each key. Only the follower changes it,
+ * under the monitor of the cache's {@link RangeContent}. Readers hold that only to fetch a tree,
+ * and the codec and the application's functions run outside it.
  */
-final class IndexRows<K, V> implements RangeContent.Index<Cached<V>> {
+final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
 
-  /** A row remembers its place, so that it can be removed even if its value has been modified. */
-  record Row<K, V>(K group, IndexPosition position, Entry<V> entry) {}
+  /** The keys of a row that has more than one. */
+  private record Keys(List<?> all) {}
 
-  private final Function<Cached<V>, Optional<Entry<V>>> reader;
-  private final Function<? super V, ? extends K> groupOf;
+  /** The rows of a key, and the records that may belong there, too. */
+  private record Group<V>(SortedTree<IndexRow<V>> rows, SortedTree<CacheEntry<V>> unplaced) {}
+
+  private final RangeContent<CacheEntry<V>> content;
+  private final Bytes prefix;
+  private final Function<CacheEntry<V>, V> reader;
+  private final Function<? super V, ? extends Collection<?>> keysOf;
   private final Function<? super V, ?> fieldOf;
-  private final Comparator<IndexPosition> order;
 
-  private final BiConsumer<List<Runnable>, Change<Cached<V>>> addStep = this::addStep;
-  private final Map<Bytes, Row<K, V>> rows = new HashMap<>();
-  private final Map<K, NavigableMap<IndexPosition, Entry<V>>> groups = new HashMap<>();
+  // Created early, because their first use needs memory.
+  private final BiConsumer<Draft, CacheEntry<V>> evaluate = Draft::evaluate;
+  private final SortedTree<IndexRow<V>> noRows = SortedTree.empty();
+  private final SortedTree<CacheEntry<V>> noRecords = SortedTree.empty();
+
+  /** A key's tree, or its only row: in an index of unique keys, trees would double the size. */
+  private final Map<Object, Object> groups = new HashMap<>();
+
+  private SortedTree<IndexRow<V>> byId = noRows;
 
   /** The records for which the codec or a function has failed. Each may belong to any group. */
-  private final NavigableMap<Bytes, Cached<V>> unplaced = new TreeMap<>();
+  private SortedTree<CacheEntry<V>> unplaced = noRecords;
+
+  /** Whether a reader has placed all those records, so that the follower should try again. */
+  private volatile boolean placeable;
 
   /**
-   * @param reader returns nothing for a record that the caller wants left out
+   * @param reader returns null for a record that the caller wants left out
+   * @param keysOf may return null for no keys
    */
   IndexRows(
-      Function<Cached<V>, Optional<Entry<V>>> reader,
-      Function<? super V, ? extends K> groupOf,
-      Function<? super V, ?> fieldOf,
-      Comparator<IndexPosition> order) {
+      RangeContent<CacheEntry<V>> content,
+      Bytes prefix,
+      Function<CacheEntry<V>, V> reader,
+      Function<? super V, ? extends Collection<?>> keysOf,
+      Function<? super V, ?> fieldOf) {
+    this.content = content;
+    this.prefix = prefix;
     this.reader = reader;
-    this.groupOf = groupOf;
+    this.keysOf = keysOf;
     this.fieldOf = fieldOf;
-    this.order = order;
   }
 
-  @Override
-  public Runnable prepare(List<Change<Cached<V>>> changes) {
-    List<Runnable> steps = new ArrayList<>(changes.size());
-    BiConsumer<Change<Cached<V>>, Throwable> leaveToReaders = // each of them tries again
-        (change, thrown) -> steps.add(() -> unplace(change.key(), change.after()));
-    for (Change<Cached<V>> each : changes) {
-      Recovery.guardWith(addStep, steps, each, leaveToReaders);
+  /** Returns the rows of a key. It throws while the codec or a function fails for any record. */
+  SortedTree<IndexRow<V>> read(Object key) {
+    Group<V> group = content.read(whole -> new Group<>(group(key), unplaced));
+    SortedTree<IndexRow<V>> rows = group.rows();
+    for (int i = 0; i < group.unplaced().size(); i++) {
+      // Throws, unless the cause was the like of a full heap.
+      IndexRow<V> row = rowOf(group.unplaced().slice(i, i + 1).getFirst(), any -> noRows);
+      rows = row != null && keysOf(row).contains(key) ? rows.with(row, row) : rows;
     }
-    return () -> steps.forEach(Runnable::run);
+    if (group.unplaced().size() > 0) {
+      placeable = true;
+    }
+    return rows;
   }
 
-  private void addStep(List<Runnable> steps, Change<Cached<V>> change) {
-    Row<K, V> row = change.after() == null ? null : rowOf(change.key(), change.after());
-    steps.add(() -> put(change.key(), row));
+  V valueOf(IndexRow<V> row) {
+    return reader.apply(row.entry);
   }
 
-  private void unplace(Bytes key, Cached<V> cached) {
-    put(key, null);
-    if (cached != null) { // a full heap can fail the step of a removal, too
-      unplaced.put(key, cached);
+  /** Throws if the class of a record's order field cannot order an index. */
+  void checkOrder() {
+    content.read(whole -> unplaced).forEach(this::checkOrder);
+  }
+
+  private void checkOrder(CacheEntry<V> entry) {
+    try {
+      var unused = rowOf(entry, any -> noRows);
+    } catch (IllegalStateException | InvalidRequestException reportedByLookUps) {
+      if (reportedByLookUps.getCause() instanceof OrderField.UnsupportedTypeException lasting) {
+        throw lasting;
+      }
     }
   }
 
-  /** Returns null for a record that is left out. */
-  Row<K, V> rowOf(Bytes key, Cached<V> cached) {
-    Entry<V> entry = reader.apply(cached).orElse(null);
-    if (entry == null) {
+  @SuppressWarnings("unchecked")
+  private SortedTree<IndexRow<V>> group(Object key) {
+    Object found = groups.getOrDefault(key, noRows);
+    return found instanceof IndexRow<?> only
+        ? SortedTree.of((IndexRow<V>) only)
+        : (SortedTree<IndexRow<V>>) found;
+  }
+
+  private static List<?> keysOf(IndexRow<?> row) {
+    return row.keys instanceof Keys(List<?> all) ? all : Collections.singletonList(row.keys);
+  }
+
+  /** Returns null for a record that is left out, or has no key. */
+  private IndexRow<V> rowOf(
+      CacheEntry<V> entry, Function<Object, SortedTree<IndexRow<V>>> groupOf) {
+    V value = reader.apply(entry);
+    if (value == null) {
       return null;
     }
     try {
-      IndexPosition position = IndexPosition.of(fieldOf.apply(entry.value()), entry.id());
-      return new Row<>(groupOf.apply(entry.value()), position, entry);
+      Object field = OrderField.normalized(fieldOf.apply(value));
+      Collection<?> given = keysOf.apply(value);
+      if (given == null || given.isEmpty()) {
+        return null;
+      }
+      Object[] keys = given.toArray();
+      for (int i = 0; i < keys.length; i++) { // rows share one of the equal objects
+        SortedTree<IndexRow<V>> group = groupOf.apply(keys[i]);
+        if (group.size() > 0 && !(group.first().keys instanceof Keys)) {
+          keys[i] = group.first().keys;
+        }
+      }
+      return IndexRow.of(entry, keys.length == 1 ? keys[0] : new Keys(Arrays.asList(keys)), field);
     } catch (RuntimeException e) {
+      Bytes key = prefix.plus(Bytes.wrap(entry.id));
       throw new IllegalStateException("cannot index the value of the key " + key + ": " + e, e);
     }
   }
 
-  /** May be repeated after a full heap has interrupted it. */
-  private void put(Bytes key, Row<K, V> row) {
-    Row<K, V> old = rows.get(key);
-    NavigableMap<IndexPosition, Entry<V>> left = old == null ? null : groups.get(old.group());
-    if (left != null) {
-      left.remove(old.position());
-      if (left.isEmpty()) {
-        groups.remove(old.group());
+  @Override
+  public Runnable prepare(List<Change<CacheEntry<V>>> changes) {
+    Draft draft = new Draft();
+    if (placeable) {
+      placeable = false;
+      unplaced.forEach(each -> draft.replace(each.id, each));
+    }
+    for (Change<CacheEntry<V>> each : changes) {
+      CacheEntry<V> any = each.after() != null ? each.after() : each.before();
+      if (any != null) {
+        draft.replace(any.id, each.after());
       }
     }
-    if (row == null) {
-      rows.remove(key);
-    } else {
-      rows.put(key, row);
-      groups
-          .computeIfAbsent(row.group(), first -> new TreeMap<>(order))
-          .put(row.position(), row.entry());
+    return draft;
+  }
+
+  @Override
+  public void fill(CacheEntry<V> entry) {
+    Draft draft = new Draft();
+    draft.replace(entry.id, entry);
+    draft.run();
+  }
+
+  /** The next state of the index. Changes may be repeated after a full heap has interrupted it. */
+  private final class Draft implements Runnable, BiConsumer<CacheEntry<V>, Throwable> {
+    private final Map<Object, SortedTree<IndexRow<V>>> changed = new LinkedHashMap<>();
+    private SortedTree<IndexRow<V>> nextById = byId;
+    private SortedTree<CacheEntry<V>> nextUnplaced = unplaced;
+
+    /** The result of {@link #evaluate}. */
+    private IndexRow<V> row;
+
+    private SortedTree<IndexRow<V>> nextGroup(Object key) {
+      SortedTree<IndexRow<V>> rows = changed.get(key);
+      return rows != null ? rows : group(key);
     }
-    unplaced.remove(key);
-  }
 
-  /** Returns null if the groups are complete. */
-  Map.Entry<Bytes, Cached<V>> firstUnplaced() {
-    return unplaced.firstEntry();
-  }
-
-  /** Adds the row that a reader has made of an unplaced record, unless that has changed since. */
-  @SuppressWarnings("ReferenceEquality") // equals would run the application's code
-  boolean place(Bytes key, Cached<V> cached, Row<K, V> row) {
-    boolean same = unplaced.get(key) == cached;
-    if (same) {
-      put(key, row);
+    void replace(byte[] id, CacheEntry<V> after) {
+      SortedTree.Position<IndexRow<V>> at = each -> Arrays.compareUnsigned(id, each.entry.id);
+      if (nextUnplaced.size() > 0) {
+        nextUnplaced = nextUnplaced.with(CacheEntry.at(id), null);
+      }
+      row = null;
+      if (after != null) {
+        Recovery.guardWith(evaluate, this, after, this);
+      }
+      place(nextById.find(at), null);
+      place(row, row);
+      nextById = nextById.with(at, row);
     }
-    return same;
-  }
 
-  NavigableMap<IndexPosition, Entry<V>> group(K group) {
-    NavigableMap<IndexPosition, Entry<V>> found = groups.get(group);
-    return found == null ? new TreeMap<>(order) : found;
+    private void place(IndexRow<V> position, IndexRow<V> element) {
+      if (position != null) {
+        keysOf(position).forEach(key -> changed.put(key, nextGroup(key).with(position, element)));
+      }
+    }
+
+    private void evaluate(CacheEntry<V> entry) {
+      row = rowOf(entry, this::nextGroup);
+    }
+
+    /** Leaves a record to the readers, each of whom tries again. */
+    @Override
+    public void accept(CacheEntry<V> entry, Throwable thrown) {
+      nextUnplaced = nextUnplaced.with(CacheEntry.at(entry.id), entry);
+    }
+
+    @Override
+    public void run() {
+      changed.forEach(
+          (key, rows) -> {
+            if (rows.size() == 0) {
+              groups.remove(key);
+            } else {
+              groups.put(key, rows.size() == 1 ? rows.first() : rows);
+            }
+          });
+      byId = nextById;
+      unplaced = nextUnplaced;
+    }
   }
 
   @Override
   public void clear() {
-    rows.clear();
     groups.clear();
-    unplaced.clear();
+    byId = noRows;
+    unplaced = noRecords;
   }
 }

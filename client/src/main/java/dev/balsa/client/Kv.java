@@ -49,6 +49,7 @@ public final class Kv {
   final Watches watches;
   final KeyWrites writes;
   final KeyClaims claims;
+  final CacheMonitor caches = new CacheMonitor();
 
   private record Creation(int keyHash, long nanos) {}
 
@@ -178,7 +179,7 @@ public final class Kv {
   }
 
   /** Returns a follower that has not started. */
-  <V> RangeFollower<V> follower(KeyRange range, FollowerCore.Form<V> form) {
+  <V extends CacheEntry<?>> RangeFollower<V> follower(KeyRange range, FollowerCore.Form<V> form) {
     return new RangeFollower<>(calls.context(), this, watches, range, form);
   }
 

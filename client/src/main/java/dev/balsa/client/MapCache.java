@@ -1,16 +1,16 @@
 package dev.balsa.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.balsa.client.SharedMap.Entry;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,28 +27,41 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>It shows the map as of one revision, usually a few milliseconds ago. While no server can be
- * reached, it keeps its content. It catches up afterwards, and loads the map again if the history
- * was compacted or the cluster restored. If that finds several megabytes of changes, reads wait for
- * it, and throw after the client's request timeout; with {@link BalsaClient.Builder#executor}, it
- * holds both the old and the new values instead. If it can never be updated again, as when it or
- * the client is closed or the user may no longer read the map, its methods throw the reason.
+ * <p>It shows the map as of one revision, usually a few milliseconds ago, and a read by ID takes no
+ * lock. While no server can be reached, it keeps its content. It catches up afterwards, and loads
+ * the map again if the history was compacted or the cluster restored. It then shows the old content
+ * until the new one is complete, and needs memory for the records that have changed. If the heap is
+ * too small for that, it logs a warning and replaces them in place: reads wait for that, and throw
+ * after the client's request timeout. With {@link BalsaClient.Builder#executor}, it never does so.
+ * If it can never be updated again, as when it or the client is closed or the user may no longer
+ * read the map, its methods throw the reason.
  *
  * @param <V> the type of the values
  */
 public final class MapCache<V> implements AutoCloseable {
 
+  /** About how much larger than its stored bytes a decoded value is. */
+  private static final int EXPANSION = 2;
+
   /**
-   * A value, or the stored record if the codec has failed. Each reader then tries again, because
-   * the cause may have been a full heap.
+   * A record for which the codec has failed, and whose value is null. Each reader tries again,
+   * because the cause may have been a full heap.
    */
-  record Cached<V>(Entry<V> entry, KeyValue undecoded, long stamp) {}
+  private static final class Undecoded<V> extends CacheEntry<V> {
+    private final KeyValue stored;
+
+    Undecoded(byte[] id, KeyValue stored) {
+      super(id, stored, null, stored.value().size());
+      this.stored = stored;
+    }
+  }
 
   private final SharedMap<V> map;
   private final ClientContext context;
   private final OwnWrites ownWrites;
   private final boolean skipsUnreadable;
-  private final RangeFollower<Cached<V>> follower;
+  private final RangeFollower<CacheEntry<V>> follower;
+  private final RangeContent<CacheEntry<V>> content;
   private final SharedChanges<V> changes;
 
   MapCache(SharedMap<V> map) {
@@ -56,9 +69,11 @@ public final class MapCache<V> implements AutoCloseable {
     context = map.calls.context();
     ownWrites = map.writes.ownWrites;
     skipsUnreadable = false;
-    BiPredicate<Cached<V>, KeyValue> isSame =
-        (kept, now) -> kept.stamp() == RangeFollower.stamp(now);
-    follower = map.kv.follower(map.range(), new FollowerCore.Form<>(this::decoded, isSame, true));
+    var form =
+        new FollowerCore.Form<CacheEntry<V>>(
+            map.prefix(), this::decoded, CacheEntry::isVersionOf, true);
+    follower = map.kv.follower(map.range(), form);
+    content = follower.content();
     changes = new SharedChanges<>(map.kv.watches.buffers());
     follower.observe(changes.observer(this::forFeeds));
   }
@@ -69,6 +84,7 @@ public final class MapCache<V> implements AutoCloseable {
     ownWrites = strict.ownWrites;
     skipsUnreadable = true;
     follower = strict.follower;
+    content = strict.content;
     changes = strict.changes;
   }
 
@@ -91,9 +107,8 @@ public final class MapCache<V> implements AutoCloseable {
    * @throws InvalidRequestException if the codec cannot read this record
    */
   public Optional<V> get(String id) {
-    Bytes key = map.key(id);
-    Cached<V> cached = follower.read(records -> records.get(key));
-    return Optional.ofNullable(cached).flatMap(this::entry).map(Entry::value);
+    CacheEntry<V> cached = content.get(Objects.requireNonNull(id, "id"));
+    return Optional.ofNullable(cached == null ? null : valueOf(cached));
   }
 
   /**
@@ -102,8 +117,8 @@ public final class MapCache<V> implements AutoCloseable {
    * @throws InvalidRequestException if the codec cannot read one; see {@link #skippingUnreadable}
    */
   public Map<String, V> snapshot() {
-    List<Cached<V>> all = follower.read(records -> new ArrayList<>(records.values()));
-    Map<String, V> copy = new LinkedHashMap<>();
+    SortedTree<CacheEntry<V>> all = content.snapshot();
+    Map<String, V> copy = LinkedHashMap.newLinkedHashMap(all.size());
     all.forEach(each -> entry(each).ifPresent(entry -> copy.put(entry.id(), entry.value())));
     return Collections.unmodifiableMap(copy);
   }
@@ -124,16 +139,38 @@ public final class MapCache<V> implements AutoCloseable {
    * @param key must be quick, and depend only on the value
    */
   public <K extends @Nullable Object> MapIndex<K, V> index(Function<? super V, ? extends K> key) {
-    return index(key, MapIndex.ascending(value -> null));
+    return index(key, MapIndex.Order.ofIds());
   }
 
-  /** Like {@link #index(Function)}, in the order of another field. */
+  /**
+   * Like {@link #index(Function)}, in the order of another field.
+   *
+   * @throws IllegalArgumentException if a record's field has a class that cannot order an index
+   */
   public <K extends @Nullable Object> MapIndex<K, V> index(
       Function<? super V, ? extends K> key, MapIndex.Order<V> order) {
     Objects.requireNonNull(key, "key");
-    IndexRows<K, V> rows = new IndexRows<>(this::entry, key, order.field, order.direction);
+    return indexEach(value -> Collections.<K>singletonList(key.apply(value)), order);
+  }
+
+  /**
+   * Like {@link #index(Function)}, for records with several keys, such as a user's roles. A record
+   * is found once under each of them, and under none if the collection is empty or null.
+   */
+  public <K extends @Nullable Object> MapIndex<K, V> indexEach(
+      Function<? super V, ? extends @Nullable Collection<? extends K>> keys) {
+    return indexEach(keys, MapIndex.Order.ofIds());
+  }
+
+  /** Like {@link #index(Function, MapIndex.Order)}, for records with several keys. */
+  public <K extends @Nullable Object> MapIndex<K, V> indexEach(
+      Function<? super V, ? extends @Nullable Collection<? extends K>> keys,
+      MapIndex.Order<V> order) {
+    Objects.requireNonNull(keys, "keys");
+    IndexRows<V> rows = new IndexRows<>(content, map.prefix(), this::valueOf, keys, order::fieldOf);
     follower.add(rows);
-    return new MapIndex<>(follower.content(), rows);
+    rows.checkOrder();
+    return new MapIndex<>(rows, order);
   }
 
   /**
@@ -145,17 +182,23 @@ public final class MapCache<V> implements AutoCloseable {
    */
   public MapFeed<V> feed(long after, MapFeed.Listener<V> listener) {
     follower.requireRunning();
-    var source = new MapFeed.Source<>(follower.content(), changes, skipsUnreadable);
+    var source = new MapFeed.Source<>(content, changes, skipsUnreadable);
     return new MapFeed<>(map, source, listener).start(after);
   }
 
-  private MapFeed.Change<V> forFeeds(FollowerCore.Change<Cached<V>> change) {
-    Function<Cached<V>, V> value = cached -> entry(cached).orElseThrow().value();
-    return MapFeed.Change.of(map, change.key(), change.before(), change.after(), value);
+  private MapFeed.Change<V> forFeeds(FollowerCore.Change<CacheEntry<V>> change) {
+    return MapFeed.Change.of(map, change.key(), change.before(), change.after(), this::valueOf);
   }
 
-  private Optional<Entry<V>> entry(Cached<V> cached) {
-    return cached.undecoded() == null ? Optional.of(cached.entry()) : entry(cached.undecoded());
+  /** Returns null for a record that is skipped. */
+  private V valueOf(CacheEntry<V> cached) {
+    return cached.value != null ? cached.value : entry(cached).map(Entry::value).orElse(null);
+  }
+
+  private Optional<Entry<V>> entry(CacheEntry<V> cached) {
+    return cached instanceof Undecoded<V> undecoded
+        ? entry(undecoded.stored)
+        : Optional.of(new Entry<>(new String(cached.id, UTF_8), cached.value, cached.revision));
   }
 
   private Optional<Entry<V>> entry(KeyValue stored) {
@@ -200,9 +243,10 @@ public final class MapCache<V> implements AutoCloseable {
     return follower.sync();
   }
 
-  private Cached<V> decoded(KeyValue stored) {
+  private CacheEntry<V> decoded(byte[] id, KeyValue stored) {
     try {
-      return new Cached<>(map.entry(stored), null, RangeFollower.stamp(stored));
+      V value = map.entry(stored).value();
+      return new CacheEntry<>(id, stored, value, EXPANSION * stored.value().size());
     } catch (InvalidRequestException unreadable) {
       SharedMap.warn("a cache has an unreadable record: " + KeyRedaction.messageOf(unreadable));
     } catch (OutOfMemoryError full) { // loading again would never end if the record is the cause
@@ -212,7 +256,7 @@ public final class MapCache<V> implements AutoCloseable {
               + ": "
               + full);
     }
-    return new Cached<>(null, stored, RangeFollower.stamp(stored));
+    return new Undecoded<>(id, stored);
   }
 
   /** Ends the watch and frees the memory. */

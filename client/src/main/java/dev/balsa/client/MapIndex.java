@@ -1,15 +1,16 @@
 package dev.balsa.client;
 
-import dev.balsa.client.MapCache.Cached;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.balsa.client.SharedMap.Entry;
 import dev.balsa.client.SharedMap.Page;
+import java.io.Serializable;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  *   Directory(MapCache<User> users) {
  *     byTenant = users.index(User::tenant, MapIndex.descending(User::created));
  *   }
+ *
+ *   List<User> createdSince(String tenant, long time) {
+ *     return byTenant.atLeast(time).get(tenant);
+ *   }
  * }
  * }</pre>
  *
@@ -36,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the type of the field, which is compared with {@code equals} and may be null
  * @param <V> the type of the values
  */
+@SuppressWarnings("FunctionalInterfaceClash") // a Field is a Function, so lambdas choose it
 public final class MapIndex<K extends @Nullable Object, V> {
 
   /**
@@ -44,50 +50,152 @@ public final class MapIndex<K extends @Nullable Object, V> {
    * @param <V> the type of the values
    */
   public static final class Order<V> {
-    final Function<? super V, ?> field;
-    final Comparator<IndexPosition> direction;
 
-    private Order(Function<? super V, ?> field, Comparator<IndexPosition> direction) {
-      this.field = Objects.requireNonNull(field, "field");
-      this.direction = direction;
+    /** Null for the order of the IDs. */
+    private final Function<? super V, ?> field;
+
+    private final boolean descending;
+
+    private Order(Function<? super V, ?> field, boolean descending) {
+      this.field = field;
+      this.descending = descending;
+    }
+
+    static <V> Order<V> ofIds() {
+      return new Order<>(null, false);
+    }
+
+    Object fieldOf(V value) {
+      return field == null ? null : field.apply(value);
     }
   }
 
-  /** The result of a look-up, or the record that prevents one. */
-  private record Attempt<T, V>(T result, Map.Entry<Bytes, Cached<V>> unplaced) {}
+  /**
+   * A lambda or method reference that returns an order field. It is serializable because the JVM
+   * then knows its result type, so that it can be checked before there is a record.
+   *
+   * @param <V> the type of the values
+   * @param <F> the type of the field
+   */
+  @FunctionalInterface
+  public interface Field<V, F extends @Nullable Comparable<?>>
+      extends Function<V, F>, Serializable {}
 
-  private final RangeContent<Cached<V>> content;
-  private final IndexRows<K, V> rows;
+  /**
+   * An end of a range.
+   *
+   * @param afterEqual whether it lies after the rows with this field, or before them
+   */
+  private record Bound(Object field, boolean upper, boolean afterEqual) {
 
-  MapIndex(RangeContent<Cached<V>> content, IndexRows<K, V> rows) {
-    this.content = content;
-    this.rows = rows;
+    <V> int indexIn(SortedTree<IndexRow<V>> rows) {
+      int ifEqual = afterEqual ? 1 : -1;
+      return rows.countBefore(row -> orElse(OrderField.compare(field, row.field()), ifEqual));
+    }
+  }
+
+  /** The rows of a look-up, from one index to before another. */
+  private record Span<V>(SortedTree<IndexRow<V>> rows, int from, int to) {}
+
+  private final IndexRows<V> index;
+  private final Order<V> order;
+  private final List<Bound> bounds;
+
+  MapIndex(IndexRows<V> index, Order<V> order) {
+    this(index, order, List.of());
+  }
+
+  private MapIndex(IndexRows<V> index, Order<V> order, List<Bound> bounds) {
+    this.index = index;
+    this.order = order;
+    this.bounds = bounds;
   }
 
   /**
-   * Orders records by a field, and then by their IDs. The field may be a string, a number, a
-   * boolean, an enum, a date, a point in time or a duration. Null comes first, and strings are in
-   * the order of their bytes in UTF-8.
+   * Orders records by a field, and then by their IDs. The field may be a string, a character, a
+   * number, a boolean, an enum, a UUID, a date, a time or a duration. Null comes first, and strings
+   * are in the order of their bytes in UTF-8.
+   *
+   * @throws IllegalArgumentException if the field has another class, which a cursor could not hold
+   */
+  public static <V, F extends @Nullable Comparable<?>> Order<V> ascending(Field<V, F> field) {
+    return orderBy(field, false);
+  }
+
+  /**
+   * Like {@link #ascending(Field)}, for a function whose result type is unknown. {@link
+   * MapCache#index(Function, Order)} checks the fields of the records that exist.
    */
   public static <V> Order<V> ascending(
       Function<? super V, ? extends @Nullable Comparable<?>> field) {
-    return new Order<>(field, IndexPosition.ASCENDING);
+    return orderBy(field, false);
   }
 
-  /** Returns the reverse of {@link #ascending}. */
+  /** Returns the reverse of {@link #ascending(Field)}. */
+  public static <V, F extends @Nullable Comparable<?>> Order<V> descending(Field<V, F> field) {
+    return orderBy(field, true);
+  }
+
+  /** Returns the reverse of {@link #ascending(Function)}. */
   public static <V> Order<V> descending(
       Function<? super V, ? extends @Nullable Comparable<?>> field) {
-    return new Order<>(field, IndexPosition.ASCENDING.reversed());
+    return orderBy(field, true);
+  }
+
+  private static <V> Order<V> orderBy(Function<? super V, ?> field, boolean descending) {
+    if (Objects.requireNonNull(field, "field") instanceof Field<?, ?> typed) {
+      OrderField.checkResultOf(typed);
+    }
+    return new Order<>(field, descending);
+  }
+
+  /**
+   * Returns a view with the records whose order field is less than a value, such as those created
+   * before a time. A view is cheap, keeps the index's order and cursors, and can be narrowed
+   * further. It has no record whose field is null. Its look-ups throw {@link
+   * IllegalArgumentException} if they would compare unlike values, such as a number and a date.
+   *
+   * @throws IllegalStateException if the index has no order field
+   */
+  public MapIndex<K, V> below(Comparable<?> value) {
+    return within(value, true, false);
+  }
+
+  /** Like {@link #below}, for the fields that are less than a value or equal to it. */
+  public MapIndex<K, V> atMost(Comparable<?> value) {
+    return within(value, true, true);
+  }
+
+  /** Like {@link #below}, for the fields that are greater than a value. */
+  public MapIndex<K, V> above(Comparable<?> value) {
+    return within(value, false, true);
+  }
+
+  /** Like {@link #below}, for the fields that are greater than a value or equal to it. */
+  public MapIndex<K, V> atLeast(Comparable<?> value) {
+    return within(value, false, false);
+  }
+
+  private MapIndex<K, V> within(Object value, boolean upper, boolean afterEqual) {
+    if (order.field == null) {
+      throw new IllegalStateException(
+          "a range needs an order field: create the index with MapIndex.ascending or descending");
+    }
+    Object field = OrderField.normalized(Objects.requireNonNull(value, "value"));
+    Stream<Bound> added = Stream.of(new Bound(field, upper, afterEqual));
+    return new MapIndex<>(index, order, Stream.concat(bounds.stream(), added).toList());
   }
 
   /** Returns a copy of the values that have this key, in order. {@link #page} has their IDs. */
   public List<V> get(K key) {
-    return read(key, group -> group.values().stream().map(Entry::value).toList());
+    Span<V> span = span(key);
+    return copy(span.rows().slice(span.from(), span.to()), index::valueOf);
   }
 
   /** Returns how many records have this key. */
   public int count(K key) {
-    return read(key, Map::size);
+    Span<V> span = span(key);
+    return span.to() - span.from();
   }
 
   /**
@@ -101,40 +209,65 @@ public final class MapIndex<K extends @Nullable Object, V> {
     if (limit < 1) {
       throw new IllegalArgumentException("the limit of a page must be at least 1: " + limit);
     }
-    IndexPosition after =
-        cursor == null || cursor.isBlank() ? null : IndexPosition.ofCursor(cursor);
-    return read(key, group -> pageOf(after == null ? group : group.tailMap(after, false), limit));
+    Span<V> rest =
+        cursor == null || cursor.isBlank() ? span(key) : after(IndexCursor.parse(cursor), key);
+    int count = Math.min(limit, rest.to() - rest.from());
+    int from = order.descending ? rest.to() - count : rest.from();
+    List<IndexRow<V>> rows = rest.rows().slice(from, from + count);
+    String next =
+        count == rest.to() - rest.from()
+            ? null
+            : IndexCursor.format(order.descending ? rows.getFirst() : rows.getLast());
+    return new Page<>(copy(rows, this::entryOf), next);
   }
 
-  private Page<V> pageOf(Map<IndexPosition, Entry<V>> rest, int limit) {
-    List<Entry<V>> entries = new ArrayList<>();
-    IndexPosition last = null;
-    for (Map.Entry<IndexPosition, Entry<V>> each : rest.entrySet()) {
-      if (entries.size() == limit) {
-        return new Page<>(List.copyOf(entries), last.cursor());
-      }
-      entries.add(each.getValue());
-      last = each.getKey();
+  private Entry<V> entryOf(IndexRow<V> row) {
+    return new Entry<>(new String(row.entry.id, UTF_8), index.valueOf(row), row.entry.revision);
+  }
+
+  private <T> List<T> copy(List<IndexRow<V>> ascending, Function<IndexRow<V>, T> part) {
+    int count = ascending.size();
+    List<T> parts = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      parts.add(part.apply(ascending.get(order.descending ? count - 1 - i : i)));
     }
-    return new Page<>(List.copyOf(entries), null);
+    return Collections.unmodifiableList(parts);
   }
 
-  private <T> T read(K key, Function<NavigableMap<IndexPosition, Entry<V>>, T> reader) {
-    while (true) {
-      Attempt<T, V> attempt =
-          content.read(
-              whole -> {
-                Map.Entry<Bytes, Cached<V>> unplaced = rows.firstUnplaced();
-                return new Attempt<>(
-                    unplaced == null ? reader.apply(rows.group(key)) : null, unplaced);
-              });
-      if (attempt.unplaced() == null) {
-        return attempt.result();
+  private Span<V> after(IndexCursor cursor, K key) {
+    Span<V> span = span(key);
+    int own = order.descending ? -1 : 1; // the cursor's own row is done
+    int before = span.rows().countBefore(row -> orElse(cursor.compareWith(row), own));
+    int place = Math.clamp(before, span.from(), span.to());
+    return order.descending
+        ? new Span<>(span.rows(), span.from(), place)
+        : new Span<>(span.rows(), place, span.to());
+  }
+
+  private Span<V> span(K key) {
+    SortedTree<IndexRow<V>> rows = index.read(key);
+    int from = bounds.isEmpty() ? 0 : new Bound(null, false, true).indexIn(rows);
+    int to = rows.size();
+    for (Bound each : bounds) {
+      requireAlike(each.field(), rows.size() == 0 ? null : rows.last().field());
+      if (each.upper()) {
+        to = Math.min(to, each.indexIn(rows));
+      } else {
+        from = Math.max(from, each.indexIn(rows));
       }
-      Bytes stored = attempt.unplaced().getKey();
-      Cached<V> cached = attempt.unplaced().getValue();
-      var row = rows.rowOf(stored, cached); // throws, unless the cause was the like of a full heap
-      var unused = content.read(whole -> rows.place(stored, cached, row));
+    }
+    return new Span<>(rows, from, Math.max(from, to));
+  }
+
+  private static int orElse(int comparison, int ifEqual) {
+    return comparison != 0 ? comparison : ifEqual;
+  }
+
+  private static void requireAlike(Object bound, Object field) {
+    if (field != null && OrderField.kindOf(field) != OrderField.kindOf(bound)) {
+      throw new IllegalArgumentException(
+          "the index is ordered by %s, but the range is given as %s"
+              .formatted(OrderField.kindOf(field).getName(), OrderField.kindOf(bound).getName()));
     }
   }
 }

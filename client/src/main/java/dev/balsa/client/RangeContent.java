@@ -1,16 +1,18 @@
 package dev.balsa.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.balsa.api.WellFormedText;
 import dev.balsa.client.FollowerCore.Change;
 import dev.balsa.client.FollowerCore.Commit;
 import dev.balsa.client.engine.ClientContext;
+import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +20,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the readers of a {@link RangeFollower} see: the range as of one revision, or an exception.
  * Thread-safe; only the follower changes it.
+ *
+ * <p>The keys are an immutable tree, which one write replaces with that of the next revision. A
+ * hash table only makes reads by ID faster. They use the tree while the table is being changed, so
+ * they take no lock and never wait for the follower.
  */
-final class RangeContent<V> {
+final class RangeContent<V extends CacheEntry<?>> {
+
+  /** An estimate of a row with its slots in two trees. */
+  private static final int INDEX_ROW_BYTES = 40;
+
+  /** The keys of a revision. The table is null unless it has the same. */
+  private record View<V extends CacheEntry<?>>(SortedTree<V> keys, EntryTable<V> table) {}
 
   /** Something that is derived from the keys, and changes with them under the monitor. */
   interface Index<V> {
 
     /** Runs outside the monitor, and returns the step that applies the changes under it. */
     Runnable prepare(List<Change<V>> changes);
+
+    /** Adds an entry, before the index has readers. */
+    void fill(V entry);
 
     void clear();
   }
@@ -41,9 +56,15 @@ final class RangeContent<V> {
 
   private final ClientContext context;
   private final String name;
+  private final CacheSize size;
+  private final SortedTree<V> noKeys = SortedTree.empty();
+
+  /** Null while the keys are not those of one revision. Written under the monitor. */
+  private volatile View<V> view;
 
   // Guarded by this.
-  private NavigableMap<Bytes, V> keys = new TreeMap<>();
+  private SortedTree<V> keys = noKeys;
+  private long bytes;
   private final Set<Waiter> waiters = new LinkedHashSet<>();
   private Point shown = new Point(-1, 0);
 
@@ -53,10 +74,7 @@ final class RangeContent<V> {
   /** Up to here, the listeners have been called. */
   private Point reported = shown;
 
-  /** False while the keys are not those of one revision. */
-  private boolean whole;
-
-  /** What readers wait for until then; null if there are none. */
+  /** What readers wait for until there is a view; null if there are none. */
   private CompletableFuture<Void> loaded;
 
   /** Why the last load has failed, or the content has ended; null for neither. */
@@ -64,16 +82,63 @@ final class RangeContent<V> {
 
   private volatile boolean ended;
 
-  RangeContent(ClientContext context, String name) {
+  RangeContent(ClientContext context, String name, CacheSize size) {
     this.context = context;
     this.name = name;
+    this.size = size;
+  }
+
+  /** Returns null if there is no such entry. Throws if the ID has half of a surrogate pair. */
+  V get(String id) {
+    View<V> seen = view;
+    if (seen != null && seen.table() != null) {
+      V found = seen.table().findAscii(id);
+      if (confirms(seen, found) && (found != null || isAscii(id))) {
+        return found;
+      }
+    }
+    return get(WellFormedText.require(id).getBytes(UTF_8));
+  }
+
+  /** Returns null if there is no such entry. */
+  V get(byte[] id) {
+    View<V> seen = view;
+    if (seen != null && seen.table() != null) {
+      V found = seen.table().find(id);
+      if (confirms(seen, found)) {
+        return found;
+      }
+    }
+    return snapshot().find(CacheEntry.at(id));
+  }
+
+  private static boolean isAscii(String text) {
+    int bits = 0;
+    for (int i = 0; i < text.length(); i++) {
+      bits |= text.charAt(i);
+    }
+    return bits < 0x80;
+  }
+
+  /** Whether the table's answer counts, as in an optimistic read of a {@code StampedLock}. */
+  @SuppressWarnings("ReferenceEquality") // each change makes a new view
+  private boolean confirms(View<V> seen, V found) {
+    boolean answered = found != null || seen.table().isComplete();
+    VarHandle.acquireFence();
+    return answered && view == seen;
+  }
+
+  /** Waits for a load as {@link #read} does. */
+  SortedTree<V> snapshot() {
+    View<V> seen = view;
+    return seen != null ? seen.keys() : read(whole -> whole);
   }
 
   /** Runs a short function under the monitor. Waits for a load, up to the request timeout. */
-  <T> T read(Function<NavigableMap<Bytes, V>, T> reader) {
+  <T> T read(Function<SortedTree<V>, T> reader) {
     CompletableFuture<Void> awaited;
     synchronized (this) {
-      if (whole || ended) {
+      if (view != null || ended) {
         return reader.apply(wholeKeys());
       }
       loaded = loaded == null ? new CompletableFuture<>() : loaded;
@@ -85,8 +150,8 @@ final class RangeContent<V> {
     }
   }
 
-  private NavigableMap<Bytes, V> wholeKeys() {
-    if (whole) {
+  private SortedTree<V> wholeKeys() {
+    if (view != null) {
       return keys;
     } else if (failure == null) {
       throw new UnavailableException(name + " has not finished loading", null);
@@ -126,13 +191,13 @@ final class RangeContent<V> {
 
   // --- For the follower, which may repeat each of these. ---
 
-  /** The follower reads them without the monitor, because no other thread changes them. */
-  synchronized NavigableMap<Bytes, V> keys() {
+  /** Unlike {@link #snapshot}, it also returns the keys of a load that is under way. */
+  synchronized SortedTree<V> keys() {
     return keys;
   }
 
-  synchronized boolean isWhole() {
-    return whole;
+  boolean isWhole() {
+    return view != null;
   }
 
   boolean hasEnded() {
@@ -142,7 +207,11 @@ final class RangeContent<V> {
   /** Fills an index, while readers continue, and keeps it up to date from then on. */
   void add(Index<V> index) {
     keys()
-        .forEach((key, kept) -> index.prepare(List.of(new Change<>(key, null, kept, null))).run());
+        .forEach(
+            kept -> {
+              index.fill(kept);
+              size.add(INDEX_ROW_BYTES);
+            });
     synchronized (this) {
       indexes.add(new WeakReference<>(index));
     }
@@ -154,7 +223,11 @@ final class RangeContent<V> {
   }
 
   /** Needs no memory, because it is how a follower gets some back. */
-  private void clearIndexes() {
+  private void clear() {
+    view = null;
+    keys = noKeys;
+    bytes = 0;
+    size.set(0, 0);
     for (int i = 0; i < indexes.size(); i++) {
       Index<V> index = indexes.get(i).get();
       if (index != null) {
@@ -164,23 +237,62 @@ final class RangeContent<V> {
   }
 
   void apply(Commit<V> commit) {
-    apply(commit, indexes().stream().map(each -> each.prepare(commit.changes())).toList());
-  }
-
-  private synchronized void apply(Commit<V> commit, List<Runnable> indexSteps) {
-    if (!ended) {
-      whole = false; // it stays so if the heap is full halfway
-      for (Change<V> each : commit.changes()) {
-        keys.compute(each.key(), (key, before) -> each.after());
-      }
-      indexSteps.forEach(Runnable::run);
-      if (commit.whole()) {
-        shown = new Point(commit.epoch(), commit.revision()); // lower than before after a restore
-        reported = reported.reaches(shown) ? new Point(-1, 0) : reported;
-        failure = null;
-        whole = true;
+    SortedTree<V> next = keys();
+    long growth = 0;
+    for (Change<V> each : commit.changes()) {
+      V any = each.after() != null ? each.after() : each.before();
+      if (any != null) {
+        SortedTree.Position<V> position = CacheEntry.at(any.id);
+        V old = next.find(position); // not the one before the change, if this is a repetition
+        growth += (each.after() == null ? 0 : each.after().bytes) - (old == null ? 0 : old.bytes);
+        next = next.with(position, each.after());
       }
     }
+    List<Runnable> steps = indexes().stream().map(each -> each.prepare(commit.changes())).toList();
+    show(commit, next, growth, steps);
+  }
+
+  private synchronized void show(
+      Commit<V> commit, SortedTree<V> next, long growth, List<Runnable> indexSteps) {
+    if (ended) {
+      return;
+    }
+    EntryTable<V> table = view == null ? null : view.table();
+    View<V> nextView = commit.whole() ? new View<>(next, null) : null;
+    Point point = new Point(commit.epoch(), commit.revision()); // lower than before after a restore
+    Point stillReported = reported.reaches(point) ? new Point(-1, 0) : reported;
+    boolean indexed = false;
+    try {
+      indexSteps.forEach(Runnable::run);
+      indexed = true;
+    } finally { // if the heap is full halfway, the indexes are not those of any revision
+      view = indexed ? nextView : null;
+    }
+    keys = next;
+    bytes += growth;
+    size.set(next.size(), bytes + (long) INDEX_ROW_BYTES * indexSteps.size() * next.size());
+    if (commit.whole()) {
+      shown = point;
+      reported = stillReported;
+      failure = null;
+      VarHandle.storeStoreFence(); // readers see the new view before any change of the table
+      view = new View<>(next, updated(table, commit.changes()));
+    }
+  }
+
+  private EntryTable<V> updated(EntryTable<V> table, List<Change<V>> changes) {
+    // A batch may add many keys and remove them again.
+    if (table == null || !table.suits(keys.size()) || changes.size() > keys.size() / 2) {
+      return new EntryTable<>(keys);
+    }
+    for (Change<V> each : changes) {
+      if (each.after() != null) {
+        table.put(each.after());
+      } else if (each.before() != null) {
+        table.remove(each.before());
+      }
+    }
+    return table;
   }
 
   /** Releases the callers that wait for what is shown, after the listeners have been called. */
@@ -213,20 +325,16 @@ final class RangeContent<V> {
   /** Frees the keys, and returns whether this is the first reason for that. */
   synchronized boolean end(RuntimeException reason) {
     boolean first = !ended;
-    keys = new TreeMap<>();
-    clearIndexes();
+    clear();
     failure = first ? reason : failure;
-    whole = false;
     ended = true;
     return first;
   }
 
-  /** Frees keys that no reader may see, and returns whether they were such. */
-  synchronized boolean dropUnlessWhole() {
-    if (!whole) {
-      keys.clear();
-      clearIndexes();
+  /** Frees keys that no reader may see. */
+  synchronized void dropUnlessWhole() {
+    if (view == null) {
+      clear();
     }
-    return !whole;
   }
 }

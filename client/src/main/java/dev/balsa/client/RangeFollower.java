@@ -11,14 +11,11 @@ import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> what it keeps of a key
  */
-final class RangeFollower<V> implements RangeCopy<Bytes, V> {
+final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, Object> {
 
   private static final System.Logger LOG = System.getLogger(RangeFollower.class.getName());
 
@@ -42,6 +39,7 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
   private final Kv kv;
   private final Watches watches;
   private final KeyRange range;
+  private final Form<V> form;
   private final String name;
   private final boolean readable;
   private final RangeContent<V> content;
@@ -87,18 +85,14 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
     this.kv = kv;
     this.watches = watches;
     this.range = range;
+    this.form = form;
     readable = form.readable();
-    name = (readable ? "the cache of " : "the listener of ") + KeyRedaction.of(range.key());
-    core = new FollowerCore<>(Pager.of(Get.range(range).request(), true), form);
-    content = new RangeContent<>(context, name);
+    String key = KeyRedaction.of(range.key());
+    name = (readable ? "the cache of " : "the listener of ") + key;
+    CacheSize size = readable ? kv.caches.add(key, ended) : new CacheSize(key, ended, bytes -> {});
+    core = new FollowerCore<>(Pager.of(Get.range(range).request(), true), form, size::add);
+    content = new RangeContent<>(context, name, size);
     current = new Pass();
-  }
-
-  /** Tells the versions of a key apart. After a restore, a revision may hold another value. */
-  static long stamp(KeyValue stored) {
-    CRC32C sum = new CRC32C();
-    sum.update(stored.value().toByteString().asReadOnlyByteBuffer());
-    return (stored.modRevision() << Integer.SIZE) | sum.getValue();
   }
 
   void observe(Observer<V> only) {
@@ -111,8 +105,24 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
   }
 
   @Override
-  public <T> T read(Function<NavigableMap<Bytes, V>, T> reader) {
-    return content.read(reader);
+  public Object get(String key) {
+    return valueOf(content.get(key));
+  }
+
+  @Override
+  public Object get(byte[] key) {
+    return valueOf(content.get(key));
+  }
+
+  @Override
+  public List<Object> values() {
+    List<Object> values = new ArrayList<>();
+    content.snapshot().forEach(each -> values.add(each.value));
+    return values;
+  }
+
+  private static Object valueOf(CacheEntry<?> entry) {
+    return entry == null ? null : entry.value;
   }
 
   @Override
@@ -214,9 +224,9 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
   }
 
   @Override
-  public void listen(Listener<Bytes, V> listener) {
+  public void listen(Listener<Bytes, Object> listener) {
     requireRunning();
-    onChange(change -> listener.changed(change.key(), change.before(), change.after()));
+    onChange(it -> listener.changed(it.key(), valueOf(it.before()), valueOf(it.after())));
   }
 
   RangeContent<V> content() {
@@ -225,7 +235,7 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
 
   void requireRunning() {
     if (content.hasEnded() && revision() > 0) { // before the first load, ready() tells the reason
-      var unused = read(throwsTheReason -> null);
+      var unused = content.snapshot(); // throws the reason
     }
   }
 
@@ -251,7 +261,7 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
       Consumer<Change<V>> listener = joining.remove(0);
       listeners.add(listener);
       if (readable) {
-        content.keys().forEach((key, kept) -> tell(listener, new Change<>(key, null, kept, null)));
+        content.keys().forEach(it -> tell(listener, new Change<>(form.keyOf(it), null, it, null)));
       }
     }
   }
@@ -368,8 +378,9 @@ final class RangeFollower<V> implements RangeCopy<Bytes, V> {
       synchronized (order) {
         if (current != this) {
           return;
-        } else if (listeners.isEmpty() && content.dropUnlessWhole()) {
-          unfinished = null;
+        } else if (listeners.isEmpty()) {
+          unfinished = null; // the next load finds its changes again
+          content.dropUnlessWhole();
         }
         over = true;
         step = core.failed(reason, hopeless);

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -233,9 +232,13 @@ public final class SharedMap<V> {
       BiConsumer<? super String, ? super Optional<V>> changed,
       BiConsumer<? super String, ? super InvalidRequestException> onUnreadable,
       Consumer<RuntimeException> onEnd) {
-    BiPredicate<Long, KeyValue> isSame = (stamp, now) -> stamp == RangeFollower.stamp(now);
-    var follower =
-        kv.follower(range(), new FollowerCore.Form<>(RangeFollower::stamp, isSame, false));
+    var form =
+        new FollowerCore.Form<CacheEntry<Void>>(
+            prefix,
+            (id, stored) -> new CacheEntry<>(id, stored, null, 0),
+            CacheEntry::isVersionOf,
+            false);
+    var follower = kv.follower(range(), form);
     follower.onChange(
         change -> {
           String id = change.key().from(prefix.size()).utf8();

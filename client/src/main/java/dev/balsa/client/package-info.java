@@ -89,7 +89,8 @@
  *
  * <pre>
  *   caches    MapCache, KeyRangeCache and a map's listener each have a RangeFollower: its FollowerCore decides,
- *             and its RangeContent answers, with IndexRows for each MapIndex. Its MapFeeds read SharedChanges.
+ *             and its RangeContent answers from a SortedTree and an EntryTable, with IndexRows for each MapIndex.
+ *             Its MapFeeds read SharedChanges.
  *             A Pager sizes and bounds the pages of every read of a whole range
  *   writes    maps and counters queue theirs in KeyWrites: its WriteCore gives each key one Turn at a time
  *   locks     QueueTicket, QueueWatch and SessionPool

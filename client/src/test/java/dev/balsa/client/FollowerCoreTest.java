@@ -28,12 +28,14 @@ class FollowerCoreTest {
 
   private static final Bytes LARGE = Bytes.wrap(new byte[400_000]);
 
-  private final FollowerCore<KeyValue> core =
+  private final FollowerCore<CacheEntry<KeyValue>> core =
       new FollowerCore<>(
-          Pager.of(Get.prefix("k").request(), true), new Form<>(it -> it, KeyValue::equals, true));
+          Pager.of(Get.prefix("k").request(), true),
+          new Form<>(Bytes.EMPTY, CacheEntry::of, CacheEntry::isVersionOf, true),
+          bytes -> {});
   private final NavigableMap<Bytes, KeyValue> store = new TreeMap<>();
-  private final NavigableMap<Bytes, KeyValue> content = new TreeMap<>();
-  private final List<Commit<KeyValue>> commits = new ArrayList<>();
+  private SortedTree<CacheEntry<KeyValue>> content = SortedTree.empty();
+  private final List<Commit<CacheEntry<KeyValue>>> commits = new ArrayList<>();
   private final List<Long> limits = new ArrayList<>();
   private long revision = 1;
 
@@ -43,13 +45,17 @@ class FollowerCoreTest {
     return stored;
   }
 
+  private static KeyValue valueOf(CacheEntry<KeyValue> entry) {
+    return entry == null ? null : entry.value;
+  }
+
   private void fill(int count, Bytes value) {
     for (int i = 0; i < count; i++) {
       put(i, value);
     }
   }
 
-  private GetResult page(Step<KeyValue> step) {
+  private GetResult page(Step<CacheEntry<KeyValue>> step) {
     RangeRequest request = ((Read) step.effect()).request();
     limits.add(request.getLimit());
     return PagerTest.read(store, request, revision);
@@ -58,19 +64,22 @@ class FollowerCoreTest {
   private void load(boolean hasListeners) {
     commits.clear();
     limits.clear();
-    Step<KeyValue> step = core.began(0);
+    Step<CacheEntry<KeyValue>> step = core.began(0);
     while (step.effect() instanceof Read) {
       step = core.pageRead(page(step), content, 0, hasListeners);
       if (step.commit() != null) {
         commits.add(step.commit());
         for (var each : step.commit().changes()) {
-          assertEquals(content.get(each.key()), each.before());
-          content.compute(each.key(), (key, old) -> each.after());
+          SortedTree.Position<CacheEntry<KeyValue>> key = CacheEntry.at(each.key().toByteArray());
+          assertEquals(content.find(key), each.before());
+          content = content.with(key, each.after());
         }
       }
     }
     assertEquals(new Follow(revision), step.effect());
-    assertEquals(store, content);
+    assertEquals(
+        List.copyOf(store.values()),
+        content.slice(0, content.size()).stream().map(each -> each.value).toList());
   }
 
   @Test
@@ -87,7 +96,10 @@ class FollowerCoreTest {
       }
       load(false);
       assertEquals(1, commits.size());
-      commits.get(0).changes().forEach(each -> assertNotEquals(each.before(), each.after()));
+      commits
+          .get(0)
+          .changes()
+          .forEach(each -> assertNotEquals(valueOf(each.before()), valueOf(each.after())));
     }
   }
 
@@ -112,23 +124,29 @@ class FollowerCoreTest {
   }
 
   @Test
-  void largeDifferencesAreCommittedEarlyUnlessListenersMayRead() {
+  void onlyTheFirstLoadAndOneAfterAFullHeapCommitEarly() {
     fill(60, LARGE);
     load(false);
     assertFalse(commits.get(0).whole());
     assertTrue(commits.get(commits.size() - 1).whole());
     load(false);
-    assertEquals(List.of(new Commit<KeyValue>(List.of(), 0, revision, true)), commits);
+    assertEquals(List.of(new Commit<CacheEntry<KeyValue>>(List.of(), 0, revision, true)), commits);
     fill(60, LARGE);
-    load(true);
+    load(false);
     assertEquals(1, commits.size());
+    for (boolean hasListeners : List.of(true, false)) {
+      core.failed(new UnavailableException("", new OutOfMemoryError()), false);
+      fill(60, LARGE);
+      load(hasListeners);
+      assertEquals(hasListeners, commits.get(0).whole());
+    }
   }
 
   @Test
   void aPageFromAfterARestoreIsNotUsed() {
     fill(1, Bytes.EMPTY);
-    Step<KeyValue> step = core.pageRead(page(core.began(0)), content, 1, false);
-    assertEquals(new Step<KeyValue>(null, new Retry(0, null)), step);
+    Step<CacheEntry<KeyValue>> step = core.pageRead(page(core.began(0)), content, 1, false);
+    assertEquals(new Step<CacheEntry<KeyValue>>(null, new Retry(0, null)), step);
   }
 
   @Test
@@ -141,7 +159,7 @@ class FollowerCoreTest {
             new WatchEvent(WatchEvent.Type.DELETE, first, Optional.empty()),
             new WatchEvent(WatchEvent.Type.PUT, second, Optional.empty()));
     var changes = core.changed(events, revision, content).commit().changes();
-    assertEquals(first, changes.get(0).before());
+    assertEquals(first, changes.get(0).before().value);
     assertNull(changes.get(1).before());
   }
 

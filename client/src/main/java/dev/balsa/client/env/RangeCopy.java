@@ -1,8 +1,7 @@
 package dev.balsa.client.env;
 
-import java.util.NavigableMap;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,12 @@ public interface RangeCopy<K, V> extends AutoCloseable {
     void changed(K key, @Nullable V before, @Nullable V after);
   }
 
-  <T> T read(Function<NavigableMap<K, V>, T> reader);
+  @Nullable V get(String key);
+
+  @Nullable V get(byte[] key);
+
+  /** Returns the values of one revision, in the order of their keys. */
+  List<V> values();
 
   long revision();
 

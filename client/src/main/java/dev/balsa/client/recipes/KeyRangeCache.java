@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A read waits for the first load, and throws if that takes longer than the client's request
- * timeout. So it does for a later load that finds several megabytes of changes, unless the cache
- * has listeners or the client has an executor of yours: it then needs memory for both the old and
- * the new values.
+ * <p>A read takes no lock. It waits for the first load, and throws if that takes longer than the
+ * client's request timeout. A later load shows the old content until it is complete, and needs
+ * memory for the values that have changed. Only if the heap is too small for that, and the cache
+ * has no listeners and the client no executor of yours, do reads wait for it, too.
  *
  * <p>When the connection is lost, the cache keeps its content and catches up afterwards. If the
  * history that it needs for that has been compacted, or the cluster was restored, it loads the
@@ -91,17 +91,19 @@ public final class KeyRangeCache implements AutoCloseable {
 
   /** Returns the cached value of a key; empty if the key does not exist. */
   public Optional<KeyValue> get(String key) {
-    return get(Bytes.of(key));
+    return Optional.ofNullable(copy.get(key));
   }
 
   /** Returns the cached value of a key; empty if the key does not exist. */
   public Optional<KeyValue> get(Bytes key) {
-    return Optional.ofNullable(copy.read(keys -> keys.get(key)));
+    return Optional.ofNullable(copy.get(key.toByteArray()));
   }
 
   /** Returns a copy of the whole range, as of one revision. */
   public NavigableMap<Bytes, KeyValue> snapshot() {
-    return copy.read(keys -> Collections.unmodifiableNavigableMap(new TreeMap<>(keys)));
+    NavigableMap<Bytes, KeyValue> keys = new TreeMap<>();
+    copy.values().forEach(each -> keys.put(each.key(), each));
+    return Collections.unmodifiableNavigableMap(keys);
   }
 
   /** Returns the revision that the cache shows; 0 until it has loaded. */

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -42,10 +43,15 @@ class IndexAndFeedModelTest {
   private static final int IDS = 24;
   private static final int FIRST_REVISION = 1;
 
-  /** Enough for a reload to apply its differences in several parts. */
+  /** Enough for a reload to take several pages. */
   private static final int LARGE = 400_000;
 
   private record Row(String id, int group, int rank, int serial, int padding) {
+    /** None, or two that may be the same. */
+    List<Integer> tags() {
+      return serial % 4 == 0 ? List.of() : List.of(group, serial % GROUPS);
+    }
+
     String format() {
       return id + "," + group + "," + rank + "," + serial + "," + " ".repeat(padding);
     }
@@ -191,11 +197,39 @@ class IndexAndFeedModelTest {
   }
 
   private void checkIndex(MapIndex<Integer, Row> index, Comparator<Row> order) {
+    checkIndex(index, order, (row, group) -> row.group() == group);
+  }
+
+  /** Checks an index by tags, whole and in a random range of ranks. */
+  private void checkRanges(MapIndex<Integer, Row> index, Comparator<Row> order) {
+    MapIndex<Integer, Row> view = index;
+    BiPredicate<Row, Integer> matches = (row, tag) -> row.tags().contains(tag);
+    for (int bounds = 0; bounds < 4; bounds++) {
+      checkIndex(view, order, matches);
+      int rank = random.nextInt(11) - 5;
+      int kind = random.nextInt(4);
+      view =
+          List.of(view.below(rank), view.atMost(rank), view.above(rank), view.atLeast(rank))
+              .get(kind);
+      matches =
+          matches.and(
+              (row, tag) ->
+                  List.of(
+                          row.rank() < rank,
+                          row.rank() <= rank,
+                          row.rank() > rank,
+                          row.rank() >= rank)
+                      .get(kind));
+    }
+  }
+
+  private void checkIndex(
+      MapIndex<Integer, Row> index, Comparator<Row> order, BiPredicate<Row, Integer> matches) {
     for (int group = 0; group <= GROUPS; group++) {
       int wanted = group;
       List<Row> expected =
           history.get(head()).values().stream()
-              .filter(row -> row.group() == wanted)
+              .filter(row -> matches.test(row, wanted))
               .sorted(order)
               .toList();
       assertEquals(expected, index.get(group));
@@ -217,6 +251,9 @@ class IndexAndFeedModelTest {
     Comparator<Row> byRank = Comparator.comparingInt(Row::rank).thenComparing(Row::id);
     var plain = cache.index(Row::group);
     var down = cache.index(Row::group, MapIndex.descending(Row::rank));
+    var tagged = cache.indexEach(Row::tags);
+    var taggedUp = cache.indexEach(Row::tags, MapIndex.ascending(Row::rank));
+    var taggedDown = cache.indexEach(Row::tags, MapIndex.descending(Row::rank));
     List<Reader> readers = List.of(new Reader(true, 0), new Reader(false, 0));
     readers.forEach(each -> each.check(true));
     List<String> faults = new ArrayList<>(List.of("reload", "reload", "restore", "restore"));
@@ -228,6 +265,10 @@ class IndexAndFeedModelTest {
           addRevision(1 + random.nextInt(5), 0);
           store(serving, head());
         }
+        cache.sync().await();
+        checkIndex(tagged, Comparator.comparing(Row::id), (row, tag) -> row.tags().contains(tag));
+        checkRanges(taggedUp, byRank);
+        checkRanges(taggedDown, byRank.reversed());
         readers.forEach(each -> each.check(false));
         int after = 1 + random.nextInt(head());
         Reader resumed = new Reader(random.nextBoolean(), after);
@@ -246,6 +287,7 @@ class IndexAndFeedModelTest {
         replaceTheServer(head());
       }
       readers.forEach(each -> each.check(true));
+      checkRanges(taggedUp, byRank);
       checkIndex(plain, Comparator.comparing(Row::id));
       checkIndex(down, byRank.reversed());
       checkIndex(cache.index(Row::group, MapIndex.ascending(Row::rank)), byRank);

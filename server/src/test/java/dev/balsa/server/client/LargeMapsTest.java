@@ -32,11 +32,12 @@ import io.grpc.Status;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -201,29 +202,38 @@ class LargeMapsTest extends OnEachServer {
   }
 
   @Test
-  void aReaderWaitsWhileALargeReloadReplacesTheRecordsInPlace() throws Exception {
+  void aCacheKeepsItsOldRecordsThroughALargeReloadThatFailsHalfway() {
     map.putAll(records("", 30, "old")).await();
-    CompletableFuture<Void> halfway = new CompletableFuture<>();
+    RequestTap tap = new RequestTap();
+    AtomicInteger decoded = new AtomicInteger();
+    CompletableFuture<Void> again = new CompletableFuture<>();
     CompletableFuture<String> resumed = new CompletableFuture<>();
-    ValueCodec<String> pausing =
+    ValueCodec<String> failing =
         ValueCodec.ofText(
             text -> text,
-            text -> text.equals("last") && halfway.complete(null) ? resumed.join() : text.strip());
+            text -> {
+              int count = text.equals("old") ? 0 : decoded.incrementAndGet();
+              if (count == 16) { // the end of the first page, which has nearly 5 MB
+                tap.failNextRead(Status.UNIMPLEMENTED.withDescription("no route"));
+              }
+              return count > 16 && again.complete(null) ? resumed.join() : text.strip();
+            });
     try (Relay relay = new Relay(server.clientPort());
-        BalsaClient far = clientAt(relay.endpoint()).build();
-        MapCache<String> cache = far.kv().map("m/", pausing).cache().await()) {
+        BalsaClient far = clientAt(relay.endpoint()).interceptors(tap).build();
+        MapCache<String> cache = far.kv().map("m/", failing).cache().await()) {
       relay.cut();
       map.putAll(records("", 30, "new" + " ".repeat(300_000))).await();
-      client.kv().compact(map.put("z", "last").await()).await();
+      long last = map.put("z", "new").await();
+      client.kv().compact(last).await();
       relay.restore();
-      halfway.join();
-      FutureTask<Map<String, String>> read = new FutureTask<>(cache::snapshot);
-      Thread reader = new Thread(read);
-      reader.start();
-      Eventually.until(
-          "the read", () -> read.isDone() || reader.getState() == Thread.State.TIMED_WAITING);
+      again.join();
+      assertEquals(records("", 30, "old"), cache.snapshot());
+      assertEquals(Optional.of("old"), cache.get("0"));
       resumed.complete("new");
-      assertEquals(Collections.nCopies(31, "new"), List.copyOf(read.get().values()));
+      cache.awaitRevision(last).await();
+      assertEquals(Collections.nCopies(31, "new"), List.copyOf(cache.snapshot().values()));
+    } finally {
+      resumed.complete("new");
     }
   }
 
@@ -283,5 +293,18 @@ class LargeMapsTest extends OnEachServer {
         ChildJvm.quick("-Xmx96m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError")
             .run(ReloadingCache.class, server.clientPort());
     assertEquals(0, result.exitCode(), result.output());
+  }
+
+  @Test
+  @Tag("extended")
+  void theClientNamesACacheBeforeItsLoadFillsTheHeap() throws Exception {
+    map.putAll(records("", 30_000, "x".repeat(400))).await();
+    for (String collector : List.of("-XX:+UseSerialGC", "-XX:+UseG1GC")) {
+      ChildJvm.Result result =
+          ChildJvm.quick("-Xmx96m", "-XX:-UseSerialGC", collector, "-XX:+ExitOnOutOfMemoryError")
+              .run(OverflowingCache.class, server.clientPort());
+      assertTrue(result.output().contains("OutOfMemoryError"), result.output());
+      assertTrue(result.output().contains("The largest: m/ with"), result.output());
+    }
   }
 }

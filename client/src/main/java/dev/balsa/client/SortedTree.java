@@ -1,0 +1,217 @@
+package dev.balsa.client;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * An immutable B+ tree, which takes about five bytes for each element. A change copies one path, so
+ * readers need no lock, and a full heap cannot leave a tree half changed. It has no comparator:
+ * each call passes the position that it means.
+ */
+final class SortedTree<E> {
+
+  /** A place in the order of a tree, which need not have an element. */
+  interface Position<E> {
+
+    /** Returns a negative number if this place is before the element, and 0 if it is its own. */
+    int compareWith(E element);
+  }
+
+  private static final int MAX_WIDTH = 64;
+  private static final int MIN_WIDTH = MAX_WIDTH / 4;
+  private static final Object[] NONE = {};
+
+  /** The elements of a leaf, or the first element below each child. */
+  private final Object[] items;
+
+  /** Null in a leaf. */
+  private final Object[] children;
+
+  private final int size;
+
+  private SortedTree(Object[] items, Object[] children, int size) {
+    this.items = items;
+    this.children = children;
+    this.size = size;
+  }
+
+  static <E> SortedTree<E> empty() {
+    return node(NONE, null);
+  }
+
+  static <E> SortedTree<E> of(E element) {
+    return node(new Object[] {element}, null);
+  }
+
+  private static <E> SortedTree<E> node(Object[] items, Object[] children) {
+    int size = children == null ? items.length : 0;
+    for (int i = 0; children != null && i < children.length; i++) {
+      size += ((SortedTree<?>) children[i]).size;
+    }
+    return new SortedTree<>(items, children, size);
+  }
+
+  @SuppressWarnings("unchecked")
+  private E item(int index) {
+    return (E) items[index];
+  }
+
+  @SuppressWarnings("unchecked")
+  private SortedTree<E> child(int index) {
+    return (SortedTree<E>) children[index];
+  }
+
+  int size() {
+    return size;
+  }
+
+  /** The tree must not be empty. */
+  E first() {
+    return item(0);
+  }
+
+  /** The tree must not be empty. */
+  E last() {
+    return children == null ? item(size - 1) : child(children.length - 1).last();
+  }
+
+  /** Returns an index as {@link Arrays#binarySearch} does. */
+  private int search(Position<E> position) {
+    int low = 0;
+    int high = items.length - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      int order = position.compareWith(item(middle));
+      if (order == 0) {
+        return middle;
+      } else if (order < 0) {
+        high = middle - 1;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return ~low;
+  }
+
+  private static int childIndex(int found) {
+    return found >= 0 ? found : Math.max(0, ~found - 1);
+  }
+
+  /** Returns null if the position has no element. */
+  E find(Position<E> position) {
+    int found = search(position);
+    if (found >= 0) {
+      return item(found);
+    }
+    return children == null ? null : child(childIndex(found)).find(position);
+  }
+
+  int countBefore(Position<E> position) {
+    int found = search(position);
+    if (children == null) {
+      return found >= 0 ? found : ~found;
+    }
+    int index = childIndex(found);
+    int count = child(index).countBefore(position);
+    for (int i = 0; i < index; i++) {
+      count += child(i).size;
+    }
+    return count;
+  }
+
+  /** Returns the elements from an index, inclusive, to another, exclusive. */
+  List<E> slice(int from, int to) {
+    List<E> elements = new ArrayList<>(to - from);
+    forEach(from, to, elements::add);
+    return elements;
+  }
+
+  void forEach(Consumer<E> action) {
+    forEach(0, size, action);
+  }
+
+  private void forEach(int from, int to, Consumer<E> action) {
+    if (children == null) {
+      for (int i = Math.max(from, 0); i < Math.min(to, size); i++) {
+        action.accept(item(i));
+      }
+      return;
+    }
+    int start = 0;
+    for (int i = 0; i < children.length && start < to; i++) {
+      if (start + child(i).size > from) {
+        child(i).forEach(from - start, to - start, action);
+      }
+      start += child(i).size;
+    }
+  }
+
+  /** Returns a tree with this element at a position, or without one there for null. */
+  SortedTree<E> with(Position<E> position, E element) {
+    SortedTree<E> root = changed(position, element);
+    if (root.items.length > MAX_WIDTH) {
+      Object[] halves = root.parts();
+      return node(firstsOf(halves), halves);
+    }
+    return root.children != null && root.children.length == 1 ? root.child(0) : root;
+  }
+
+  /** The result may be too wide or too narrow, which its parent corrects. */
+  private SortedTree<E> changed(Position<E> position, E element) {
+    int found = search(position);
+    if (children == null) {
+      Object[] added = element == null ? NONE : new Object[] {element};
+      return node(splice(items, found >= 0 ? found : ~found, found >= 0 ? 1 : 0, added), null);
+    }
+    int index = childIndex(found);
+    SortedTree<E> next = child(index).changed(position, element);
+    int total = size - child(index).size + next.size;
+    int replaced = next.items.length < MIN_WIDTH ? 2 : 1;
+    if (replaced == 2) {
+      next = index == 0 ? next.followedBy(child(1)) : child(--index).followedBy(next);
+    }
+    Object[] parts = next.parts();
+    return new SortedTree<>(
+        splice(items, index, replaced, firstsOf(parts)),
+        splice(children, index, replaced, parts),
+        total);
+  }
+
+  private SortedTree<E> followedBy(SortedTree<E> sibling) {
+    return node(
+        splice(items, items.length, 0, sibling.items),
+        children == null ? null : splice(children, items.length, 0, sibling.children));
+  }
+
+  /** Returns this node, or its halves if it is too wide. */
+  private Object[] parts() {
+    int width = items.length;
+    return width <= MAX_WIDTH
+        ? new Object[] {this}
+        : new Object[] {part(0, width / 2), part(width / 2, width)};
+  }
+
+  private SortedTree<E> part(int from, int to) {
+    return node(
+        Arrays.copyOfRange(items, from, to),
+        children == null ? null : Arrays.copyOfRange(children, from, to));
+  }
+
+  private static Object[] firstsOf(Object[] nodes) {
+    Object[] firsts = new Object[nodes.length];
+    for (int i = 0; i < nodes.length; i++) {
+      firsts[i] = ((SortedTree<?>) nodes[i]).items[0];
+    }
+    return firsts;
+  }
+
+  private static Object[] splice(Object[] array, int index, int removed, Object[] added) {
+    Object[] copy = Arrays.copyOf(array, array.length - removed + added.length);
+    System.arraycopy(added, 0, copy, index, added.length);
+    int rest = index + removed;
+    System.arraycopy(array, rest, copy, index + added.length, array.length - rest);
+    return copy;
+  }
+}

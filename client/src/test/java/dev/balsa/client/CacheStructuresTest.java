@@ -1,0 +1,110 @@
+package dev.balsa.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Compares the tree and the hash table of a cache with the JDK's collections. */
+class CacheStructuresTest {
+
+  private final long seed = Long.getLong("fuzz.seed", 173);
+  private final Random random = new Random(seed);
+
+  @BeforeEach
+  void printTheSeed() {
+    System.out.println("seed " + seed);
+  }
+
+  private static SortedTree.Position<Integer> at(int number) {
+    return each -> Integer.compare(number, each);
+  }
+
+  private static CacheEntry<KeyValue> entry(String id) {
+    return CacheEntry.of(id.getBytes(UTF_8), new KeyValue(Bytes.of(id), Bytes.EMPTY, 1, 1, 1, 0));
+  }
+
+  @Test
+  void aTreeThatGrowsAndShrinksAgreesWithASetAndLeavesItsOldVersionsAlone() {
+    int numbers = 12_000; // for three levels
+    TreeSet<Integer> model = new TreeSet<>();
+    SortedTree<Integer> tree = SortedTree.empty();
+    for (int percentOfPuts : List.of(90, 50, 2, 70, 0)) {
+      SortedTree<Integer> old = tree;
+      List<Integer> oldElements = List.copyOf(model);
+      for (int i = 0; i < 3 * numbers; i++) {
+        int number = percentOfPuts == 0 ? i : random.nextInt(numbers);
+        assertEquals(model.contains(number), tree.find(at(number)) != null);
+        boolean puts = random.nextInt(100) < percentOfPuts;
+        boolean unused = puts ? model.add(number) : model.remove(number);
+        tree = tree.with(at(number), puts ? Integer.valueOf(number) : null);
+        assertEquals(model.size(), tree.size());
+        if (i % 500 == 0 && !model.isEmpty()) {
+          int end = number + random.nextInt(300);
+          assertEquals(
+              List.copyOf(model.subSet(number, end)),
+              tree.slice(tree.countBefore(at(number)), tree.countBefore(at(end))));
+          assertEquals(List.of(model.first(), model.last()), List.of(tree.first(), tree.last()));
+        }
+      }
+      assertEquals(List.copyOf(model), tree.slice(0, tree.size()));
+      assertEquals(oldElements, old.slice(0, old.size()));
+    }
+  }
+
+  /** "Aa" and "BB" have the same hash code. */
+  private static String colliding(int number) {
+    return Integer.toBinaryString(1_024 + number).replace("0", "Aa").replace("1", "BB");
+  }
+
+  @Test
+  void aTableFindsWhatItHasAndAdmitsWhatItHasLeftOut() {
+    for (int collisions : List.of(0, 20, 700)) {
+      SortedTree<CacheEntry<KeyValue>> tree = SortedTree.empty();
+      Map<String, CacheEntry<KeyValue>> model = new HashMap<>();
+      for (int i = 0; i < 600; i++) {
+        CacheEntry<KeyValue> first = entry("id" + i);
+        model.put("id" + i, first);
+        tree = tree.with(CacheEntry.at(first.id), first);
+      }
+      EntryTable<CacheEntry<KeyValue>> table = new EntryTable<>(tree);
+      for (int i = 0; i < 20_000; i++) {
+        int number = random.nextInt(1_500);
+        String id =
+            number < collisions ? colliding(number) : (number % 7 == 0 ? "é" : "id") + number;
+        CacheEntry<KeyValue> next = entry(id);
+        CacheEntry<KeyValue> found = table.find(next.id);
+        if (found != null || table.isComplete()) {
+          assertSame(model.get(id), found);
+        }
+        assertSame(id.startsWith("é") ? null : found, table.findAscii(id));
+        if (random.nextBoolean()) {
+          model.put(id, next);
+          table.put(next);
+        } else {
+          model.remove(id);
+          table.remove(next);
+          assertNull(table.find(next.id));
+        }
+      }
+      assertEquals(collisions < 256, table.isComplete());
+    }
+  }
+
+  @Test
+  void textIsNotTakenForTheBytesOfAnotherId() {
+    assertTrue(entry("e").hasAsciiId("e"));
+    assertFalse(entry("é").hasAsciiId("Ã©"));
+    assertFalse(entry("é").hasAsciiId(new String(new char[] {0xffc3, 0xffa9})));
+  }
+}
