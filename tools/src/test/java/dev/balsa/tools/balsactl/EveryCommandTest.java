@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Eventually;
+import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +68,7 @@ class EveryCommandTest {
       cluster set-voters 1 => is set to 1
       cluster pause => paused
       cluster resume => resumed
+      cluster shrink-to none !> no member has the name
       cluster finish-upgrade => format
       member list => started
       member add other --learner --peer-urls $PEER !> exist
@@ -163,6 +166,30 @@ class EveryCommandTest {
             .flag("listen-client-urls", "https://127.0.0.1:" + Ports.free() + "," + socket));
   }
 
+  @Test
+  @Tag("extended")
+  @Needs(Program.OPENSSL)
+  void withACertificateThatNamesTheUser() throws Exception {
+    String openssl =
+        "openssl req -x509 -newkey rsa:2048 -nodes -keyout root.key -out root.pem -subj /CN=root"
+            + " -addext subjectAltName=IP:127.0.0.1";
+    ProcessBuilder making = new ProcessBuilder(openssl.split(" ", -1));
+    making.directory(directory.toFile()).redirectError(ProcessBuilder.Redirect.DISCARD);
+    assertEquals(0, making.start().waitFor());
+    String certificate = directory.resolve("root.pem").toString();
+    String key = directory.resolve("root.key").toString();
+    variables.putAll(
+        Map.of("ETCDCTL_CACERT", certificate, "ETCDCTL_CERT", certificate, "ETCDCTL_KEY", key));
+    runAll(
+        member("data", peerPort)
+            .flag("listen-client-urls", "https://127.0.0.1:" + Ports.free())
+            .flag("cert-file", certificate)
+            .flag("key-file", key)
+            .flag("trusted-ca-file", certificate)
+            .flag("client-cert-auth", "true")
+            .flag("root-password", "pw"));
+  }
+
   private Path secret() throws IOException {
     Path file = directory.resolve("secret");
     return Files.exists(file) ? file : Files.writeString(file, "0123456789abcdef".repeat(4));
@@ -181,7 +208,8 @@ class EveryCommandTest {
         EmbeddedBalsa other = member("other", Ports.free()).joinSecret(secret()).start();
         EmbeddedBalsa plain = EmbeddedBalsa.builder().listen().start()) {
       plain.client().kv().put("app/b", "2").await();
-      if (!variables.containsKey("ETCDCTL_USER")) { // for auth enable
+      if (!variables.containsKey("ETCDCTL_USER")
+          && !variables.containsKey("ETCDCTL_CERT")) { // for auth enable
         balsa.client().auth().addUser("root", "pw").await();
         balsa.client().auth().grantRole("root", "root").await();
       }

@@ -23,7 +23,10 @@ final class ConsoleService {
   }
 
   ServerServiceDefinition bind(MethodBinder binder) {
-    return binder.service(ConsoleMethods.SERVICE_NAME).unaryOnLearners("Call", this::call).build();
+    return binder
+        .service(ConsoleMethods.SERVICE_NAME)
+        .unaryOnLearners("ConsoleCall", this::call)
+        .build();
   }
 
   private void call(byte[] bytes, UnaryCall call) throws IOException {

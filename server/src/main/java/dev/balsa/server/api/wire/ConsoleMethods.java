@@ -23,7 +23,7 @@ public final class ConsoleMethods {
               ProtoUtils.marshaller(BytesValue.getDefaultInstance()),
               ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
           .setType(MethodDescriptor.MethodType.UNARY)
-          .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE_NAME, "Call"))
+          .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE_NAME, "ConsoleCall"))
           .build();
 
   private ConsoleMethods() {}
