@@ -208,7 +208,7 @@ public class OperatedMemberTest {
   void anOperatorSetsTheVotersAndTakesABackupEvenAtAnObserver() throws Exception {
     Path backups = directory.resolve("backups");
     try (LocalInstances instances = new LocalInstances(directory, 2)) {
-      instances.startPeer(1);
+      EmbeddedBalsa other = instances.startPeer(1);
       var app =
           instances.run(
               EXPOSED,
@@ -234,6 +234,10 @@ public class OperatedMemberTest {
       assertMatches("404 .*", post(app, "restore", "a.db"));
       assertMatches("200 .*configuredVoters=2.*", post(app, "voters", "2"));
       Eventually.contains("role=voter", () -> health(app));
+
+      assertMatches("400 .*no member has the name.*", post(app, "shrink-to", "nobody"));
+      assertMatches("200 .*configuredVoters=1.*", post(app, "shrink-to", other.member(0).name()));
+      assertEquals(1, other.client().cluster().members().await().size());
     }
   }
 

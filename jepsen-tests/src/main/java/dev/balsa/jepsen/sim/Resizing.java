@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 
 /**
  * An installation begins on one machine, grows to three by its settings, and shrinks to one by
@@ -53,6 +54,7 @@ final class Resizing {
       restartAlone();
     }
     grow();
+    episode.pass(Episode.SURVEY_NANOS); // for the writes that the faults have delayed
     episode.requireWrites("resizing");
   }
 
@@ -140,7 +142,7 @@ final class Resizing {
     episode.await(
         () -> world.managed.machines().size() == 1 && kept.serves(), "the others stay out");
     write();
-    requireAlone();
+    requireAlone(_ -> true);
   }
 
   /** The operator does not wait for an answer, so calls on several members overlap. */
@@ -182,8 +184,9 @@ final class Resizing {
     }
     shrinks++;
     world.count("clusters shrunk");
+    // It may have yet to apply the last removal, which is committed; shrink() checks that later.
     if (kept.serves()) {
-      requireAlone();
+      requireAlone(each -> !each.learner());
     }
     for (ManagedMachine other : episode.allBut(List.of(kept))) {
       if (random.nextBoolean()) {
@@ -196,8 +199,8 @@ final class Resizing {
     }
   }
 
-  private void requireAlone() {
-    List<MemberInfo> members = kept.api().cluster().members();
+  private void requireAlone(Predicate<MemberInfo> counts) {
+    List<MemberInfo> members = kept.api().cluster().members().stream().filter(counts).toList();
     if (members.size() != 1 || members.getFirst().id() != kept.id()) {
       throw BrokenPromiseException.safety(
           "shrink", kept.name() + " should be the only member, but it lists " + members);

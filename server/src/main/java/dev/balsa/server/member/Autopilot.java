@@ -18,6 +18,7 @@ import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.command.AutopilotProto.Change;
+import dev.balsa.server.state.command.AutopilotProto.Stored;
 import dev.balsa.server.state.command.AutopilotProto.Update;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -167,7 +168,11 @@ public final class Autopilot implements PeriodicTask {
     private void raise(int voters, ClusterSnapshot decidedOn) {
       writes.propose(
           CommandKind.AUTOPILOT,
-          Update.newBuilder().setSetVoters(voters).setFollowsSettings(true).build().toByteArray(),
+          Update.newBuilder()
+              .setSetVoters(voters)
+              .setSource(Stored.Source.SETTINGS)
+              .build()
+              .toByteArray(),
           Caller.ANONYMOUS,
           term,
           unapplied ->

@@ -12,6 +12,7 @@ import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.VoterSource;
 import dev.balsa.server.state.command.AutopilotProto.Change;
+import dev.balsa.server.state.command.AutopilotProto.Stored;
 import dev.balsa.server.state.command.AutopilotProto.Update;
 import java.util.Comparator;
 import java.util.List;
@@ -28,11 +29,10 @@ import java.util.stream.Collectors;
  *   the number of voters is not 1   let the kept member lead, and set it; the autopilot demotes
  *   another member has the vote     swap the two
  *   there are other observers       remove them as an operator does, so that they stay out
- *   only this member is left over   let the number follow the settings again, and leave
+ *   only this member is left over   remove it, last, because it then stops
  * </pre>
  *
- * <p>The number is an operator's until the end, or the observers' settings would raise it again.
- * The steps run one after another, on any thread.
+ * <p>The steps run one after another, on any thread.
  */
 final class Shrink {
 
@@ -90,7 +90,6 @@ final class Shrink {
     List<MemberInfo> others =
         now.members().stream().filter(each -> each.id() != kept.id()).toList();
     List<MemberInfo> voting = others.stream().filter(each -> !each.learner()).toList();
-    boolean isLastStep = others.stream().allMatch(this::isSelf) && voting.isEmpty();
     Optional<String> refusal = others.isEmpty() ? Optional.empty() : refusal(now, kept, others);
     Condition health = healthOf(kept);
     if (refusal.isPresent()) {
@@ -98,12 +97,10 @@ final class Shrink {
     } else if (!others.isEmpty() && !health.canAcknowledge()) {
       String problem = "member %s is %s: start or repair it, or keep another one";
       retry(kept, new ShrinkOutcome.Refused(problem.formatted(kept.label(), health.label())));
-    } else if (isLastStep && state.enabled() && !isReleased(state)) {
-      setOneVoter(kept, true);
+    } else if (state.enabled() && state.source() != VoterSource.SHRINK) {
+      leadAndSetOneVoter(kept);
     } else if (others.isEmpty()) {
       whenDone.accept(new ShrinkOutcome.Done(kept.id()));
-    } else if (!isLastStep && (state.voters() != 1 || state.source() == VoterSource.SETTINGS)) {
-      leadAndSetOneVoter(kept);
     } else if (state.isSwapping() || now.members().stream().filter(m -> !m.learner()).count() > 1) {
       retryUntil(kept, "the leader to leave only one voter");
     } else if (!voting.isEmpty()) {
@@ -111,10 +108,6 @@ final class Shrink {
     } else {
       remove(kept, others.stream().min(Comparator.comparing(this::isSelf)).orElseThrow());
     }
-  }
-
-  private static boolean isReleased(AutopilotState state) {
-    return state.voters() == 1 && state.source() == VoterSource.SETTINGS;
   }
 
   private static Optional<String> refusal(
@@ -149,14 +142,14 @@ final class Shrink {
   /** The leader keeps its vote. If the transfer fails, a swap puts that right later. */
   private void leadAndSetOneVoter(MemberInfo kept) {
     if (kept.learner() || cluster.status().leaderId() == kept.id()) {
-      setOneVoter(kept, false);
+      setOneVoter(kept);
     } else {
-      cluster.node().requestLeader(kept.id(), _ -> setOneVoter(kept, false));
+      cluster.node().requestLeader(kept.id(), _ -> setOneVoter(kept));
     }
   }
 
-  private void setOneVoter(MemberInfo kept, boolean followsSettings) {
-    Update.Builder update = Update.newBuilder().setSetVoters(1).setFollowsSettings(followsSettings);
+  private void setOneVoter(MemberInfo kept) {
+    Update.Builder update = Update.newBuilder().setSetVoters(1).setSource(Stored.Source.SHRINK);
     writes.proposeUpdate(update, Proposal.ANY_TERM, outcome -> next(kept, outcome));
   }
 

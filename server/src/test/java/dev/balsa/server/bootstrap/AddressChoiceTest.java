@@ -138,6 +138,12 @@ class AddressChoiceTest {
   }
 
   @Test
+  void aMemberThatBeganOnLoopbackWaitsForTheNameOfItsNewJoinList() throws IOException {
+    run("--balsa-join=127.0.0.1");
+    assertEquals("http://10.0.0.1:2380?", choice(JOIN));
+  }
+
+  @Test
   void whileDnsIsDownAMemberKeepsTheAddressThatItHad() throws IOException {
     machine.addDefaultRoute();
     machine.name("store.test", "10.0.0.1", "10.0.0.2");

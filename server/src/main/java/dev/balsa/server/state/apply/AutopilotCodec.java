@@ -82,6 +82,12 @@ public final class AutopilotCodec {
         .build();
   }
 
+  static VoterSource fromWire(Stored.Source source) {
+    return source == Stored.Source.UNRECOGNIZED
+        ? VoterSource.UNKNOWN
+        : VoterSource.valueOf(source.name());
+  }
+
   static MemberProfile fromWire(Profile profile) {
     if (profile.getStage() == Profile.Stage.UNRECOGNIZED) {
       throw new IllegalArgumentException(
@@ -128,14 +134,14 @@ public final class AutopilotCodec {
     TreeMap<Long, MemberProfile> profiles = new TreeMap<>();
     in.getProfilesList().forEach(profile -> profiles.put(profile.getMember(), fromWire(profile)));
     var swap = new AutopilotState.Swap(in.getPromoted(), in.getDemoted());
-    VoterSource source =
-        switch (in.getSource()) {
-          case SETTINGS -> VoterSource.SETTINGS;
-          case OPERATOR -> VoterSource.OPERATOR;
-          case UNKNOWN, UNRECOGNIZED -> VoterSource.UNKNOWN;
-        };
     return new AutopilotState(
-        in.getEnabled(), in.getVoters(), source, in.getPaused(), profiles, swap, Set.of());
+        in.getEnabled(),
+        in.getVoters(),
+        fromWire(in.getSource()),
+        in.getPaused(),
+        profiles,
+        swap,
+        Set.of());
   }
 
   /**

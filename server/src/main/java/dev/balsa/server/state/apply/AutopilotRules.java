@@ -140,8 +140,7 @@ public record AutopilotRules(MemberRegistry registry) {
       case SET_VOTERS ->
           registry.setAutopilot(
               now.withSettings(now.enabled(), update.getSetVoters(), now.paused())
-                  .withSource(
-                      update.getFollowsSettings() ? VoterSource.SETTINGS : VoterSource.OPERATOR));
+                  .withSource(sourceOf(update)));
       case SET_PAUSED ->
           registry.setAutopilot(
               now.withSettings(
@@ -155,11 +154,19 @@ public record AutopilotRules(MemberRegistry registry) {
     }
   }
 
+  private static VoterSource sourceOf(Update setVoters) {
+    VoterSource named = AutopilotCodec.fromWire(setVoters.getSource());
+    return named == VoterSource.UNKNOWN ? VoterSource.OPERATOR : named;
+  }
+
   /** All voters run with {@code --balsa-join} at this point, or it would not be proposed. */
   private void enable(int voters) {
     if (!state().enabled()) {
       // The number of a backup stays, unless it is known to follow the settings.
-      boolean stays = state().voters() > 0 && state().source() != VoterSource.SETTINGS;
+      boolean stays =
+          state().voters() > 0
+              && state().source() != VoterSource.SETTINGS
+              && state().source() != VoterSource.SHRINK;
       registry.setAutopilot(
           state()
               .withSettings(true, voters, false)

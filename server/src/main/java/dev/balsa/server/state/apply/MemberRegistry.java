@@ -60,6 +60,7 @@ public final class MemberRegistry {
     return switch (autopilot.source()) {
       case SETTINGS -> true;
       case OPERATOR -> false;
+      case SHRINK -> members.size() == 1;
       case UNKNOWN -> autopilot.voters() == 1 && members.size() == 1 && removed.isEmpty();
     };
   }

@@ -10,8 +10,13 @@ package dev.balsa.server.state.apply;
 public enum VoterSource {
   /** The number is three or more, or release 0.2.0 has stored it. It stays. */
   UNKNOWN,
-  /** The members' settings, or a shrink. The leader raises it when the settings ask for more. */
+  /** The members' settings. The leader raises it when they ask for more. */
   SETTINGS,
   /** An operator's command. It stays. */
-  OPERATOR
+  OPERATOR,
+  /**
+   * A shrink. It stays while other members are left, whose settings would raise it again; then it
+   * follows the settings. No entry marks that end, so a late copy of the first cannot undo it.
+   */
+  SHRINK
 }

@@ -19,6 +19,7 @@ import dev.balsa.server.state.auth.AuthConfig;
 import dev.balsa.server.state.auth.AuthState;
 import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.server.state.command.AutopilotProto.Change.Kind;
+import dev.balsa.server.state.command.AutopilotProto.Stored;
 import dev.balsa.server.state.command.AutopilotProto.Update;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -186,10 +187,24 @@ class AutopilotRulesTest {
     assertEquals(VoterSource.UNKNOWN, state().source());
     apply(Update.newBuilder().setSetVoters(1));
     assertEquals(VoterSource.OPERATOR, state().source());
-    apply(Update.newBuilder().setSetVoters(1).setFollowsSettings(true));
+    apply(Update.newBuilder().setSetVoters(1).setSource(Stored.Source.SETTINGS));
     assertEquals(VoterSource.SETTINGS, state().source());
-    apply(Update.newBuilder().setSetVoters(3).setFollowsSettings(true));
+    apply(Update.newBuilder().setSetVoters(3).setSource(Stored.Source.SETTINGS));
     assertEquals(VoterSource.UNKNOWN, state().source());
+  }
+
+  @Test
+  void theNumberOfAShrinkFollowsTheSettingsOnceOneMemberIsLeftEvenIfItsEntryIsRepeated()
+      throws IOException {
+    Update.Builder shrink = Update.newBuilder().setSetVoters(1).setSource(Stored.Source.SHRINK);
+    apply(shrink);
+    for (long other = 2; other <= 4; other++) {
+      assertFalse(MemberRegistry.of(cluster.snapshot()).votersFollowSettings());
+      apply(decision(Kind.EVICT, other));
+    }
+    apply(shrink);
+    apply(admit(5, "m5", url(5)));
+    assertEquals(VoterSource.SETTINGS, state().source());
   }
 
   @Test
