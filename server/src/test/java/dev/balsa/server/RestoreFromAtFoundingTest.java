@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.client.BalsaClient;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -82,6 +83,36 @@ class RestoreFromAtFoundingTest extends ServerCluster {
     start("a", 0, from(file));
 
     assertEquals("saved", get("a"));
+  }
+
+  @Test
+  void aMemberThatHasRestoredAloneGrowsToThreeVotersBySettings() throws IOException {
+    Path file = directory.resolve("alone.db");
+    start("lost", 0, joinList(0), "--balsa-voters=1");
+    put("lost", "saved");
+    try (BalsaClient client = BalsaClient.connect(clientUrl(0))) {
+      new ClusterAdmin(client).saveSnapshot(file);
+    }
+    kill("lost");
+    flags.clear();
+    flags.add(from(file));
+    start("a", 0, "--initial-advertise-peer-urls=" + peerUrl(0));
+    assertEquals("saved", get("a"));
+    put("a", "changed");
+    kill("a");
+
+    flags.add(joinList(0, 1, 2));
+    startThree();
+
+    awaitVoters("a", "b", "c");
+    assertEquals("changed", get("c"));
+  }
+
+  @Test
+  void aBackupDirectoryThatCannotBeReachedIsNotTakenForAnEmptyOne() throws IOException {
+    Path file = Files.createFile(directory.resolve("volume"));
+    start("a", 0, joinList(0), "--balsa-voters=1", "--balsa-backup-restore", "--balsa-backup-dir=" + file.resolve("backups"));
+    awaitReason("a", "is not an accessible directory");
   }
 
   @Test

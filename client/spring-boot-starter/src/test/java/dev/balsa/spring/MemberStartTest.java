@@ -1,5 +1,7 @@
 package dev.balsa.spring;
 
+import dev.balsa.embedded.ClusterAdmin;
+import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -96,6 +98,25 @@ public class MemberStartTest {
             "--balsa.embedded.directory=" + directory,
             "--balsa.embedded.prometheus=${scraped}")) {
       assertEquals("false", app.getEnvironment().getProperty("balsa.embedded.prometheus"));
+    }
+  }
+
+  @Test
+  void aMemberWithTemporaryStorageStartsFromASnapshotAndItsConfigurationIsImported() throws IOException {
+    Path backup = directory.resolve("backup.db");
+    try (EmbeddedBalsa earlier = EmbeddedBalsa.start()) {
+      earlier.client().kv().put("config/greeting", "hello").await();
+      new ClusterAdmin(earlier.client()).saveSnapshot(backup);
+    }
+    try (var app =
+        SpringApplication.run(
+            Plain.class,
+            "--spring.config.import=balsa:config/",
+            "--balsa.embedded.join=127.0.0.1:" + Ports.free(),
+            "--balsa.embedded.voters=1",
+            "--balsa.embedded.temporary-directory=" + directory.resolve("data"),
+            "--balsa.embedded.restore-from=" + backup)) {
+      assertEquals("hello", app.getEnvironment().getProperty("greeting"));
     }
   }
 

@@ -124,11 +124,13 @@ final class MemberSetup {
    */
   Member start(Action first, WaitingProbes probes, TlsServer tls, Metrics metrics, AuditLog audit)
       throws IOException {
+    boolean hasBackup = !config.get(BackupSettings.RESTORE_FROM).isEmpty();
+    if (hasBackup && first != Action.FOUND) {
+      LOG.info("--balsa-restore-from has no effect now, because this member has data");
+    }
     if (joins()) {
       probes.answer(join::waitingFor);
-    } else if (first == Action.FOUND
-        && !config.get(BackupSettings.RESTORE_FROM).isEmpty()
-        && !IdentityResolver.joins(config)) {
+    } else if (hasBackup && first == Action.FOUND && !IdentityResolver.joins(config)) {
       restoreAlone(probes);
     }
     MemberConfig memberConfig = MemberConfigFactory.of(config, platform.log());

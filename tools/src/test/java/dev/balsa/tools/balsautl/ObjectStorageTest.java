@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.server.storage.restore.BackupListing;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -124,6 +125,21 @@ class ObjectStorageTest extends OwnDirectory {
       assertEquals(
           "only in the log", client.kv().get("greeting").await().orElseThrow().value().utf8());
     }
+    SingleServer empty = SingleServer.onFreePort(directory.resolve("empty"));
+    try (BalsaServer server = empty.set(BackupSettings.RESTORE_FROM, url).start();
+        BalsaClient client = BalsaClient.connect(server.endpoint())) {
+      assertEquals(
+          "only in the log", client.kv().get("greeting").await().orElseThrow().value().utf8());
+    }
+  }
+
+  @Test
+  void aFolderInABucketIsNotTakenForAnEmptyPlace() throws Exception {
+    String url = s3.newBucket("nested");
+    try (BackupStore store = open(url)) {
+      write(store, "monday/backup.db", new byte[1]);
+      assertEquals("monday/", BackupListing.of(store, "any").unknownEntries());
+    }
   }
 
   @Test
@@ -178,7 +194,8 @@ class ObjectStorageTest extends OwnDirectory {
         write(store, names.get(i), new byte[1]);
       }
       write(store, "deeper/object", new byte[1]);
-      assertEquals(names, store.list());
+      assertEquals("deeper/", store.list().getFirst());
+      assertEquals(names, store.list().subList(1, 1_006));
       assertEquals(names.subList(2, 1_005), store.list("object-", names.get(1)));
       assertEquals(Map.of(names.get(1_004), 1L), store.sizes(Set.of(names.get(1_004), "none")));
     }

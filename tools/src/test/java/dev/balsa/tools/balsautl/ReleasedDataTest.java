@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.server.config.BackupSettings;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -100,6 +101,7 @@ class ReleasedDataTest extends OwnDirectory {
       case "snapshot.db" -> {
         UtlRun.ok("snapshot restore --bump-revision=0", written, "--data-dir", restored);
         assertSameAnswers(restored, true);
+        assertMemberRestoresTheSame(written, restored);
       }
       default -> {
         List<Object> command =
@@ -110,7 +112,29 @@ class ReleasedDataTest extends OwnDirectory {
         }
         UtlRun.ok(command.toArray());
         assertSameAnswers(restored, true);
+        assertMemberRestoresTheSame(written, restored);
       }
+    }
+  }
+
+  /** A member always raises the revision, so the recorded answers about history do not apply. */
+  private void assertMemberRestoresTheSame(Path backup, Path restoredByTool) throws IOException {
+    SingleServer member =
+        SingleServer.onFreePort(directory.resolve("started"))
+            .set(BackupSettings.RESTORE_FROM, backup.toString());
+    if (Files.exists(directory.resolve("identity.txt"))) {
+      member
+          .set(BackupSettings.IDENTITY, directory.resolve("identity.txt").toString())
+          .set(EncryptionSettings.KEY_FILE, directory.resolve("data-key.txt").toString());
+    }
+    String expected = keysOf(SingleServer.onFreePort(restoredByTool));
+    assertTrue(expected.lines().count() > 10, expected);
+    assertEquals(expected, keysOf(member));
+  }
+
+  private static String keysOf(SingleServer server) throws IOException {
+    try (BalsaServer balsa = server.listenForPeers(Ports.url(Ports.free())).start()) {
+      return send("127.0.0.1:" + balsa.clientPort(), "get --from-key !");
     }
   }
 

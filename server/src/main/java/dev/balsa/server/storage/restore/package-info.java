@@ -17,6 +17,10 @@
  * {@code BackupVerification} checks the file meanwhile. Nothing is applied to the state before that
  * check has passed.
  *
+ * <p>A member restores a {@code RestorableState}: a {@code SavedSnapshot}, or the {@code
+ * NewestState} of a backup directory. {@code balsautl} can also choose an earlier moment. Both read
+ * archived logs with {@code BackupReader}, and write with {@code RestoredMemberWriter}.
+ *
  * <h2>The revision after a restore</h2>
  *
  * <p>It is the time, as {@code RevisionClock} counts it. If the clock is behind the backup, or not

@@ -62,7 +62,7 @@ public final class S3Store implements BackupStore {
   }
 
   /**
-   * The sizes of objects by their names.
+   * The sizes of objects by their names. As in a directory, folders are among them.
    *
    * @param afterKey null for all
    */
@@ -87,6 +87,7 @@ public final class S3Store implements BackupStore {
           do {
             var page = s3.listObjectsV2(next.build());
             page.contents().forEach(object -> sizes.put(nameOf(object.key()), object.size()));
+            page.commonPrefixes().forEach(folder -> sizes.put(nameOf(folder.prefix()), 0L));
             token = page.nextContinuationToken();
             next.startAfter(null).continuationToken(token);
           } while (token != null && !token.isEmpty());
