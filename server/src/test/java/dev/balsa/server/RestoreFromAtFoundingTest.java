@@ -1,9 +1,9 @@
 package dev.balsa.server;
 
-import dev.balsa.client.BalsaClient;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.ClusterAdmin;
 import dev.balsa.embedded.EmbeddedBalsa;
 import java.io.IOException;
@@ -111,7 +111,13 @@ class RestoreFromAtFoundingTest extends ServerCluster {
   @Test
   void aBackupDirectoryThatCannotBeReachedIsNotTakenForAnEmptyOne() throws IOException {
     Path file = Files.createFile(directory.resolve("volume"));
-    start("a", 0, joinList(0), "--balsa-voters=1", "--balsa-backup-restore", "--balsa-backup-dir=" + file.resolve("backups"));
+    start(
+        "a",
+        0,
+        joinList(0),
+        "--balsa-voters=1",
+        "--balsa-backup-restore",
+        "--balsa-backup-dir=" + file.resolve("backups"));
     awaitReason("a", "is not an accessible directory");
   }
 

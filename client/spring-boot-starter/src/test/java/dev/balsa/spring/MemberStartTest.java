@@ -1,7 +1,5 @@
 package dev.balsa.spring;
 
-import dev.balsa.embedded.ClusterAdmin;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,10 +9,12 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.discovery.Discovery;
 import dev.balsa.client.discovery.Registration;
 import dev.balsa.client.discovery.ServiceEndpoint;
+import dev.balsa.embedded.ClusterAdmin;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -102,7 +102,8 @@ public class MemberStartTest {
   }
 
   @Test
-  void aMemberWithTemporaryStorageStartsFromASnapshotAndItsConfigurationIsImported() throws IOException {
+  void aMemberWithTemporaryStorageStartsFromASnapshotAndItsConfigurationIsImported()
+      throws IOException {
     Path backup = directory.resolve("backup.db");
     try (EmbeddedBalsa earlier = EmbeddedBalsa.start()) {
       earlier.client().kv().put("config/greeting", "hello").await();

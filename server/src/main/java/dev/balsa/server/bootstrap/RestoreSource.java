@@ -41,10 +41,14 @@ record RestoreSource(BalsaConfig config, Environment environment, BackupStore st
   /** Lists the directory or the bucket. */
   BackupListing list() throws IOException {
     // The store takes a directory that it cannot reach for one that it has yet to create.
-    if (store.isLocal()
-        && !Files.notExists(path(), LinkOption.NOFOLLOW_LINKS)
-        && !Files.isDirectory(path())) {
-      throw new IOException(store + " is not an accessible directory");
+    if (store.isLocal()) {
+      Path nearest = path();
+      while (nearest.getParent() != null && Files.notExists(nearest, LinkOption.NOFOLLOW_LINKS)) {
+        nearest = nearest.getParent();
+      }
+      if (!Files.isDirectory(nearest)) {
+        throw new IOException(nearest + " is not an accessible directory");
+      }
     }
     return BackupListing.of(store, config.get(ClusterSettings.INITIAL_CLUSTER_TOKEN));
   }

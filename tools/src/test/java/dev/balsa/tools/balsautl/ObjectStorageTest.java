@@ -1,6 +1,5 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.storage.restore.BackupListing;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,6 +19,7 @@ import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.LogSegmentName;
 import dev.balsa.server.storage.backup.BackupLocation;
+import dev.balsa.server.storage.restore.BackupListing;
 import dev.balsa.server.storage.s3.S3Location;
 import dev.balsa.tools.balsautl.FaultyProxy.Fault;
 import dev.balsa.wal.disk.FileDisk;

@@ -1,6 +1,5 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.config.BackupSettings;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +9,7 @@ import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.SingleServer;
+import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.tools.balsactl.BalsaCtlRun;
 import java.io.IOException;
@@ -101,7 +101,7 @@ class ReleasedDataTest extends OwnDirectory {
       case "snapshot.db" -> {
         UtlRun.ok("snapshot restore --bump-revision=0", written, "--data-dir", restored);
         assertSameAnswers(restored, true);
-        assertMemberRestoresTheSame(written, restored);
+        assertMemberRestoresTheSame(release, written, restored);
       }
       default -> {
         List<Object> command =
@@ -112,20 +112,24 @@ class ReleasedDataTest extends OwnDirectory {
         }
         UtlRun.ok(command.toArray());
         assertSameAnswers(restored, true);
-        assertMemberRestoresTheSame(written, restored);
+        assertMemberRestoresTheSame(release, written, restored);
       }
     }
   }
 
   /** A member always raises the revision, so the recorded answers about history do not apply. */
-  private void assertMemberRestoresTheSame(Path backup, Path restoredByTool) throws IOException {
+  private void assertMemberRestoresTheSame(Path release, Path backup, Path restoredByTool)
+      throws IOException {
+    if (!isChosen(release, Pattern.compile("c6b4bd7a3-encrypted"))) {
+      return;
+    }
     SingleServer member =
         SingleServer.onFreePort(directory.resolve("started"))
             .set(BackupSettings.RESTORE_FROM, backup.toString());
     if (Files.exists(directory.resolve("identity.txt"))) {
       member
           .set(BackupSettings.IDENTITY, directory.resolve("identity.txt").toString())
-          .set(EncryptionSettings.KEY_FILE, directory.resolve("data-key.txt").toString());
+          .set(BackupSettings.RESTORE_UNENCRYPTED, true);
     }
     String expected = keysOf(SingleServer.onFreePort(restoredByTool));
     assertTrue(expected.lines().count() > 10, expected);

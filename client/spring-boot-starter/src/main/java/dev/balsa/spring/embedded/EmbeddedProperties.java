@@ -22,8 +22,7 @@ import org.springframework.util.StringUtils;
  *     that balsa.embedded.join lists for this host, or 2380
  * @param clientPort the port for etcd clients and for instances whose member is down; 0 for a free
  *     one, -1 for none. The default is 2379 if the other members reach this one at 2380, and
- *     otherwise a free port. With a join secret, clients need that secret; if you set the port,
- *     those on the loopback interface do not
+ *     otherwise a free port. With a join secret, clients need that secret
  * @param name the member's name; by default that of the host
  * @param clusterName the name of the cluster; members of other clusters are ignored
  * @param voters how many members of a new cluster vote; by default 3

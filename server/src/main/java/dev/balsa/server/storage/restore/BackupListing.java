@@ -73,9 +73,12 @@ public record BackupListing(List<String> files, Set<Long> own, Set<Long> foreign
         .collect(Collectors.joining(", "));
   }
 
-  /** File systems and volumes bring hidden entries, and a bucket an object for the folder itself. */
+  /**
+   * File systems and volumes bring hidden entries, and a bucket an object for the folder itself.
+   */
   private static boolean holdsNoData(String name) {
-    return name.isEmpty() || name.matches("\\..*|lost\\+found|balsa-.*\\.(cluster|restored|tmp)")
+    return name.isEmpty()
+        || name.matches("\\..*|lost\\+found|balsa-.*\\.(cluster|restored|tmp)")
         || BackupClaim.parse(name).isPresent();
   }
 }
