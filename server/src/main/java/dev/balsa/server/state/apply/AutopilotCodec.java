@@ -147,8 +147,13 @@ public final class AutopilotCodec {
   /**
    * The record of a restored cluster, given that of its backup: the number of voters and its
    * source.
+   *
+   * @param alwaysAlone whether the backup shows that its cluster has never had a second member; a
+   *     restore drops that evidence for {@link MemberRegistry#votersFollowSettings}
    */
-  public static byte[] restored(byte[] record) {
-    return encodeState(decodeState(record).restored());
+  public static byte[] restored(byte[] record, boolean alwaysAlone) {
+    AutopilotState state = decodeState(record).restored();
+    boolean unchosen = alwaysAlone && state.voters() == 1 && state.source() == VoterSource.UNKNOWN;
+    return encodeState(unchosen ? state.withSource(VoterSource.SETTINGS) : state);
   }
 }

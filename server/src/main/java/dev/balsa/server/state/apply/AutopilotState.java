@@ -106,6 +106,6 @@ public record AutopilotState(
 
   /** What a cluster that is restored from a backup keeps: its members are new ones. */
   AutopilotState restored() {
-    return OFF.withSettings(false, voters, false);
+    return OFF.withSettings(false, voters, false).withSource(source);
   }
 }

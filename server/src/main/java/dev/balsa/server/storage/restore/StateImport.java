@@ -15,6 +15,7 @@ import dev.balsa.server.state.retry.RetryCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -158,8 +159,15 @@ final class StateImport {
         (key, value) -> !RetryCodec.ownsKey(key) || copy(Space.META, key, value));
     byte[] autopilot = from.get(Space.META, AUTOPILOT);
     if (autopilot != null) {
-      copy(Space.META, AUTOPILOT, AutopilotCodec.restored(autopilot));
+      boolean alwaysAlone = count(Space.MEMBERS) == 1 && count(Space.MEMBERS_REMOVED) == 0;
+      copy(Space.META, AUTOPILOT, AutopilotCodec.restored(autopilot, alwaysAlone));
     }
+  }
+
+  private int count(Space space) {
+    List<byte[]> keys = new ArrayList<>();
+    from.scan(space, null, null, (key, _) -> keys.add(key));
+    return keys.size();
   }
 
   private boolean copy(Space space, byte[] key, byte[] value) {

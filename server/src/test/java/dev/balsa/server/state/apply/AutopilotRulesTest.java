@@ -228,7 +228,21 @@ class AutopilotRulesTest {
     apply(Update.newBuilder().setSetPaused(true));
     assertEquals(
         AutopilotState.OFF.withSettings(false, 5, false),
-        AutopilotCodec.decodeState(AutopilotCodec.restored(record())));
+        AutopilotCodec.decodeState(AutopilotCodec.restored(record(), false)));
+  }
+
+  @Test
+  void aRestoreKeepsWhoHasChosenOneVoter() {
+    for (VoterSource source : VoterSource.values()) {
+      byte[] record =
+          AutopilotCodec.encodeState(
+              AutopilotState.OFF.withSettings(true, 1, false).withSource(source));
+      assertEquals(
+          source, AutopilotCodec.decodeState(AutopilotCodec.restored(record, false)).source());
+      assertEquals(
+          source == VoterSource.UNKNOWN ? VoterSource.SETTINGS : source,
+          AutopilotCodec.decodeState(AutopilotCodec.restored(record, true)).source());
+    }
   }
 
   @Test
