@@ -1,10 +1,12 @@
 package dev.balsa.spring;
 
 import dev.balsa.client.BalsaClient;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.grpc.ObservationGrpcClientInterceptor;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -98,6 +100,25 @@ public class BalsaAutoConfiguration {
     @Order(Ordered.HIGHEST_PRECEDENCE) // the application's can override it
     BalsaClientCustomizer observedBalsaClient(ObjectProvider<ObservationRegistry> registry) {
       return client -> registry.ifAvailable(found -> client.interceptors(new ObservedCalls(found)));
+    }
+  }
+
+  /** The gauges of all caches of the clients that are beans. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterRegistry.class)
+  static class MeasuredCaches {
+
+    /** Not a {@code MeterBinder}, because a client needs the registry for its calls. */
+    @Bean
+    @Lazy(false)
+    SmartInitializingSingleton balsaCacheMetrics(
+        ObjectProvider<BalsaClient> clients, ObjectProvider<MeterRegistry> registry) {
+      return () ->
+          registry.ifUnique(
+              found -> {
+                CacheMetrics metrics = new CacheMetrics(found);
+                clients.forEach(client -> client.onCache(metrics::add));
+              });
     }
   }
 
