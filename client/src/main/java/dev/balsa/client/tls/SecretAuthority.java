@@ -17,6 +17,7 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.EdECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.NamedParameterSpec;
@@ -47,6 +48,7 @@ public final class SecretAuthority {
   // Parts of a certificate in DER (RFC 5280 and RFC 8410).
   private static final String VERSION_3 = "a003020102";
   private static final String ED25519 = "300506032b6570";
+  private static final String P_256 = "301306072a8648ce3d020106082a8648ce3d030107";
   private static final String ORGANIZATION = "060355040a";
   private static final String IS_AUTHORITY = "30120603551d130101ff040830060101ff020100";
   private static final String SIGNS_CERTIFICATES = "300e0603551d0f0101ff040403020204";
@@ -64,6 +66,7 @@ public final class SecretAuthority {
   private static final int KEY_ID = 0x80;
   private static final int DNS_NAME = 0x82;
   private static final int IP_ADDRESS = 0x87;
+  private static final int POINT_BYTES = 65;
   private static final int ID_BYTES = 16;
   private static final int FINGERPRINT_BYTES = 4;
 
@@ -102,6 +105,23 @@ public final class SecretAuthority {
     } catch (GeneralSecurityException e) {
       throw unsupported(e);
     }
+  }
+
+  /**
+   * Returns a {@link #newKey} in PKCS #8. The JDK would leave out its public part, without which
+   * Rust's ring rejects it.
+   */
+  public static byte[] encode(KeyPair key) {
+    byte[] info = key.getPublic().getEncoded();
+    byte[] point = Arrays.copyOfRange(info, info.length - POINT_BYTES, info.length);
+    byte[] scalar = hex("%064x".formatted(((ECPrivateKey) key.getPrivate()).getS()));
+    byte[] both =
+        wrap(
+            SEQUENCE,
+            wrap(INTEGER, new byte[] {1}),
+            wrap(OCTETS, scalar),
+            wrap(CONTEXT_0 + 1, wrap(BITS, new byte[1], point)));
+    return wrap(SEQUENCE, wrap(INTEGER, new byte[1]), hex(P_256), wrap(OCTETS, both));
   }
 
   PublicKey publicKey() {

@@ -14,11 +14,23 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.KeyPairGeneratorSpi;
+import java.security.Provider;
+import java.security.SecureRandom;
+import java.security.Security;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.spec.AlgorithmParameterSpec;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -170,6 +182,49 @@ class SharedSecretsTest {
     for (X509Certificate each :
         List.of(authority(OLD, Role.MEMBER).certificate(), chain(OLD, Role.CLIENT)[0])) {
       assertEquals(Instant.EPOCH, each.getNotBefore().toInstant());
+    }
+  }
+
+  @Test
+  void anEncodedKeyHasItsPublicPart() throws GeneralSecurityException {
+    KeyPair key = SecretAuthority.newKey();
+    byte[] encoded = SecretAuthority.encode(key);
+    var read = KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(encoded));
+    assertEquals(((ECPrivateKey) key.getPrivate()).getS(), ((ECPrivateKey) read).getS());
+    String publicKey = HexFormat.of().formatHex(key.getPublic().getEncoded());
+    assertTrue(
+        HexFormat.of().formatHex(encoded).endsWith(publicKey.substring(publicKey.length() - 130)));
+  }
+
+  /** As Conscrypt's, this generator takes no bytes from its caller. */
+  public static final class OwnRandomness extends KeyPairGeneratorSpi {
+
+    @Override
+    public void initialize(int bits, SecureRandom ignored) {}
+
+    @Override
+    public void initialize(AlgorithmParameterSpec parameters, SecureRandom ignored) {}
+
+    @Override
+    public KeyPair generateKeyPair() {
+      try {
+        return KeyPairGenerator.getInstance("Ed25519", "SunEC").generateKeyPair();
+      } catch (GeneralSecurityException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+  }
+
+  @Test
+  void anotherProviderInFirstPlaceChangesNoAuthority() {
+    String usual = authority(OLD, Role.MEMBER).fingerprint();
+    Provider first = new Provider("First", "1", "") {};
+    first.put("KeyPairGenerator.Ed25519", OwnRandomness.class.getName());
+    Security.insertProviderAt(first, 1);
+    try {
+      assertEquals(usual, authority(OLD, Role.MEMBER).fingerprint());
+    } finally {
+      Security.removeProvider(first.getName());
     }
   }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyPair;
 import java.security.cert.CertificateEncodingException;
 import java.util.Base64;
 import java.util.List;
@@ -48,9 +49,9 @@ final class CertificatesCommand implements Callable<Integer> {
     for (SecretAuthority each : new SecretTrust(secrets, Role.MEMBER).authorities()) {
       authorities.append(pem("CERTIFICATE", each.certificate().getEncoded()));
     }
+    KeyPair key = SecretAuthority.newKey();
     KeyPairFiles client =
-        new SecretAuthority(secrets.all().get(0), Role.CLIENT)
-            .issue(SecretAuthority.newKey(), List.of());
+        new SecretAuthority(secrets.all().get(0), Role.CLIENT).issue(key, List.of());
     Files.createDirectories(directory);
     spec.commandLine()
         .getOut()
@@ -58,7 +59,7 @@ final class CertificatesCommand implements Callable<Integer> {
             "--cacert %s --cert %s --key %s%n",
             write("ca.pem", authorities.toString()),
             write("client.pem", pem("CERTIFICATE", client.chain().get(0).getEncoded())),
-            write("client.key", pem("PRIVATE KEY", client.key().getEncoded())))
+            write("client.key", pem("PRIVATE KEY", SecretAuthority.encode(key))))
         .flush();
     return 0;
   }

@@ -82,6 +82,9 @@ class SecretOnANetworkTest {
                 "the gateway: served .*stored-value.*",
                 "etcdctl: served greeting stored-value.*",
                 "loopback: served greeting stored-value.*",
+                "another user: refused.*",
+                "another user's browser: served .*ETCDCTL_SECRET.*",
+                "another user reads the file: refused.*",
                 "probe: served.*",
                 "no secret: refused.*",
                 "another secret: refused .*another join secret.*",
@@ -97,6 +100,23 @@ class SecretOnANetworkTest {
       assertTrue(output.lines().anyMatch(each -> each.matches(line)), line + " in\n" + output);
     }
     assertFalse(output.contains("has left files"), output);
+  }
+
+  @Test
+  @Timeout(600)
+  void noTlsFlagLetsInAnotherMachineOrAnotherUser(@TempDir Path directory) throws Exception {
+    Tutorial.assumeAllowed(isolated("ip link add br0 type bridge && setpriv --reuid 65534 true"));
+    String output = run("secret-with-tls-flags.sh", directory);
+    System.out.println(output);
+
+    assertFalse(output.contains("SERVED"), output);
+    assertEquals(16, output.lines().filter(line -> line.endsWith(": refused")).count(), output);
+    assertEquals(
+        8, output.lines().filter(line -> line.matches("both-.*started.*")).count(), output);
+    for (String line :
+        List.of("both-0: started; probe: ok", "open http://10.0.0.1", "open http://127.0.0.1")) {
+      assertTrue(output.contains(line), output);
+    }
   }
 
   @Test

@@ -36,7 +36,7 @@ try "no protection" ip netns exec m1 "$balsa" $join --data-dir open
 
 tcpdump -i br0 --immediate-mode -U -w - >capture 2>tcpdump.log &
 await listening tcpdump.log
-openssl rand -hex 32 >secret
+(umask 077; openssl rand -hex 32 >secret)
 openssl rand -hex 32 >other
 for m in 1 2 3; do
   ip netns exec m$m "$balsa" $join --balsa-join-secret-file secret --name m$m >m$m.log 2>&1 &
@@ -49,8 +49,12 @@ try "the secret" balsactl $patient --endpoints 10.0.0.1:2379 --secret-file secre
 try "the gateway" balsactl $patient --endpoints 10.0.0.1:2379 --secret-file secret history greeting
 certificates=$(balsautl certificates --secret-file secret certs)
 try "etcdctl" etcdctl $patient --endpoints https://10.0.0.2:2379 $certificates get greeting
-try "loopback" ip netns exec m3 etcdctl $patient --endpoints 127.0.0.1:2379 get greeting
-try "probe" ip netns exec m3 curl -fsS http://127.0.0.1:2379/readyz
+try "loopback" ip netns exec m3 balsactl $patient --secret-file secret get greeting
+nobody="ip netns exec m3 setpriv --reuid 65534 --regid 65534 --clear-groups"
+try "another user" $nobody etcdctl $quick get greeting
+try "another user's browser" $nobody curl -sS http://127.0.0.1:2379/
+try "another user reads the file" $nobody cat secret
+try "probe" $nobody curl -fsS http://127.0.0.1:2379/readyz
 
 try "no secret" etcdctl $quick --endpoints 10.0.0.1:2379 get "" --from-key
 try "another secret" balsactl $quick --endpoints 10.0.0.1:2379 --secret-file other get greeting

@@ -70,9 +70,10 @@ stop() { # members...
 check() { # label members...
   label=$1
   shift
+  certificates=$(balsautl certificates --secret-file secret certs)
   for member; do await "ready to serve client requests" "$member.log"; done
   for member; do
-    ctl="ip netns exec $member etcdctl --dial-timeout 60s --command-timeout 60s --endpoints 127.0.0.1:2379"
+    ctl="ip netns exec $member etcdctl --dial-timeout 60s --command-timeout 60s --endpoints https://127.0.0.1:2379 $certificates"
     until $ctl put "$label/$member" served >/dev/null; do sleep 1; done
     echo "$label, $member: $($ctl get "$label/$1" --print-value-only)"
   done
@@ -116,4 +117,4 @@ start m1 +0
 start m2 +0
 start_behind_nat 10.0.0.23
 check "all new addresses" m1 m2 m3
-echo "the first write: $(ip netns exec m2 etcdctl --command-timeout 60s get greeting --print-value-only)"
+echo "the first write: $(ip netns exec m2 etcdctl --command-timeout 60s --endpoints https://127.0.0.1:2379 $certificates get greeting --print-value-only)"
