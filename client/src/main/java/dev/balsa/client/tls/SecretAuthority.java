@@ -99,7 +99,8 @@ public final class SecretAuthority {
   /** Creates a random key for {@link #issue}, of a kind that all TLS libraries accept. */
   public static KeyPair newKey() {
     try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC", JdkProviders.curves());
+      // Any provider will do, and the JDK's generator fails if Conscrypt or Bouncy Castle is first.
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {

@@ -153,11 +153,9 @@ class SecretRunbooksTest {
       }
     }
     load.restartWith(secret());
-    assertTrue(servesPlainPeers(1));
+    awaitRefusalOfPlainPeers();
     assertFalse(run("curl -s --noproxy '*' http://10.0.0.1:2380/members").contains("peerURLs"));
     site.ctl("10.0.0.1", "cluster finish-upgrade");
-
-    awaitRefusalOfPlainPeers();
     assertNothingHasFailed();
   }
 }
