@@ -10,11 +10,12 @@ import dev.balsa.client.Txn;
 import dev.balsa.client.recipes.KeyRangeCache;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -48,7 +49,11 @@ public final class TrainingRun {
 
   private TrainingRun(Path directory) throws IOException {
     this.directory = directory;
-    this.secret = Files.writeString(directory.resolve("secret"), UUID.randomUUID().toString());
+    this.secret =
+        Files.writeString(
+            directory.resolve("secret"),
+            HexFormat.of()
+                .formatHex(("the training run in " + directory).getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Trains Balsa's classes alone. */

@@ -9,11 +9,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -113,7 +114,8 @@ final class ArchiveTraining {
 
   /** Two members agree on a founder, and the other one joins it. */
   private static List<BalsaServer> foundAndJoin(Path dir) throws IOException {
-    String secret = UUID.randomUUID().toString();
+    String secret =
+        HexFormat.of().formatHex(("the training run in " + dir).getBytes(StandardCharsets.UTF_8));
     List<String> peers = freePorts(2).stream().map(port -> "127.0.0.1:" + port).toList();
     List<CompletableFuture<BalsaServer>> starts = new ArrayList<>();
     for (int i = 0; i < peers.size(); i++) {
