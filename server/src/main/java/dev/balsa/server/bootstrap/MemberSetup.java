@@ -126,7 +126,7 @@ final class MemberSetup {
       throws IOException {
     boolean hasBackup = !config.get(BackupSettings.RESTORE_FROM).isEmpty();
     if (hasBackup && first != Action.FOUND) {
-      LOG.info("--balsa-restore-from has no effect now, because this member has data");
+      LOG.info("starting with existing data; --balsa-restore-from acts only where there are none");
     }
     if (joins()) {
       probes.answer(join::waitingFor);
