@@ -194,7 +194,8 @@ class NothingIsLeftTest {
   private static boolean isOfTheLibraries(String name) {
     return name.startsWith("grpc-")
         || name.startsWith("globalEventExecutor")
-        || name.startsWith("ForkJoinPool.commonPool")
+        || name.startsWith("ForkJoinPool") // also the carriers of virtual threads
+        || name.equals("VirtualThread-unblocker")
         || name.startsWith("process reaper")
         || name.startsWith("junit-");
   }

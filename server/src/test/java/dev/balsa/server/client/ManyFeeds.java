@@ -34,8 +34,8 @@ final class ManyFeeds implements MapFeed.Listener<String> {
     int bytes = Integer.parseInt(arguments[4]);
     int rounds = Integer.parseInt(arguments[5]);
     ManyFeeds all = new ManyFeeds();
-    try (EmbeddedBalsa balsa = EmbeddedBalsa.start();
-        BalsaClient client = balsa.clientBuilder().requestTimeout(Duration.ofMinutes(2)).build()) {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start();
+        BalsaClient client = connect(balsa, blocks)) {
       SharedMap<String> map = client.kv().map("m/", ValueCodec.text());
       MapCache<String> cache = ofCache ? map.cache().await() : null;
       for (int i = 0; i < feeds; i++) {
@@ -58,6 +58,13 @@ final class ManyFeeds implements MapFeed.Listener<String> {
       Eventually.equal((long) feeds * records * rounds, all.counted::get);
       Eventually.equal((long) feeds, all.resets::get);
     }
+  }
+
+  /** Only over the network does each watch get its own copy of the values. */
+  private static BalsaClient connect(EmbeddedBalsa balsa, boolean remote) {
+    BalsaClient.Builder builder =
+        remote ? BalsaClient.builder().endpoints(balsa.endpoints().getFirst()) : balsa.clientBuilder();
+    return builder.requestTimeout(Duration.ofMinutes(2)).build();
   }
 
   private static void useTheRest(BalsaClient client) {
