@@ -98,6 +98,13 @@ class CallbackExecutorTest {
   }
 
   @Test
+  void noThreadOutlastsClose() throws InterruptedException {
+    Thread thread = threadOf(callbacks);
+    callbacks.close();
+    thread.join();
+  }
+
+  @Test
   void closeRunsQueuedCallbacksAndLeavesBlockedOnesAlone() throws InterruptedException {
     block(callbacks, 10);
     timer.close();
