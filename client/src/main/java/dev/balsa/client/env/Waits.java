@@ -39,6 +39,7 @@ public final class Waits {
   }
 
   /** Pauses a thread that has run out of memory. It may hold monitors, and run out again. */
+  @SuppressWarnings("ThreadPriorityCheck") // the only pause that is safe for a virtual thread
   public static void forMemory(long nanos) {
     if (Thread.currentThread() instanceof ManagedThread thread) {
       thread.stall(nanos);

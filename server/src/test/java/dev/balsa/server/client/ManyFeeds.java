@@ -63,7 +63,9 @@ final class ManyFeeds implements MapFeed.Listener<String> {
   /** Only over the network does each watch get its own copy of the values. */
   private static BalsaClient connect(EmbeddedBalsa balsa, boolean remote) {
     BalsaClient.Builder builder =
-        remote ? BalsaClient.builder().endpoints(balsa.endpoints().getFirst()) : balsa.clientBuilder();
+        remote
+            ? BalsaClient.builder().endpoints(balsa.endpoints().getFirst())
+            : balsa.clientBuilder();
     return builder.requestTimeout(Duration.ofMinutes(2)).build();
   }
 
