@@ -13,10 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -42,7 +43,8 @@ final class StmQueues {
    */
   private static final int TURNS_UNTIL_SHARED = 5;
 
-  /** A constant, because the first use of a lambda needs memory. */
+  // Constants, because the first use of a lambda needs memory.
+  private static final Consumer<StmQueues> EVICT = StmQueues::evictOverdue;
   private static final BiConsumer<StmQueues, Ticket> END_TURN = StmQueues::endTurn;
 
   /** What a transaction does with a key. */
@@ -62,10 +64,13 @@ final class StmQueues {
   private final WinStreaks<Bytes> streaks = new WinStreaks<>();
 
   /** Transactions that do not compete only look here, which needs no monitor. */
-  private final Map<Bytes, KeyQueue> queues = new ConcurrentHashMap<>();
+  private final Map<Bytes, KeyQueue> queues = new ConcurrentSkipListMap<>();
 
   /** Orders the events of tickets. Guarded by this, like all changes of queues and claims. */
   private long clock;
+
+  /** Whether a look for overdue functions is scheduled. */
+  private boolean watched;
 
   StmQueues(ClientEnvironment environment) {
     this.environment = environment;
@@ -152,20 +157,23 @@ final class StmQueues {
       if (enter(this, wanted)) {
         return Optional.empty();
       }
-      environment.await(turn, GRACE_NANOS);
       while (!turn.isDone()) {
         if (thread.isInterrupted()) {
           withdraw(this);
           throw new Stm.ConflictException("interrupted while the transaction waited for its turn");
         }
-        evictOverdue(this);
-        environment.await(turn, GRACE_NANOS);
+        environment.await(turn, Long.MAX_VALUE);
       }
       Handover handover = turn.join();
       if (handover.pauseNanos() > 0) {
         environment.await(new CompletableFuture<>(), handover.pauseNanos());
       }
       return Optional.of(handover.snapshot());
+    }
+
+    private boolean isOverdue(long nowNanos) {
+      return inFunction
+          && nowNanos - beganNanos > Math.min(MAX_RUN_NANOS, GRACE_NANOS + 2 * lastRunNanos);
     }
 
     boolean competes() {
@@ -233,6 +241,7 @@ final class StmQueues {
     if (free) {
       start(ticket);
     } else {
+      watch();
       ticket.turn = new CompletableFuture<>();
       ticket.waitingSince = ++clock;
       for (Bytes key : ticket.claims.keySet()) {
@@ -312,18 +321,26 @@ final class StmQueues {
     ticket.claims.clear();
   }
 
-  /** Takes the turn from each function that has kept a waiter for too long. */
-  private synchronized void evictOverdue(Ticket waiter) {
+  private void watch() {
+    if (!watched) {
+      environment.runLater(GRACE_NANOS / 2, () -> Recovery.run(EVICT, this));
+      watched = true;
+    }
+  }
+
+  /** Takes the turn from each function that keeps others waiting for too long. May be repeated. */
+  private synchronized void evictOverdue() {
+    watched = false;
     long now = environment.nanoTime();
-    waiter.claims.keySet().stream()
-        .flatMap(key -> queues.get(key).running.values().stream())
-        .filter(each -> each.inFunction)
-        .filter(
-            each ->
-                now - each.beganNanos
-                    > Math.min(MAX_RUN_NANOS, GRACE_NANOS + 2 * each.lastRunNanos))
+    queues.values().stream()
+        .filter(queue -> !queue.waiting.isEmpty())
+        .flatMap(queue -> queue.running.values().stream())
+        .filter(each -> each.isOverdue(now))
         .toList()
         .forEach(this::withdraw);
+    if (queues.values().stream().anyMatch(queue -> !queue.waiting.isEmpty())) {
+      watch();
+    }
   }
 
   /**

@@ -36,7 +36,7 @@ class StmTurnsTest {
 
   private final RequestTap tap = new RequestTap();
   private final Set<Thread> haveWaited = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger waits = new AtomicInteger();
+  private final AtomicInteger looks = new AtomicInteger();
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicInteger runs = new AtomicInteger();
   private final CompletableFuture<Void> release = new CompletableFuture<>();
@@ -58,8 +58,13 @@ class StmTurnsTest {
       @Override
       public void await(CompletableFuture<?> future, long limit) {
         haveWaited.add(Thread.currentThread());
-        waits.incrementAndGet();
         super.await(future, limit);
+      }
+
+      @Override
+      public void runLater(long delay, Runnable task) {
+        looks.incrementAndGet();
+        super.runLater(delay, task);
       }
     }.applyTo(builder);
     client = builder.build();
@@ -245,8 +250,8 @@ class StmTurnsTest {
     Eventually.until("the third run", () -> own.get() == 2);
     Call third = queue(append("hot", "3"));
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-    int before = waits.get();
-    Eventually.until("a look at the time", () -> waits.get() > before + 1);
+    int before = looks.get();
+    Eventually.until("a look at the time", () -> looks.get() > before + 1);
     releaseAgain.complete(null);
     finish(slow, third);
     assertEquals("2h3", stored("hot"));
