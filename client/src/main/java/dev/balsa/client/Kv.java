@@ -33,9 +33,9 @@ import java.util.function.Function;
  * or if the write is marked {@code idempotent()}; otherwise a lost response leads to an {@link
  * OutcomeUnknownException}.
  *
- * <p>An embedded member answers a get of one key, or with a limit of up to 16, on the calling
- * thread if it need not ask other members. The thread reads from the disk if the value is not
- * cached.
+ * <p>An embedded member answers a get of one key, or with a limit of up to 16, and a transaction of
+ * up to 16 gets and conditions, on the calling thread if it need not ask other members. The thread
+ * reads from the disk if the value is not cached.
  */
 public final class Kv {
 

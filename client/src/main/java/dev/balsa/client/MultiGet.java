@@ -1,12 +1,15 @@
 package dev.balsa.client;
 
 import dev.balsa.api.ServerError;
+import dev.balsa.client.env.Recovery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A read of any number of keys at one revision, in as many transactions as the server needs.
+ * A read of any number of keys at one revision, in as many transactions as the server needs. The
+ * first one settles the revision, so the others need not wait for each other.
  *
  * @param <T> the type of the result
  */
@@ -19,6 +22,11 @@ final class MultiGet<T> {
 
   /** The servers' default limit. */
   private static final int MAX_OPS = 128;
+
+  private static final int MAX_IN_FLIGHT = 16;
+
+  /** Large responses gain nothing by sharing the link, and would time out on a slow one. */
+  private static final int MAX_BYTES_IN_FLIGHT = 1 << 20;
 
   private final Reader reader;
   private final List<Bytes> keys;
@@ -39,32 +47,56 @@ final class MultiGet<T> {
     MultiGet<T> get = new MultiGet<>(reader, keys, result);
     get.chain.reply().readsOnly();
     get.chain.reply().completesIn(calls.context());
-    get.readFrom(0, 0);
+    get.readFrom(0, 0, 1);
     return get.chain.reply();
   }
 
-  private void readFrom(int start, long revision) {
+  private void readFrom(int start, long revision, int transactions) {
     if (start == keys.size()) {
       chain.complete(result.apply(found));
       return;
     }
-    List<Bytes> gets = keys.subList(start, Math.min(keys.size(), start + keysAtOnce));
+    List<Bytes> gets =
+        keys.subList(start, Math.min(keys.size(), start + transactions * keysAtOnce));
+    List<Reply<TxnResult>> replies = new ArrayList<>();
     chain.step(
-        () -> reader.read(gets, revision),
-        read -> {
-          read.results().forEach(each -> found.addAll(((GetResult) each).kvs()));
-          readFrom(start + gets.size(), revision == 0 ? read.revision() : revision);
+        () -> send(gets, revision, replies),
+        _ -> {
+          int before = found.size();
+          for (Reply<TxnResult> reply : replies) {
+            reply.join().results().forEach(each -> found.addAll(((GetResult) each).kvs()));
+          }
+          long bytes =
+              found.subList(before, found.size()).stream().mapToLong(Pager::bytesOf).sum() + 1;
+          readFrom(
+              start + gets.size(),
+              revision == 0 ? replies.getFirst().join().revision() : revision,
+              Math.clamp((long) MAX_BYTES_IN_FLIGHT * transactions / bytes, 1, MAX_IN_FLIGHT));
         },
         failure -> {
-          if (gets.size() > 1 && ServerError.TOO_MANY_OPS.is(failure)) {
-            keysAtOnce = gets.size() / 2;
-            readFrom(start, revision);
+          if (Math.min(gets.size(), keysAtOnce) > 1 && ServerError.TOO_MANY_OPS.is(failure)) {
+            keysAtOnce = Math.min(gets.size(), keysAtOnce) / 2;
+            readFrom(start, revision, 1);
           } else if (failure instanceof CompactedException) {
             found.clear();
-            readFrom(0, 0);
+            readFrom(0, 0, 1);
           } else {
             chain.fail(failure);
           }
         });
+  }
+
+  /** Sends the transactions for some keys. The result completes when all of their replies have. */
+  private Reply<Void> send(List<Bytes> gets, long revision, List<Reply<TxnResult>> replies) {
+    for (int i = 0; i < gets.size(); i += keysAtOnce) {
+      replies.add(reader.read(gets.subList(i, Math.min(gets.size(), i + keysAtOnce)), revision));
+    }
+    Reply<Void> all = new Reply<>();
+    all.onCancel(() -> replies.forEach(each -> each.cancel(true)));
+    Recovery.whenDone(
+        CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new)),
+        all::settle,
+        all::completeExceptionally);
+    return all;
   }
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.Empty;
 import dev.balsa.api.CallerContext;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.StatusResponse;
+import dev.balsa.api.TxnRequest;
 import dev.balsa.api.WriteMethods;
 import dev.balsa.client.engine.connection.Connection;
 import dev.balsa.client.engine.connection.ConnectionHealth;
@@ -211,7 +212,8 @@ public final class Dispatcher implements WaitingWork {
     if (settings.channels().isEmpty()
         || !call.limited
         || !call.request.isRead()
-        || !(call.request.message() instanceof RangeRequest)
+        || !(call.request.message() instanceof RangeRequest
+            || call.request.message() instanceof TxnRequest)
         || endpoints.conflict() != null
         || endpoints.permanentOutage() != null) {
       return false;
