@@ -14,6 +14,11 @@ import java.util.Set;
  *
  * <p>Clients of etcd distinguish errors by their text, so a text is part of the wire contract. The
  * names follow those in etcd's own client library. {@link GrpcError} has the errors of gRPC itself.
+ *
+ * <p>Other failures carry their kind as a type or a value, so that messages can be reworded. There
+ * are two exceptions. {@code balsactl} chooses etcdctl's exit code and wording by two phrases of
+ * the client, which both sides take from {@link ClientError}. And {@code ConnectionError} and
+ * {@code JsonCalls} recognize certificate errors by Go's wording, which begins with {@code x509: }.
  */
 public enum ServerError {
   EMPTY_KEY(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),

@@ -32,5 +32,27 @@
  *   config      the settings
  *   platform    time, threads, logging, metrics, tracing, TLS, errors
  * </pre>
+ *
+ * <h2>Words with several meanings</h2>
+ *
+ * <dl>
+ *   <dt>history
+ *   <dd>a key's old versions; one founding of a cluster ({@code HistoryId}); in tests, the recorded
+ *       operations
+ *   <dt>lineage
+ *   <dd>one continuous archived log ({@code storage.archive}); how two members' clusters are
+ *       related by recoveries ({@code Lineage})
+ *   <dt>mark
+ *   <dd>the index, term and members of a snapshot or checkpoint; a file whose name is its content;
+ *       a revision's time ({@code TimeMarks})
+ *   <dt>snapshot
+ *   <dd>a copy of the store for a member that lags; a backup; an immutable view ({@code
+ *       BackendSnapshot}, {@code ClusterSnapshot})
+ *   <dt>checkpoint
+ *   <dd>a flush of the store that releases the log before it; the time of leases, recorded in the
+ *       log
+ *   <dt>compaction
+ *   <dd>the removal of old revisions; RocksDB's compaction is called merging
+ * </dl>
  */
 package dev.balsa.server;

@@ -75,7 +75,7 @@ class SchedulerSourcesTest {
         new Examples(
             List.of("dev.balsa.embedded.*", "java.nio.file.Path", "java.util.concurrent.TimeUnit"),
             "EmbeddedBalsa balsa;");
-    examples.addBlocks(PAGE.resolveSibling("deploying.md"), "On a laptop");
+    examples.addBlocks(PAGE.resolveSibling("deploying.md"), "On one machine");
     examples.addBlocks(PAGE.resolveSibling("deploying.md"), "On Kubernetes");
     examples.addBlocks(PAGE.resolveSibling("deploying.md"), "On three machines");
     assertEquals(4, examples.size());

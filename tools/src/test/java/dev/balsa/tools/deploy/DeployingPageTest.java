@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manifests in deploying.md are valid, and the tutorial's application works with them. */
+/** The manifests that deploying.md names are valid, and the tutorial's application works with them. */
 @Needs({
   Program.BASH,
   Program.CHROOT,
@@ -42,8 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
   Program.UNSHARE
 })
 class DeployingPageTest {
-
-  private static final Pattern OBJECTS = Pattern.compile("(?s)```yaml\n(apiVersion.*?)```");
 
   /** What {@link Node} takes from a container, or has no need for. */
   private static final Set<String> RUN_FIELDS =
@@ -63,14 +60,11 @@ class DeployingPageTest {
   private final Map<String, Object> deployment;
 
   DeployingPageTest() throws IOException {
-    String page = Files.readString(Path.of("../server/docs/deploying.md")).replace("\r\n", "\n");
-    manifest =
-        new Manifest(
-            OBJECTS
-                .matcher(page)
-                .results()
-                .flatMap(block -> Manifest.documentsIn(block.group(1)).stream())
-                .toList());
+    List<Map<String, Object>> objects = new ArrayList<>();
+    for (String name : List.of("members", "statefulset", "deployment")) {
+      objects.addAll(Manifest.documentsIn(Files.readString(Path.of("deploy/application", name + ".yaml"))));
+    }
+    manifest = new Manifest(objects);
     service = manifest.ofKind("Service").get(0);
     statefulSet = manifest.ofKind("StatefulSet").get(0);
     deployment = manifest.ofKind("Deployment").get(0);
@@ -135,7 +129,7 @@ class DeployingPageTest {
         pods = startThree(node, statefulSet, "orders-");
         assertOrder(2, node, pods.get(1));
 
-        balsactl(node, pods.get(0), "cluster", "set-voters", "1");
+        balsactl(node, pods.get(0), "cluster", "shrink-to", "orders-0");
         node.delete(pods.get(2));
         node.delete(pods.get(1));
         node.awaitReady(List.of(pods.get(0)));

@@ -116,6 +116,11 @@ final class ApplicationSite implements AutoCloseable {
     settings.computeIfAbsent(machine, any -> new TreeMap<>()).put(key, value);
   }
 
+  /** Removes all settings of a machine. */
+  void reset(int machine) {
+    settings.remove(machine);
+  }
+
   /** Starts an instance; a new machine gets the settings of the first. */
   void start(int number) throws IOException {
     Machine machine = site.machine(number);
@@ -129,8 +134,10 @@ final class ApplicationSite implements AutoCloseable {
     own.put("server.address", "127.0.0.1");
     own.put("management.server.address", "127.0.0.1");
     own.put("server.port", port(machine, "127.0.0.1:8080"));
-    own.put("balsa.embedded.name", "m" + number);
-    own.put("balsa.embedded.port", port(machine, "10.0.0." + number + ":2380"));
+    if (own.containsKey("balsa.embedded.join")) {
+      own.put("balsa.embedded.name", "m" + number);
+      own.put("balsa.embedded.port", port(machine, "10.0.0." + number + ":2380"));
+    }
     Path etc = Files.createDirectories(machine.root().resolve("etc/orders"));
     Files.writeString(etc.resolve("join-secret"), "0123456789abcdef".repeat(4));
     Files.write(
@@ -163,10 +170,19 @@ final class ApplicationSite implements AutoCloseable {
     start(machine);
   }
 
+  void kill(int machine) {
+    running.remove(machine).destroyForcibly().onExit().join();
+  }
+
+  /** Returns an address or a path of the page as it is on a machine of this site. */
+  String translate(int machine, String text) throws IOException {
+    return site.machine(machine).translate(text);
+  }
+
   /** Kills instances and deletes their data. */
   void lose(int... machines) throws IOException {
     for (int machine : machines) {
-      running.remove(machine).destroyForcibly().onExit().join();
+      kill(machine);
       Scratch.delete(site.machine(machine).root().resolve("var/lib/orders"));
     }
   }

@@ -106,20 +106,17 @@ class EmbeddedRunbookTest {
   }
 
   @Test
-  void theClusterOutgrowsItsQuotaAndScalesUpAndDown() throws Exception {
+  void theClusterOutgrowsItsQuotaAndMovesToAnotherMachine() throws Exception {
     site.set(1, "balsa.embedded.flags.quota-backend-bytes", "1");
     site.restart(1);
     site.eventually(1, ORDER + " || " + STATUS_HAS + "NOSPACE");
     site.follow("Raise the quota");
     assertOrder(2, 1);
 
-    site.follow("Autoscaling");
-    assertOrder(3, 3);
-
     site.start(4);
-    assertOrder(4, 4);
+    assertOrder(3, 4);
     site.stop(2);
     site.eventually(4, STATUS_HAS + "'\"failuresTolerated\":1'");
-    assertOrder(5, 4);
+    assertOrder(4, 4);
   }
 }
