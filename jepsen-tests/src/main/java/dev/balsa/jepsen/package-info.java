@@ -22,8 +22,8 @@
  * saves one. {@code jepsen-tests/bin/check FILE} searches for one order of all operations that
  * explains every answer and every revision ({@code check}). It then checks watches, leases and the
  * members' final states against that order. If no order fits, it prints a minimal history that
- * shows why. Its exit code is 0 without a violation, 1 with one, 2 for bad input, and 3 if it cannot
- * decide.
+ * shows why. Its exit code is 0 without a violation, 1 with one, 2 for bad input, and 3 if it
+ * cannot decide.
  *
  * <p>In a new workload, let one client watch all keys. Otherwise unknown outcomes and unobserved
  * expiries of leases can leave the search undecided.

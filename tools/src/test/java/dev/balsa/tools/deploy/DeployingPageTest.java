@@ -29,7 +29,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manifests that deploying.md names are valid, and the tutorial's application works with them. */
+/**
+ * The manifests that deploying.md names are valid, and the tutorial's application works with them.
+ */
 @Needs({
   Program.BASH,
   Program.CHROOT,
@@ -62,7 +64,8 @@ class DeployingPageTest {
   DeployingPageTest() throws IOException {
     List<Map<String, Object>> objects = new ArrayList<>();
     for (String name : List.of("members", "statefulset", "deployment")) {
-      objects.addAll(Manifest.documentsIn(Files.readString(Path.of("deploy/application", name + ".yaml"))));
+      objects.addAll(
+          Manifest.documentsIn(Files.readString(Path.of("deploy/application", name + ".yaml"))));
     }
     manifest = new Manifest(objects);
     service = manifest.ofKind("Service").get(0);
