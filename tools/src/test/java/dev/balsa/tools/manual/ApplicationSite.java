@@ -134,7 +134,7 @@ final class ApplicationSite implements AutoCloseable {
     own.put("server.address", "127.0.0.1");
     own.put("management.server.address", "127.0.0.1");
     own.put("server.port", port(machine, "127.0.0.1:8080"));
-    if (own.containsKey("balsa.embedded.join")) {
+    if (!own.get("balsa.embedded.join").startsWith("\"\"")) {
       own.put("balsa.embedded.name", "m" + number);
       own.put("balsa.embedded.port", port(machine, "10.0.0." + number + ":2380"));
     }
