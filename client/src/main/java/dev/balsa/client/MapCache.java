@@ -62,7 +62,7 @@ public final class MapCache<V> implements AutoCloseable {
   private final boolean skipsUnreadable;
   private final RangeFollower<CacheEntry<V>> follower;
   private final RangeContent<CacheEntry<V>> content;
-  private final SharedChanges<V> changes;
+  private final SharedChanges<MapFeed.Change<V>> changes;
 
   MapCache(SharedMap<V> map) {
     this.map = map;
@@ -75,7 +75,8 @@ public final class MapCache<V> implements AutoCloseable {
     follower = map.kv.follower(map.range(), form);
     content = follower.content();
     changes = new SharedChanges<>(map.kv.watches.buffers());
-    follower.observe(changes.observer(this::forFeeds));
+    follower.observe(
+        (epoch, revision, watched) -> changes.shown(epoch, revision, watched, this::forFeeds));
   }
 
   private MapCache(MapCache<V> strict) {
@@ -183,11 +184,12 @@ public final class MapCache<V> implements AutoCloseable {
   public MapFeed<V> feed(long after, MapFeed.Listener<V> listener) {
     follower.requireRunning();
     var source = new MapFeed.Source<>(content, changes, skipsUnreadable);
-    return new MapFeed<>(map, source, listener).start(after);
+    return map.feed(after, listener, source);
   }
 
   private MapFeed.Change<V> forFeeds(FollowerCore.Change<CacheEntry<V>> change) {
-    return MapFeed.Change.of(map, change.key(), change.before(), change.after(), this::valueOf);
+    Bytes id = change.key().from(map.prefix().size());
+    return MapFeed.Change.of(id, change.before(), change.after(), this::valueOf);
   }
 
   /** Returns null for a record that is skipped. */

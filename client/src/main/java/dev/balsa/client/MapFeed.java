@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -87,10 +89,9 @@ public final class MapFeed<V> implements AutoCloseable {
     }
 
     /** Either side may be null. They are decoded only when the listener asks for them. */
-    static <K, V> Change<V> of(
-        SharedMap<V> map, Bytes key, K before, K after, Function<K, V> decode) {
+    static <K, V> Change<V> of(Bytes id, K before, K after, Function<K, V> decode) {
       return new Change<>(
-          key.from(map.prefix().size()).utf8(),
+          id.utf8(),
           before == null ? null : () -> decode.apply(before),
           after == null ? null : () -> decode.apply(after),
           false);
@@ -128,8 +129,20 @@ public final class MapFeed<V> implements AutoCloseable {
     }
   }
 
+  /**
+   * What a feed needs of its map.
+   *
+   * @param probe reads at a revision, or at the current one for 0, and returns the current one
+   */
+  record Store<V>(
+      Bytes prefix,
+      LongFunction<Reply<Long>> probe,
+      Watches watches,
+      Function<KeyValue, V> decode) {}
+
   /** What a feed needs of its cache. */
-  record Source<V>(RangeContent<?> content, SharedChanges<V> changes, boolean skipsUnreadable) {}
+  record Source<V>(
+      RangeContent<?> content, SharedChanges<Change<V>> changes, boolean skipsUnreadable) {}
 
   private interface Call {
     void run() throws IOException;
@@ -148,7 +161,7 @@ public final class MapFeed<V> implements AutoCloseable {
   /** After so many calls, a listener that is never idle lets others have its carrier thread. */
   private static final int CALLS_IN_A_ROW = 16;
 
-  private final SharedMap<V> map;
+  private final Store<V> map;
   private final ClientContext context;
   private final Listener<V> listener;
   private final Reply<Void> ended = new Reply<>();
@@ -163,11 +176,12 @@ public final class MapFeed<V> implements AutoCloseable {
   /** The listener has got all changes up to this revision; 0 if it has to start afresh. */
   private volatile long position;
 
+  private final LongSupplier reader = this::position;
   private volatile Pass current;
 
-  MapFeed(SharedMap<V> map, Source<V> cache, Listener<V> listener) {
+  MapFeed(ClientContext context, Store<V> map, Source<V> cache, Listener<V> listener) {
     this.map = map;
-    context = map.calls.context();
+    this.context = context;
     this.cache = cache;
     this.listener = Objects.requireNonNull(listener, "listener");
   }
@@ -178,8 +192,8 @@ public final class MapFeed<V> implements AutoCloseable {
     current = first;
     Recovery.whenDone(ended, (none, reason) -> current.stop(), first);
     if (cache != null) {
-      Recovery.whenDone(ended, (none, reason) -> cache.changes().leave(this), first);
-      cache.changes().join(this);
+      Recovery.whenDone(ended, (none, reason) -> cache.changes().leave(reader), first);
+      cache.changes().join(reader);
       // A wait that only the cache's end completes, and that can be withdrawn.
       Reply<Void> never = cache.content().await(Long.MAX_VALUE, 0, false);
       Recovery.whenDone(never, (none, reason) -> end(Failures.toException(reason)), first);
@@ -189,7 +203,7 @@ public final class MapFeed<V> implements AutoCloseable {
     return this;
   }
 
-  long position() {
+  private long position() {
     return position;
   }
 
@@ -272,18 +286,18 @@ public final class MapFeed<V> implements AutoCloseable {
           dispatch(follow);
           return;
         }
-        switch (cache.changes().next(MapFeed.this, epoch, exists, this)) {
-          case SharedChanges.Revision<V>(long number, var changes, long _) ->
+        switch (cache.changes().next(reader, epoch, exists, this)) {
+          case SharedChanges.Revision<Change<V>>(long number, var changes, long _) ->
               tell(number, () -> changed(number, changes));
-          case SharedChanges.Afresh<V>(long head) -> {
+          case SharedChanges.Afresh<Change<V>>(long head) -> {
             exists = true;
             reset(Math.max(head, cache.content().revision()));
           }
-          case SharedChanges.Elsewhere<V>() -> {
+          case SharedChanges.Elsewhere<Change<V>>() -> {
             probe();
             return;
           }
-          case SharedChanges.Nothing<V>() -> {
+          case SharedChanges.Nothing<Change<V>>() -> {
             return;
           }
         }
@@ -292,9 +306,8 @@ public final class MapFeed<V> implements AutoCloseable {
 
     /** A watch alone would wait silently for a revision that this cluster has never had. */
     private void probe() {
-      Get any = Get.key(map.key("\0")).countOnly().atRevision(position);
       Recovery.whenDone(
-          map.kv.read(any, GetResult::revision),
+          map.probe().apply(position),
           (latest, failure) -> {
             exists = failure == null;
             if (failure != null) {
@@ -324,9 +337,10 @@ public final class MapFeed<V> implements AutoCloseable {
     }
 
     private void watch() {
-      Watch changes = Watch.range(map.range()).fromRevision(position + 1).withPrevious();
-      watcher = map.kv.watches.prepare(cache == null ? changes : changes.withProgress(), this, 1);
-      map.kv.watches.start(watcher);
+      Watch changes =
+          Watch.range(KeyRange.prefix(map.prefix())).fromRevision(position + 1).withPrevious();
+      watcher = map.watches().prepare(cache == null ? changes : changes.withProgress(), this, 1);
+      map.watches().start(watcher);
       if (!continues()) {
         stop();
       }
@@ -348,16 +362,16 @@ public final class MapFeed<V> implements AutoCloseable {
 
     private void deliver(List<WatchEvent> events) {
       Map<Long, List<Change<V>>> revisions = new LinkedHashMap<>();
-      Function<KeyValue, V> decode = stored -> map.entry(stored).value();
       for (WatchEvent each : events) {
         if (each.previous().isEmpty() && !each.isCreate()) {
           onEnd(new CompactedException("an old value is compacted", each.revision(), null));
           return;
         }
+        Bytes id = each.kv().key().from(map.prefix().size());
         KeyValue after = each.isPut() ? each.kv() : null;
         revisions
             .computeIfAbsent(each.revision(), first -> new ArrayList<>())
-            .add(Change.of(map, each.kv().key(), each.previous().orElse(null), after, decode));
+            .add(Change.of(id, each.previous().orElse(null), after, map.decode()));
       }
       revisions.forEach((revision, changes) -> tell(revision, () -> changed(revision, changes)));
       hasBatch = false;

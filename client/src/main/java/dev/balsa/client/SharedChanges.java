@@ -9,14 +9,15 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * The recent revisions of a cache, which all of its feeds read. It keeps them until every feed has
  * had them, or until the {@link BufferLimit} needs the room. Thread-safe.
  *
- * @param <V> the type of the values
+ * @param <C> the type of a change
  */
-final class SharedChanges<V> implements BufferLimit.Buffer {
+final class SharedChanges<C> implements BufferLimit.Buffer {
 
   /** The estimated size of a change without its value. */
   private static final int CHANGE_BYTES = 300;
@@ -24,19 +25,19 @@ final class SharedChanges<V> implements BufferLimit.Buffer {
   private static final Waiter[] NOBODY = {};
 
   /** What a feed has to do next. */
-  sealed interface Next<V> {}
+  sealed interface Next<C> {}
 
   /** Deliver these changes. */
-  record Revision<V>(long number, List<MapFeed.Change<V>> changes, long bytes) implements Next<V> {}
+  record Revision<C>(long number, List<C> changes, long bytes) implements Next<C> {}
 
   /** Start afresh; the cache has at least this revision. */
-  record Afresh<V>(long revision) implements Next<V> {}
+  record Afresh<C>(long revision) implements Next<C> {}
 
   /** Ask the store, because the feed is behind these revisions, or ahead of the cache. */
-  record Elsewhere<V>() implements Next<V> {}
+  record Elsewhere<C>() implements Next<C> {}
 
   /** Wait for its {@link Waiter}. */
-  record Nothing<V>() implements Next<V> {}
+  record Nothing<C>() implements Next<C> {}
 
   /** A feed that has had every revision. */
   interface Waiter {
@@ -48,9 +49,9 @@ final class SharedChanges<V> implements BufferLimit.Buffer {
   private final BufferLimit limit;
 
   // Guarded by this.
-  private final NavigableMap<Long, Revision<V>> revisions = new TreeMap<>();
-  private final Set<MapFeed<V>> feeds = new LinkedHashSet<>();
-  private final Map<MapFeed<V>, Waiter> waiters = new LinkedHashMap<>();
+  private final NavigableMap<Long, Revision<C>> revisions = new TreeMap<>();
+  private final Set<LongSupplier> feeds = new LinkedHashSet<>();
+  private final Map<LongSupplier, Waiter> waiters = new LinkedHashMap<>();
   private long bytes;
   private long since;
   private long epoch = -1;
@@ -64,12 +65,13 @@ final class SharedChanges<V> implements BufferLimit.Buffer {
     this.limit = limit;
   }
 
-  synchronized void join(MapFeed<V> feed) {
+  /** Adds a feed, which is represented by its position. */
+  synchronized void join(LongSupplier feed) {
     limit.register(this);
     feeds.add(feed);
   }
 
-  synchronized void leave(MapFeed<V> feed) {
+  synchronized void leave(LongSupplier feed) {
     feeds.remove(feed);
     waiters.remove(feed);
     dropIfAllWait();
@@ -79,48 +81,48 @@ final class SharedChanges<V> implements BufferLimit.Buffer {
   }
 
   /**
-   * Returns the observer for the cache's follower.
+   * Takes a revision that the cache shows now; see {@link RangeFollower.Observer}.
    *
    * @param forFeeds must not decode the values yet
    */
-  <K> RangeFollower.Observer<K> observer(
-      Function<FollowerCore.Change<K>, MapFeed.Change<V>> forFeeds) {
-    return (restores, revision, watched) -> {
-      Waiter[] due = NOBODY;
-      long lastEpoch;
-      long lastHead;
-      synchronized (this) {
-        lastEpoch = epoch;
-        lastHead = head;
-        if (watched == null) {
-          dropUpTo(Long.MAX_VALUE);
-          floor = revision;
-        } else if (!watched.isEmpty()) {
-          append(watched, forFeeds);
-        }
-        if (watched == null || !watched.isEmpty()) {
-          due = waiters.values().toArray(NOBODY); // so that a full heap cannot lose any
-          waiters.clear();
-        }
-        epoch = restores;
-        head = revision;
+  <K> void shown(
+      long restores,
+      long revision,
+      List<FollowerCore.Change<K>> watched,
+      Function<FollowerCore.Change<K>, C> forFeeds) {
+    Waiter[] due = NOBODY;
+    long lastEpoch;
+    long lastHead;
+    synchronized (this) {
+      lastEpoch = epoch;
+      lastHead = head;
+      if (watched == null) {
+        dropUpTo(Long.MAX_VALUE);
+        floor = revision;
+      } else if (!watched.isEmpty()) {
+        append(watched, forFeeds);
       }
-      for (Waiter each : due) {
-        each.wake(lastEpoch, lastHead);
+      if (watched == null || !watched.isEmpty()) {
+        due = waiters.values().toArray(NOBODY); // so that a full heap cannot lose any
+        waiters.clear();
       }
-      limit.enforce();
-    };
+      epoch = restores;
+      head = revision;
+    }
+    for (Waiter each : due) {
+      each.wake(lastEpoch, lastHead);
+    }
+    limit.enforce();
   }
 
   private <K> void append(
-      List<FollowerCore.Change<K>> watched,
-      Function<FollowerCore.Change<K>, MapFeed.Change<V>> forFeeds) {
+      List<FollowerCore.Change<K>> watched, Function<FollowerCore.Change<K>, C> forFeeds) {
     if (feeds.isEmpty()) {
       floor = watched.getLast().stored().modRevision();
       return;
     }
-    dropUpTo(feeds.stream().mapToLong(MapFeed::position).min().orElseThrow());
-    List<MapFeed.Change<V>> changes = new ArrayList<>();
+    dropUpTo(feeds.stream().mapToLong(LongSupplier::getAsLong).min().orElseThrow());
+    List<C> changes = new ArrayList<>();
     long size = 0;
     for (int i = 0; i < watched.size(); i++) {
       KeyValue stored = watched.get(i).stored();
@@ -135,7 +137,7 @@ final class SharedChanges<V> implements BufferLimit.Buffer {
     }
   }
 
-  private void add(Revision<V> revision) {
+  private void add(Revision<C> revision) {
     revisions.put(revision.number(), revision);
     long now = limit.add(revision.bytes());
     since = bytes == 0 ? now : since;
@@ -150,15 +152,15 @@ final class SharedChanges<V> implements BufferLimit.Buffer {
   /**
    * @param exists whether the store is known to have reached the feed's position
    */
-  synchronized Next<V> next(MapFeed<V> feed, long restores, boolean exists, Waiter waiter) {
-    long position = feed.position();
+  synchronized Next<C> next(LongSupplier feed, long restores, boolean exists, Waiter waiter) {
+    long position = feed.getAsLong();
     if (epoch == restores) {
       if (position == 0) {
         return new Afresh<>(head);
       } else if (position < floor || (position > head && !exists)) {
         return new Elsewhere<>();
       }
-      Map.Entry<Long, Revision<V>> later = revisions.higherEntry(position);
+      Map.Entry<Long, Revision<C>> later = revisions.higherEntry(position);
       if (later != null) {
         return later.getValue();
       }
@@ -185,7 +187,7 @@ final class SharedChanges<V> implements BufferLimit.Buffer {
   }
 
   private void dropOldest() {
-    Revision<V> oldest = revisions.pollFirstEntry().getValue();
+    Revision<C> oldest = revisions.pollFirstEntry().getValue();
     floor = oldest.number();
     bytes -= oldest.bytes();
     limit.release(oldest.bytes());

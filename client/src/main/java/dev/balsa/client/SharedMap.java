@@ -272,7 +272,18 @@ public final class SharedMap<V> {
    * @param after the last revision that the listener has got, on any instance; 0 to start afresh
    */
   public MapFeed<V> feed(long after, MapFeed.Listener<V> listener) {
-    return new MapFeed<>(this, null, listener).start(after);
+    return feed(after, listener, null);
+  }
+
+  MapFeed<V> feed(long after, MapFeed.Listener<V> listener, MapFeed.Source<V> cache) {
+    Get any = Get.key(key("\0")).countOnly();
+    MapFeed.Store<V> store =
+        new MapFeed.Store<>(
+            prefix,
+            revision -> kv.read(any.atRevision(revision), GetResult::revision),
+            kv.watches,
+            stored -> entry(stored).value());
+    return new MapFeed<>(calls.context(), store, cache, listener).start(after);
   }
 
   /** Loads all records into a cache that stays up to date until it is closed. */

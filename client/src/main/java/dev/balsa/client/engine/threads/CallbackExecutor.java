@@ -61,9 +61,9 @@ final class CallbackExecutor implements Executor, AutoCloseable {
 
   // Created early, because the first use of a lambda needs memory. A check repeats a failed start.
   private final Runnable startVirtual = this::startVirtual;
-  private final Consumer<Throwable> virtualFailed = _ -> start.set(Start.DONE);
-  private final Runnable startStandIn = () -> standIns.execute(this::standIn);
-  private final Consumer<Throwable> standInFailed = _ -> standInStarting.set(false);
+  private final Consumer<Throwable> virtualFailed = this::virtualFailed;
+  private final Runnable startStandIn = this::startStandIn;
+  private final Consumer<Throwable> standInFailed = this::standInFailed;
   private final Consumer<Runnable> run = Runnable::run;
 
   CallbackExecutor(ClientTimer timer) {
@@ -117,6 +117,18 @@ final class CallbackExecutor implements Executor, AutoCloseable {
           runWaiting();
         };
     newThread(Thread.ofVirtual(), work).start();
+  }
+
+  private void virtualFailed(Throwable unused) {
+    start.set(Start.DONE);
+  }
+
+  private void startStandIn() {
+    standIns.execute(this::standIn);
+  }
+
+  private void standInFailed(Throwable unused) {
+    standInStarting.set(false);
   }
 
   private void standIn() {
