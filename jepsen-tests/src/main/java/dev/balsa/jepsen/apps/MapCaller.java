@@ -193,6 +193,18 @@ final class MapCaller {
         List.of(call), () -> map.compute(id, function), outcome -> function.report(call, outcome));
   }
 
+  /** Reads a key from a cache after a sync, which makes that read linearizable. */
+  void readSynced(String id, MapCache<String> cache) {
+    MapCall read = begin(id, "cache after sync");
+    read.fromCache = true;
+    boolean synced = actor.call("sync", cache::sync).failure() == null;
+    var outcome = synced ? actor.blocking("a read of the cache", () -> cache.get(id)) : null;
+    history.end(read);
+    if (synced && outcome.failure() == null) {
+      read.read(outcome.value().orElse(ABSENT));
+    }
+  }
+
   /** Reads the key of a write that has succeeded from a cache that has waited for that write. */
   void readOwnWrite(MapCall write, MapCache<String> cache) {
     if (actor.call("awaitOwnWrites", cache::awaitOwnWrites).failure() == null) {

@@ -3,6 +3,7 @@ package dev.balsa.jepsen.apps;
 import static dev.balsa.jepsen.apps.AppRun.MILLI;
 
 import dev.balsa.client.MapCache;
+import dev.balsa.client.MapIndex;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.jepsen.apps.MapFunction.Kind;
@@ -10,6 +11,7 @@ import dev.balsa.jepsen.apps.StoreMirror.Stored;
 import dev.balsa.jepsen.sim.SimRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,9 @@ final class MapWorkload implements Workload {
   private final long periodNanos;
   private final Map<Application, MapCache<String>> caches = new LinkedHashMap<>();
 
+  /** Finds the records of each cache by their letters, in the order of their lengths. */
+  private final Map<Application, MapIndex<Integer, String>> indexes = new LinkedHashMap<>();
+
   /** The last version that the store has got; null before the first. */
   private Stored last;
 
@@ -68,8 +73,17 @@ final class MapWorkload implements Workload {
     do {
       MapCache<String> cache = actor.call("cache", mapOf(actor)::cache).value();
       if (cache != null) {
-        caches.put(actor.application, cache);
-        return;
+        var index =
+            actor.blocking(
+                "indexEach",
+                () ->
+                    cache.indexEach(
+                        it -> it.chars().boxed().toList(), MapIndex.ascending(String::length)));
+        if (index.failure() == null) {
+          caches.put(actor.application, cache);
+          indexes.put(actor.application, index.value());
+          return;
+        }
       }
     } while (actor.goesOn());
   }
@@ -78,11 +92,12 @@ final class MapWorkload implements Workload {
     MapCaller caller = new MapCaller(actor, mapOf(actor), history);
     while (awaitNextPeriod(actor)) {
       for (long left = actor.random.between(0, 3); left > 0 && !run.isStopping(); left--) {
-        switch (actor.random.nextInt(10)) {
+        switch (actor.random.nextInt(11)) {
           case 0 -> caller.get(anyId(actor)).await();
           case 1 -> (actor.random.oneIn(3) ? caller.page(ids) : caller.get(anyId(actor))).await();
           case 2, 3 -> writeWithoutWaiting(actor, caller);
           case 4 -> writeAndReadCache(actor, caller);
+          case 5 -> syncAndReadCache(actor, caller);
           default -> write(actor, caller, anyId(actor)).await();
         }
       }
@@ -151,6 +166,14 @@ final class MapWorkload implements Workload {
     }
   }
 
+  private void syncAndReadCache(Actor actor, MapCaller caller) {
+    MapCache<String> cache = caches.get(actor.application);
+    if (cache != null) {
+      run.cluster.count("map reads after a sync");
+      caller.readSynced(anyId(actor), cache);
+    }
+  }
+
   private void changed(Stored before, Stored after) {
     if (after == null || !after.key().startsWith(PREFIX)) {
       return;
@@ -185,10 +208,31 @@ final class MapWorkload implements Workload {
     String name = "the map's cache in " + application.name;
     try {
       Map<String, String> cached = caches.get(application).snapshot();
-      return cached.equals(stored) ? Optional.empty() : Optional.of(name + " has " + cached);
+      return cached.equals(stored)
+          ? misplaced(indexes.get(application), stored).map(it -> name + " indexes " + it)
+          : Optional.of(name + " has " + cached);
     } catch (RuntimeException unreadable) {
       return Optional.of(name + " throws " + unreadable);
     }
+  }
+
+  /** Returns a look-up in an index whose result is not that of the stored records. */
+  private static Optional<String> misplaced(
+      MapIndex<Integer, String> index, Map<String, String> stored) {
+    for (int letter : "acipt 123".chars().toArray()) {
+      for (int length : List.of(0, 4, 9)) {
+        List<String> found = index.atLeast(length).get(letter);
+        List<String> expected =
+            stored.values().stream()
+                .filter(it -> it.indexOf(letter) >= 0 && it.length() >= length)
+                .sorted(Comparator.comparingInt(String::length))
+                .toList();
+        if (!found.equals(expected)) {
+          return Optional.of("%s under '%c' from length %d".formatted(found, letter, length));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** An update of each key shows that no fault has left the client's queue of that key stuck. */

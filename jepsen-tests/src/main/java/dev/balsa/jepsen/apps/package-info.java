@@ -39,7 +39,8 @@
  *   <li>{@code map-linearizable}: one order of all calls on a key of a map explains their results,
  *       the exceptions of their functions, and every version in the store.
  *   <li>{@code own-write}, {@code map-ttl}: after {@code awaitOwnWrites}, a map's cache shows the
- *       caller's write or a later one; an update keeps its record's time to live.
+ *       caller's write or a later one, and after {@code sync} every earlier write; an update keeps
+ *       its record's time to live.
  *   <li>{@code counted-twice}, {@code counter-result}: an addition counts at most once, and its
  *       result includes it.
  *   <li>{@code stm-update-lost}, {@code stm-snapshot}, {@code stm-stale}: a transaction commits on
