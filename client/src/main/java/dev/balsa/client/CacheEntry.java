@@ -17,7 +17,7 @@ class CacheEntry<T> {
   /** The key without the prefix of its map. */
   final byte[] id;
 
-  /** That of {@link #hashOf}. */
+  /** That of {@link #hashOf(byte[])}. */
   final int hash;
 
   final T value;
@@ -50,17 +50,31 @@ class CacheEntry<T> {
     return new CacheEntry<>(key, stored, kept, OVERHEAD_BYTES + stored.value().size());
   }
 
-  /** For ASCII, it is the hash code of the text, which a string that is looked up has cached. */
+  /**
+   * Whether an ID that consists of such characters is plain. An encoder writes a question mark for
+   * what it cannot encode, so only the bytes of a plain ID belong to no other text.
+   */
+  static boolean isPlain(int character) {
+    return character >= 0 && character < 0x80 && character != '?';
+  }
+
+  /** Returns that of the ID if it is plain, from the hash code that a string has cached. */
+  static int hashOf(String id) {
+    return id.hashCode() << 1;
+  }
+
+  /** Returns an even number for a plain ID, and an odd one for any other. */
   static int hashOf(byte[] id) {
-    int ascii = 0;
-    int other = 0; // with 31, numbers in binary would often collide
-    int signs = 0;
+    int hash = 0;
     for (byte each : id) {
-      ascii = 31 * ascii + each;
-      other = 16_777_619 * other + each;
-      signs |= each;
+      if (!isPlain(each)) { // with 31, numbers in binary would often collide
+        CRC32C sum = new CRC32C();
+        sum.update(id);
+        return (int) sum.getValue() | 1;
+      }
+      hash = 31 * hash + each;
     }
-    return signs < 0 ? other : ascii;
+    return hash << 1;
   }
 
   private static int checksumOf(KeyValue stored) {
@@ -72,18 +86,6 @@ class CacheEntry<T> {
   /** Tells the versions of a key apart. After a restore, a revision may hold another value. */
   final boolean isVersionOf(KeyValue stored) {
     return revision == stored.modRevision() && checksum == checksumOf(stored);
-  }
-
-  /** Whether this text is the ID, and consists of ASCII. */
-  final boolean hasAsciiId(String text) {
-    if (text.length() != id.length) {
-      return false;
-    }
-    int difference = 0;
-    for (int i = 0; i < id.length; i++) {
-      difference |= text.charAt(i) ^ id[i];
-    }
-    return difference == 0;
   }
 
   /** Returns the place of an ID in the order in which servers sort keys. */

@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.Arrays;
 
 /**
@@ -43,22 +45,19 @@ final class EntryTable<V extends CacheEntry<?>> {
     return index & (slots.length - 1);
   }
 
-  /** Returns null unless the ID is found, and consists of ASCII. */
-  @SuppressWarnings("unchecked")
-  V findAscii(String id) {
-    int hash = id.hashCode();
-    for (int i = home(hash), end = i + MAX_PROBES; i < end; i++) {
-      CacheEntry<?> each = slots[wrap(i)];
-      if (each == null || (each.hash == hash && each.hasAsciiId(id))) {
-        return (V) each;
-      }
-    }
-    return null;
+  /** Returns null unless the ID is found, and is plain; see {@link CacheEntry#isPlain}. */
+  V findPlain(String id) {
+    // A copy and a comparison of arrays take less time than a loop over the characters.
+    return find(id.getBytes(ISO_8859_1), CacheEntry.hashOf(id));
+  }
+
+  V find(byte[] id) {
+    return find(id, CacheEntry.hashOf(id));
   }
 
   @SuppressWarnings("unchecked")
-  V find(byte[] id) {
-    int slot = slotOf(id, CacheEntry.hashOf(id));
+  private V find(byte[] id, int hash) {
+    int slot = slotOf(id, hash);
     return slot < 0 ? null : (V) slots[slot];
   }
 

@@ -10,15 +10,27 @@ import java.util.Base64;
 /** The place of an {@link IndexRow} as a number and text, which outlasts the record. */
 final class IndexCursor {
 
+  /** Two zeros end a field that is text, and sort before all that it can hold. */
+  private static final String END_OF_TEXT = "\0\0";
+
+  private static final String ESCAPED_ZERO = "\0\1";
+
   /** Null if the field is null. */
   private final BigDecimal number;
 
-  /** The field, if it is text, and the ID. */
-  private final byte[] text;
+  /** The ID, if the field is not text. */
+  private final byte[] rest;
 
-  private IndexCursor(BigDecimal number, byte[] text) {
+  // The same bytes, as those of a field that is text and the ID.
+  private final String text;
+  private final byte[] idAfterText;
+
+  private IndexCursor(BigDecimal number, String bytes) {
     this.number = number;
-    this.text = text;
+    rest = bytes.getBytes(ISO_8859_1);
+    int end = Math.max(0, bytes.indexOf(END_OF_TEXT));
+    text = new String(rest, 0, end, UTF_8).replace(ESCAPED_ZERO, "\0");
+    idAfterText = Arrays.copyOfRange(rest, Math.min(end + END_OF_TEXT.length(), rest.length), rest.length);
   }
 
   static IndexCursor parse(String cursor) {
@@ -27,7 +39,7 @@ final class IndexCursor {
       int colon = both.indexOf(':');
       return new IndexCursor(
           colon == 0 ? null : new BigDecimal(both.substring(0, colon)),
-          both.substring(colon + 1).getBytes(ISO_8859_1));
+          both.substring(colon + 1));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException("the cursor is not one that an index has returned", e);
     }
@@ -36,28 +48,22 @@ final class IndexCursor {
   static String format(IndexRow<?> row) {
     Object field = row.field();
     String number = field == null ? "" : OrderField.numberOf(field).toString();
-    String both = number + ":" + new String(textOf(row), ISO_8859_1);
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(both.getBytes(ISO_8859_1));
-  }
-
-  private static byte[] textOf(IndexRow<?> row) {
-    byte[] id = row.entry.id;
-    if (!(row.field() instanceof String field)) {
-      return id;
-    }
-    // Two zeros end the field, and sort before all that it can hold.
-    byte[] start = field.replace("\0", "\0\1").getBytes(UTF_8);
-    byte[] both = Arrays.copyOf(start, start.length + 2 + id.length);
-    System.arraycopy(id, 0, both, start.length + 2, id.length);
-    return both;
+    String start =
+        field instanceof String string ? string.replace("\0", ESCAPED_ZERO) + END_OF_TEXT : "";
+    String both = number + ":" + start + new String(row.entry.id, UTF_8);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(both.getBytes(UTF_8));
   }
 
   int compareWith(IndexRow<?> row) {
     Object field = row.field();
+    if (number != null && field instanceof String) {
+      int order = OrderField.compare(text, field);
+      return order != 0 ? order : Arrays.compareUnsigned(idAfterText, row.entry.id);
+    }
     int order =
         number == null || field == null
             ? Boolean.compare(number != null, field != null)
             : number.compareTo(OrderField.numberOf(field));
-    return order != 0 ? order : Arrays.compareUnsigned(text, textOf(row));
+    return order != 0 ? order : Arrays.compareUnsigned(rest, row.entry.id);
   }
 }

@@ -2,11 +2,13 @@ package dev.balsa.client;
 
 import dev.balsa.client.FollowerCore.Change;
 import dev.balsa.client.env.Recovery;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -70,7 +72,7 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
     SortedTree<IndexRow<V>> rows = group.rows();
     for (int i = 0; i < group.unplaced().size(); i++) {
       // Throws, unless the cause was the like of a full heap.
-      IndexRow<V> row = rowOf(group.unplaced().slice(i, i + 1).getFirst(), any -> noRows);
+      IndexRow<V> row = rowOf(group.unplaced().slice(i, i + 1).getFirst(), any -> null);
       rows = row != null && keysOf(row).contains(key) ? rows.with(row, row) : rows;
     }
     if (group.unplaced().size() > 0) {
@@ -90,7 +92,7 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
 
   private void checkOrder(CacheEntry<V> entry) {
     try {
-      var unused = rowOf(entry, any -> noRows);
+      var unused = rowOf(entry, any -> null);
     } catch (IllegalStateException | InvalidRequestException reportedByLookUps) {
       if (reportedByLookUps.getCause() instanceof OrderField.UnsupportedTypeException lasting) {
         throw lasting;
@@ -112,7 +114,7 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
 
   /** Returns null for a record that is left out, or has no key. */
   private IndexRow<V> rowOf(
-      CacheEntry<V> entry, Function<Object, SortedTree<IndexRow<V>>> groupOf) {
+      CacheEntry<V> entry, Function<Object, IndexRow<V>> firstOf) {
     V value = reader.apply(entry);
     if (value == null) {
       return null;
@@ -123,12 +125,10 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
       if (given == null || given.isEmpty()) {
         return null;
       }
-      Object[] keys = given.toArray();
+      Object[] keys = (given.size() == 1 ? given : new LinkedHashSet<>(given)).toArray();
       for (int i = 0; i < keys.length; i++) { // rows share one of the equal objects
-        SortedTree<IndexRow<V>> group = groupOf.apply(keys[i]);
-        if (group.size() > 0 && !(group.first().keys instanceof Keys)) {
-          keys[i] = group.first().keys;
-        }
+        IndexRow<V> first = firstOf.apply(keys[i]);
+        keys[i] = first == null || first.keys instanceof Keys ? keys[i] : first.keys;
       }
       return IndexRow.of(entry, keys.length == 1 ? keys[0] : new Keys(Arrays.asList(keys)), field);
     } catch (RuntimeException e) {
@@ -153,10 +153,27 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
     return draft;
   }
 
+  /** Sorts each key's rows once, which is faster than to insert them one by one. */
   @Override
-  public void fill(CacheEntry<V> entry) {
+  public void fill(SortedTree<CacheEntry<V>> entries) {
     Draft draft = new Draft();
-    draft.replace(entry.id, entry);
+    List<IndexRow<V>> all = new ArrayList<>(entries.size());
+    Map<Object, List<IndexRow<V>>> byKey = new LinkedHashMap<>();
+    draft.firstOf = key -> byKey.containsKey(key) ? byKey.get(key).getFirst() : null;
+    entries.forEach(
+        entry -> {
+          IndexRow<V> row = draft.rowFor(entry);
+          if (row != null) {
+            all.add(row);
+            keysOf(row).forEach(key -> byKey.computeIfAbsent(key, first -> new ArrayList<>(1)).add(row));
+          }
+        });
+    byKey.forEach(
+        (key, rows) -> {
+          rows.sort(IndexRow::compareWith);
+          draft.changed.put(key, SortedTree.ofSorted(rows));
+        });
+    draft.nextById = SortedTree.ofSorted(all);
     draft.run();
   }
 
@@ -165,6 +182,9 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
     private final Map<Object, SortedTree<IndexRow<V>>> changed = new LinkedHashMap<>();
     private SortedTree<IndexRow<V>> nextById = byId;
     private SortedTree<CacheEntry<V>> nextUnplaced = unplaced;
+
+    /** Returns any row of a key; null if there is none. */
+    private Function<Object, IndexRow<V>> firstOf = key -> nextGroup(key).first();
 
     /** The result of {@link #evaluate}. */
     private IndexRow<V> row;
@@ -179,13 +199,17 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
       if (nextUnplaced.size() > 0) {
         nextUnplaced = nextUnplaced.with(CacheEntry.at(id), null);
       }
-      row = null;
-      if (after != null) {
-        Recovery.guardWith(evaluate, this, after, this);
-      }
+      IndexRow<V> next = after == null ? null : rowFor(after);
       place(nextById.find(at), null);
-      place(row, row);
-      nextById = nextById.with(at, row);
+      place(next, next);
+      nextById = nextById.with(at, next);
+    }
+
+    /** Returns null for a record without a place. */
+    IndexRow<V> rowFor(CacheEntry<V> entry) {
+      row = null;
+      Recovery.guardWith(evaluate, this, entry, this);
+      return row;
     }
 
     private void place(IndexRow<V> position, IndexRow<V> element) {
@@ -195,7 +219,7 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
     }
 
     private void evaluate(CacheEntry<V> entry) {
-      row = rowOf(entry, this::nextGroup);
+      row = rowOf(entry, firstOf);
     }
 
     /** Leaves a record to the readers, each of whom tries again. */

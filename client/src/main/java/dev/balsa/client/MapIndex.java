@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the type of the field, which is compared with {@code equals} and may be null
  * @param <V> the type of the values
  */
-@SuppressWarnings("FunctionalInterfaceClash") // a Field is a Function, so lambdas choose it
+@SuppressWarnings({"overloads", "FunctionalInterfaceClash"})
 public final class MapIndex<K extends @Nullable Object, V> {
 
   /**
@@ -72,7 +72,8 @@ public final class MapIndex<K extends @Nullable Object, V> {
 
   /**
    * A lambda or method reference that returns an order field. It is serializable because the JVM
-   * then knows its result type, so that it can be checked before there is a record.
+   * then knows its result type, so that it can be checked before there is a record. Because it is a
+   * {@link Function}, the compiler chooses it for every lambda.
    *
    * @param <V> the type of the values
    * @param <F> the type of the field

@@ -39,8 +39,8 @@ final class RangeContent<V extends CacheEntry<?>> {
     /** Runs outside the monitor, and returns the step that applies the changes under it. */
     Runnable prepare(List<Change<V>> changes);
 
-    /** Adds an entry, before the index has readers. */
-    void fill(V entry);
+    /** Adds the first entries, before the index has readers. */
+    void fill(SortedTree<V> entries);
 
     void clear();
   }
@@ -92,8 +92,8 @@ final class RangeContent<V extends CacheEntry<?>> {
   V get(String id) {
     View<V> seen = view;
     if (seen != null && seen.table() != null) {
-      V found = seen.table().findAscii(id);
-      if (confirms(seen, found) && (found != null || isAscii(id))) {
+      V found = seen.table().findPlain(id);
+      if (confirms(seen, found) && (found != null || isPlain(id))) {
         return found;
       }
     }
@@ -112,12 +112,13 @@ final class RangeContent<V extends CacheEntry<?>> {
     return snapshot().find(CacheEntry.at(id));
   }
 
-  private static boolean isAscii(String text) {
-    int bits = 0;
-    for (int i = 0; i < text.length(); i++) {
-      bits |= text.charAt(i);
+  private static boolean isPlain(String id) {
+    for (int i = 0; i < id.length(); i++) {
+      if (!CacheEntry.isPlain(id.charAt(i))) {
+        return false;
+      }
     }
-    return bits < 0x80;
+    return true;
   }
 
   /** Whether the table's answer counts, as in an optimistic read of a {@code StampedLock}. */
@@ -206,12 +207,9 @@ final class RangeContent<V extends CacheEntry<?>> {
 
   /** Fills an index, while readers continue, and keeps it up to date from then on. */
   void add(Index<V> index) {
-    keys()
-        .forEach(
-            kept -> {
-              index.fill(kept);
-              size.add(INDEX_ROW_BYTES);
-            });
+    SortedTree<V> entries = keys();
+    size.add((long) INDEX_ROW_BYTES * entries.size());
+    index.fill(entries);
     synchronized (this) {
       indexes.add(new WeakReference<>(index));
     }

@@ -45,6 +45,14 @@ final class SortedTree<E> {
     return node(new Object[] {element}, null);
   }
 
+  static <E> SortedTree<E> ofSorted(List<E> elements) {
+    SortedTree<E> root = node(elements.toArray(), null);
+    while (root.items.length > MAX_WIDTH) {
+      root = root.split();
+    }
+    return root;
+  }
+
   private static <E> SortedTree<E> node(Object[] items, Object[] children) {
     int size = children == null ? items.length : 0;
     for (int i = 0; children != null && i < children.length; i++) {
@@ -67,9 +75,9 @@ final class SortedTree<E> {
     return size;
   }
 
-  /** The tree must not be empty. */
+  /** Returns null if the tree is empty. */
   E first() {
-    return item(0);
+    return size == 0 ? null : item(0);
   }
 
   /** The tree must not be empty. */
@@ -152,8 +160,7 @@ final class SortedTree<E> {
   SortedTree<E> with(Position<E> position, E element) {
     SortedTree<E> root = changed(position, element);
     if (root.items.length > MAX_WIDTH) {
-      Object[] halves = root.parts();
-      return node(firstsOf(halves), halves);
+      return root.split();
     }
     return root.children != null && root.children.length == 1 ? root.child(0) : root;
   }
@@ -185,12 +192,21 @@ final class SortedTree<E> {
         children == null ? null : splice(children, items.length, 0, sibling.children));
   }
 
-  /** Returns this node, or its halves if it is too wide. */
+  /** Returns a parent for the parts of this node. */
+  private SortedTree<E> split() {
+    Object[] parts = parts();
+    return node(firstsOf(parts), parts);
+  }
+
+  /** Returns this node, or equal parts of it if it is too wide. */
   private Object[] parts() {
-    int width = items.length;
-    return width <= MAX_WIDTH
-        ? new Object[] {this}
-        : new Object[] {part(0, width / 2), part(width / 2, width)};
+    long width = items.length;
+    int count = Math.ceilDiv(items.length, MAX_WIDTH);
+    Object[] parts = new Object[count];
+    for (int i = 0; i < count; i++) {
+      parts[i] = count == 1 ? this : part((int) (i * width / count), (int) ((i + 1) * width / count));
+    }
+    return parts;
   }
 
   private SortedTree<E> part(int from, int to) {

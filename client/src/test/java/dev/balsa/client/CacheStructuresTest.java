@@ -2,10 +2,8 @@ package dev.balsa.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +57,7 @@ class CacheStructuresTest {
       }
       assertEquals(List.copyOf(model), tree.slice(0, tree.size()));
       assertEquals(oldElements, old.slice(0, old.size()));
+      tree = SortedTree.ofSorted(List.copyOf(model));
     }
   }
 
@@ -87,7 +86,7 @@ class CacheStructuresTest {
         if (found != null || table.isComplete()) {
           assertSame(model.get(id), found);
         }
-        assertSame(id.startsWith("é") ? null : found, table.findAscii(id));
+        assertSame(id.startsWith("é") ? null : found, table.findPlain(id));
         if (random.nextBoolean()) {
           model.put(id, next);
           table.put(next);
@@ -103,8 +102,10 @@ class CacheStructuresTest {
 
   @Test
   void textIsNotTakenForTheBytesOfAnotherId() {
-    assertTrue(entry("e").hasAsciiId("e"));
-    assertFalse(entry("é").hasAsciiId("Ã©"));
-    assertFalse(entry("é").hasAsciiId(new String(new char[] {0xffc3, 0xffa9})));
+    // Latin-1 writes a question mark for each of these letters, and the hash codes are equal.
+    String alias = new String(new char[] {4707, 262, 272, 266, 284});
+    assertEquals("?????".hashCode(), alias.hashCode());
+    assertNull(new EntryTable<>(SortedTree.of(entry("?????"))).findPlain(alias));
+    assertNull(new EntryTable<>(SortedTree.of(entry("é"))).findPlain("Ã©"));
   }
 }

@@ -6,9 +6,15 @@ import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.RangeCopy;
+import java.util.AbstractSet;
 import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -101,9 +107,31 @@ public final class KeyRangeCache implements AutoCloseable {
 
   /** Returns a copy of the whole range, as of one revision. */
   public NavigableMap<Bytes, KeyValue> snapshot() {
-    NavigableMap<Bytes, KeyValue> keys = new TreeMap<>();
-    copy.values().forEach(each -> keys.put(each.key(), each));
-    return Collections.unmodifiableNavigableMap(keys);
+    List<KeyValue> values = copy.values();
+    // A TreeMap copies a sorted map without comparing its keys, which is many times faster.
+    SortedMap<Bytes, KeyValue> sorted =
+        new TreeMap<>() {
+          @Override
+          public int size() {
+            return values.size();
+          }
+
+          @Override
+          public Set<Map.Entry<Bytes, KeyValue>> entrySet() {
+            return new AbstractSet<>() {
+              @Override
+              public int size() {
+                return values.size();
+              }
+
+              @Override
+              public Iterator<Map.Entry<Bytes, KeyValue>> iterator() {
+                return values.stream().map(each -> Map.entry(each.key(), each)).iterator();
+              }
+            };
+          }
+        };
+    return Collections.unmodifiableNavigableMap(new TreeMap<>(sorted));
   }
 
   /** Returns the revision that the cache shows; 0 until it has loaded. */
