@@ -25,12 +25,17 @@ final class IndexCursor {
   private final String text;
   private final byte[] idAfterText;
 
+  /** Whether the much faster comparison of strings in UTF-16 gives the order of UTF-8. */
+  private final boolean ascii;
+
   private IndexCursor(BigDecimal number, String bytes) {
     this.number = number;
     rest = bytes.getBytes(ISO_8859_1);
     int end = Math.max(0, bytes.indexOf(END_OF_TEXT));
     text = new String(rest, 0, end, UTF_8).replace(ESCAPED_ZERO, "\0");
-    idAfterText = Arrays.copyOfRange(rest, Math.min(end + END_OF_TEXT.length(), rest.length), rest.length);
+    ascii = text.length() == end;
+    idAfterText =
+        Arrays.copyOfRange(rest, Math.min(end + END_OF_TEXT.length(), rest.length), rest.length);
   }
 
   static IndexCursor parse(String cursor) {
@@ -38,8 +43,7 @@ final class IndexCursor {
       String both = new String(Base64.getUrlDecoder().decode(cursor.strip()), ISO_8859_1);
       int colon = both.indexOf(':');
       return new IndexCursor(
-          colon == 0 ? null : new BigDecimal(both.substring(0, colon)),
-          both.substring(colon + 1));
+          colon == 0 ? null : new BigDecimal(both.substring(0, colon)), both.substring(colon + 1));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException("the cursor is not one that an index has returned", e);
     }
@@ -56,8 +60,8 @@ final class IndexCursor {
 
   int compareWith(IndexRow<?> row) {
     Object field = row.field();
-    if (number != null && field instanceof String) {
-      int order = OrderField.compare(text, field);
+    if (number != null && field instanceof String other) {
+      int order = ascii ? text.compareTo(other) : OrderField.compare(text, other);
       return order != 0 ? order : Arrays.compareUnsigned(idAfterText, row.entry.id);
     }
     int order =

@@ -113,8 +113,7 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
   }
 
   /** Returns null for a record that is left out, or has no key. */
-  private IndexRow<V> rowOf(
-      CacheEntry<V> entry, Function<Object, IndexRow<V>> firstOf) {
+  private IndexRow<V> rowOf(CacheEntry<V> entry, Function<Object, IndexRow<V>> firstOf) {
     V value = reader.apply(entry);
     if (value == null) {
       return null;
@@ -165,7 +164,8 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
           IndexRow<V> row = draft.rowFor(entry);
           if (row != null) {
             all.add(row);
-            keysOf(row).forEach(key -> byKey.computeIfAbsent(key, first -> new ArrayList<>(1)).add(row));
+            keysOf(row)
+                .forEach(key -> byKey.computeIfAbsent(key, first -> new ArrayList<>(1)).add(row));
           }
         });
     byKey.forEach(

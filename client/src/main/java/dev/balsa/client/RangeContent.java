@@ -9,6 +9,7 @@ import dev.balsa.client.engine.ClientContext;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -235,19 +236,37 @@ final class RangeContent<V extends CacheEntry<?>> {
   }
 
   void apply(Commit<V> commit) {
+    List<Change<V>> changes = commit.changes();
     SortedTree<V> next = keys();
     long growth = 0;
-    for (Change<V> each : commit.changes()) {
-      V any = each.after() != null ? each.after() : each.before();
-      if (any != null) {
-        SortedTree.Position<V> position = CacheEntry.at(any.id);
-        V old = next.find(position); // not the one before the change, if this is a repetition
-        growth += (each.after() == null ? 0 : each.after().bytes) - (old == null ? 0 : old.bytes);
-        next = next.with(position, each.after());
+    if (areAppended(changes, next)) {
+      next = next.withLast(changes.stream().map(Change::after).toList());
+      growth = changes.stream().mapToLong(each -> each.after().bytes).sum();
+    } else {
+      for (Change<V> each : changes) {
+        V any = each.after() != null ? each.after() : each.before();
+        if (any != null) {
+          SortedTree.Position<V> position = CacheEntry.at(any.id);
+          V old = next.find(position); // not the one before the change, if this is a repetition
+          growth += (each.after() == null ? 0 : each.after().bytes) - (old == null ? 0 : old.bytes);
+          next = next.with(position, each.after());
+        }
       }
     }
-    List<Runnable> steps = indexes().stream().map(each -> each.prepare(commit.changes())).toList();
-    show(commit, next, growth, steps);
+    show(commit, next, growth, indexes().stream().map(each -> each.prepare(changes)).toList());
+  }
+
+  /** Whether changes only add keys at the end, as those of a first load do. */
+  private boolean areAppended(List<Change<V>> changes, SortedTree<V> tree) {
+    V last = tree.size() == 0 ? null : tree.last();
+    for (Change<V> each : changes) {
+      if (each.after() == null
+          || (last != null && Arrays.compareUnsigned(last.id, each.after().id) >= 0)) {
+        return false;
+      }
+      last = each.after();
+    }
+    return !changes.isEmpty();
   }
 
   private synchronized void show(

@@ -46,11 +46,7 @@ final class SortedTree<E> {
   }
 
   static <E> SortedTree<E> ofSorted(List<E> elements) {
-    SortedTree<E> root = node(elements.toArray(), null);
-    while (root.items.length > MAX_WIDTH) {
-      root = root.split();
-    }
-    return root;
+    return SortedTree.<E>empty().withLast(elements);
   }
 
   private static <E> SortedTree<E> node(Object[] items, Object[] children) {
@@ -158,22 +154,31 @@ final class SortedTree<E> {
 
   /** Returns a tree with this element at a position, or without one there for null. */
   SortedTree<E> with(Position<E> position, E element) {
-    SortedTree<E> root = changed(position, element);
-    if (root.items.length > MAX_WIDTH) {
-      return root.split();
+    return replaced(position, element == null ? NONE : new Object[] {element});
+  }
+
+  /** Returns a tree with further elements, which are sorted and follow all of this one. */
+  SortedTree<E> withLast(List<E> elements) {
+    return replaced(any -> 1, elements.toArray());
+  }
+
+  private SortedTree<E> replaced(Position<E> position, Object[] added) {
+    SortedTree<E> root = changed(position, added);
+    while (root.items.length > MAX_WIDTH) {
+      Object[] parts = root.parts();
+      root = node(firstsOf(parts), parts);
     }
     return root.children != null && root.children.length == 1 ? root.child(0) : root;
   }
 
   /** The result may be too wide or too narrow, which its parent corrects. */
-  private SortedTree<E> changed(Position<E> position, E element) {
+  private SortedTree<E> changed(Position<E> position, Object[] added) {
     int found = search(position);
     if (children == null) {
-      Object[] added = element == null ? NONE : new Object[] {element};
       return node(splice(items, found >= 0 ? found : ~found, found >= 0 ? 1 : 0, added), null);
     }
     int index = childIndex(found);
-    SortedTree<E> next = child(index).changed(position, element);
+    SortedTree<E> next = child(index).changed(position, added);
     int total = size - child(index).size + next.size;
     int replaced = next.items.length < MIN_WIDTH ? 2 : 1;
     if (replaced == 2) {
@@ -192,19 +197,14 @@ final class SortedTree<E> {
         children == null ? null : splice(children, items.length, 0, sibling.children));
   }
 
-  /** Returns a parent for the parts of this node. */
-  private SortedTree<E> split() {
-    Object[] parts = parts();
-    return node(firstsOf(parts), parts);
-  }
-
   /** Returns this node, or equal parts of it if it is too wide. */
   private Object[] parts() {
     long width = items.length;
     int count = Math.ceilDiv(items.length, MAX_WIDTH);
     Object[] parts = new Object[count];
     for (int i = 0; i < count; i++) {
-      parts[i] = count == 1 ? this : part((int) (i * width / count), (int) ((i + 1) * width / count));
+      parts[i] =
+          count == 1 ? this : part((int) (i * width / count), (int) ((i + 1) * width / count));
     }
     return parts;
   }

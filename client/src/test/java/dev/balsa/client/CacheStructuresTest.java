@@ -57,7 +57,9 @@ class CacheStructuresTest {
       }
       assertEquals(List.copyOf(model), tree.slice(0, tree.size()));
       assertEquals(oldElements, old.slice(0, old.size()));
-      tree = SortedTree.ofSorted(List.copyOf(model));
+      List<Integer> all = List.copyOf(model);
+      int first = random.nextInt(all.size() + 1);
+      tree = SortedTree.ofSorted(all.subList(0, first)).withLast(all.subList(first, all.size()));
     }
   }
 
