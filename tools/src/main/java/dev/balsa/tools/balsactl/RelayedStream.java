@@ -12,6 +12,9 @@ import io.grpc.Status;
  */
 final class RelayedStream<Q, A> extends ServerCall.Listener<Q> {
 
+  private static final Status LOST =
+      Status.UNAVAILABLE.withDescription("balsactl has lost its connection to the member");
+
   private final ServerCall<Q, A> browser;
 
   /** Null until the member is known. Like the fields below, guarded by this. */
@@ -40,9 +43,7 @@ final class RelayedStream<Q, A> extends ServerCall.Listener<Q> {
           public void onClose(Status status, Metadata trailers) {
             // The pages begin anew after a lost connection, which can end a call with any code.
             boolean lost = !status.isOk() && !ServerError.isFromMember(status);
-            browser.close(
-                lost ? Status.UNAVAILABLE.withDescription(status.getDescription()) : status,
-                trailers);
+            browser.close(lost ? LOST : status, trailers);
           }
         },
         new Metadata());
