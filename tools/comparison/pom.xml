@@ -64,6 +64,21 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>caches</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.googlecode.cqengine</groupId>
+          <artifactId>cqengine</artifactId>
+          <version>3.6.0</version>
+        </dependency>
+        <dependency>
+          <groupId>com.hazelcast</groupId>
+          <artifactId>hazelcast</artifactId>
+          <version>5.7.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 
   <build>

@@ -30,7 +30,8 @@ public final class Comparison {
         --seconds  duration of the measurement of each warm row; default: 7
         --keep     keep the members' logs and data
       With the defaults, it takes up to 20 minutes.
-      For RheaKV, see run stores --help; for a failing instance, run failover --help.""";
+      For RheaKV, see run stores --help; for a failing instance, run failover --help;
+      for caches, run caches --help; for the calls of each request, run calls --help.""";
 
   /** Each system measures the warm rows so often. */
   private static final int ROUNDS = 7;

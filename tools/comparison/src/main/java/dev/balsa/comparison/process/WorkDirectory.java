@@ -1,5 +1,6 @@
 package dev.balsa.comparison.process;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,8 @@ public record WorkDirectory(Path path) {
             new Thread(
                 () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
     // Not in the directory for temporary files, which may be in memory and then does not sync.
-    Path target = Path.of(System.getProperty("java.class.path")).getParent();
+    String classes = System.getProperty("java.class.path").split(File.pathSeparator, -1)[0];
+    Path target = Path.of(classes).getParent();
     return new WorkDirectory(Files.createTempDirectory(target, "run-"));
   }
 

@@ -53,7 +53,7 @@ public final class RatioTable<R> {
     return table.toString();
   }
 
-  private static String cell(double value) {
+  static String cell(double value) {
     return String.format(
         Locale.ROOT, value < 2 ? " %.2f |" : value < 100 ? " %.1f |" : " %,.0f |", value);
   }

@@ -1,0 +1,2 @@
+/** The records of the comparisons of caches and calls. */
+package dev.balsa.comparison.users;
