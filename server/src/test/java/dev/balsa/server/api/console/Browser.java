@@ -201,7 +201,7 @@ public final class Browser implements AutoCloseable {
         return;
       } catch (IOException e) {
         // The page has been redrawn between finding the element and the click.
-        if (attempt == 5 || !MOVED.matcher(String.valueOf(e.getMessage())).find()) {
+        if (attempt == 50 || !MOVED.matcher(String.valueOf(e.getMessage())).find()) {
           throw e;
         }
       }

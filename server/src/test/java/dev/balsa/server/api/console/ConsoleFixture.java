@@ -24,13 +24,19 @@ abstract class ConsoleFixture {
 
   @BeforeEach
   void start() {
-    start("bcrypt-cost", "4");
+    start("balsa-console", "on");
   }
 
   /** Restarts the server with a flag. */
   final void start(String flag, String value) {
     stop();
-    balsa = EmbeddedBalsa.builder().listen().breakable().flag(flag, value).start();
+    balsa =
+        EmbeddedBalsa.builder()
+            .listen()
+            .breakable()
+            .flag("bcrypt-cost", "4")
+            .flag(flag, value)
+            .start();
   }
 
   @AfterEach

@@ -1,6 +1,12 @@
 package dev.balsa.server.api.console;
 
+import dev.balsa.client.Reply;
 import dev.balsa.client.Watch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -8,12 +14,17 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 class ConsoleLoadTest extends ConsoleFixture {
 
+  private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
+
+  @AfterEach
+  void stopSending() {
+    sender.close();
+  }
+
   @Test
   void theKeyThatIsReadMostIsFoundAndShown() throws Exception {
     balsa.client().kv().put("app/limit", "5").await();
-    for (int i = 0; i < 50; i++) {
-      balsa.client().kv().get("app/limit").await();
-    }
+    keepSending(() -> balsa.client().kv().get("app/limit"));
     open("load");
     browser.see("td", "Range");
     browser.click("button", "CPU");
@@ -23,26 +34,28 @@ class ConsoleLoadTest extends ConsoleFixture {
 
   @Test
   void theRateOfAKeyLeadsToItsClientsAndAClientToItsRequests() throws Exception {
+    keepSending(() -> balsa.client().kv().get("<b>hot"));
+    keepSending(() -> balsa.client().kv().put("other", "1"));
     open("load");
-    sendRequests();
     browser.see("td", "Put");
     browser.click("tr:has(a[href$=hot]) a[title='Who sends them']", "");
     browser.see("code", "<b>hot");
-    sendRequests();
     browser.see("td", "Range");
     browser.miss("other");
     browser.click("a[title^='Requests and watchers']", "");
     browser.see("Only requests and watchers of ");
-    sendRequests();
     browser.see("td", "other");
     browser.click("a", "Show all");
     browser.miss("Only requests");
   }
 
   /** A report forgets requests after seconds, so each step needs new ones. */
-  private void sendRequests() {
-    balsa.client().kv().get("<b>hot").await();
-    balsa.client().kv().put("other", "1").await();
+  private void keepSending(Supplier<Reply<?>> request) {
+    Runnable send =
+        () -> {
+          var _ = request.get();
+        };
+    var _ = sender.scheduleWithFixedDelay(send, 0, 200, TimeUnit.MILLISECONDS);
   }
 
   @Test

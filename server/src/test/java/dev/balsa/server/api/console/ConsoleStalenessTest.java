@@ -165,10 +165,12 @@ class ConsoleStalenessTest extends ConsoleFixture {
 
   @Test
   void aLongLevelKeepsItsRowsAndARevisionIsAcceptedAsItIsShown() throws Exception {
-    IntStream.range(0, 1500)
-        .mapToObj(i -> balsa.client().kv().put("key%04d".formatted(i), ""))
-        .toList()
-        .forEach(Reply::await);
+    for (int from = 0; from < 1500; from += 50) {
+      IntStream.range(from, from + 50)
+          .mapToObj(i -> balsa.client().kv().put("key%04d".formatted(i), ""))
+          .toList()
+          .forEach(Reply::await);
+    }
     open("keys");
     String scrollToEnd =
         "const tree = document.querySelector('[role=tree]'); if (tree) tree.scrollTop = 1e9;"
