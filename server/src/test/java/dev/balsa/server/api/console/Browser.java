@@ -211,8 +211,14 @@ public final class Browser implements AutoCloseable {
   /** WebDriver clicks on a position, and does not notice if the element has just left it. */
   private void clickOnce(JsonElement element) throws IOException {
     run(
-        "window.missed = true; arguments[0].addEventListener('click', () => window.missed = false,"
-            + " {capture: true, once: true})",
+        """
+        const aim = arguments[0];
+        // A page that is redrawn puts an equal element in its place, which takes the click.
+        const isAim = each => each === aim || (!aim.isConnected && each.isEqualNode?.(aim));
+        window.missed = true;
+        window.onAim ??= event => { window.missed &&= !event.composedPath().some(window.isAim); };
+        window.isAim = isAim;
+        addEventListener('click', window.onAim, true)""",
         element);
     send("POST", session + "/element/" + id(element) + "/click", Map.of());
     if (run("return window.missed === true").getAsBoolean()) {
