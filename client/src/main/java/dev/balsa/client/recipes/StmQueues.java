@@ -29,6 +29,10 @@ import java.util.function.Supplier;
  * transaction has a conflicting claim. So it never waits during its turn, and the oldest always
  * gets on. Readers of a key share their turns. A function may wait for anything, even for a
  * transaction behind it, so one that takes too long loses its turn, but not its age.
+ *
+ * <p>Waiting in a read saves a run of the function. But the function may hold a lock or a pooled
+ * connection there, for which each one before it would wait until it loses its turn. So once a turn
+ * is lost, transactions wait only between the runs of their functions for a while.
  */
 final class StmQueues {
 
@@ -36,6 +40,9 @@ final class StmQueues {
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final long MAX_RUN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** For how long no read waits after a function has lost its turn. */
+  private static final long NO_WAIT_IN_READS_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /**
    * After this many turns without a write, new readers of a key no longer count as writers. A
@@ -72,8 +79,11 @@ final class StmQueues {
   /** Whether a look for overdue functions is scheduled. */
   private boolean watched;
 
+  private volatile long readsWaitFromNanos;
+
   StmQueues(ClientEnvironment environment) {
     this.environment = environment;
+    readsWaitFromNanos = environment.nanoTime();
   }
 
   /** The transactions that have claimed a key. */
@@ -129,7 +139,7 @@ final class StmQueues {
     /** Like {@link #claim}, if others take turns to write the key. */
     Optional<StmSnapshot> beforeRead(Bytes key) {
       KeyQueue queue = queues.get(key);
-      return queue != null && queue.isWritten()
+      return queue != null && queue.isWritten() && environment.nanoTime() - readsWaitFromNanos >= 0
           ? claim(Map.of(key, Access.UNKNOWN))
           : Optional.empty();
     }
@@ -332,14 +342,32 @@ final class StmQueues {
   private synchronized void evictOverdue() {
     watched = false;
     long now = environment.nanoTime();
-    queues.values().stream()
-        .filter(queue -> !queue.waiting.isEmpty())
-        .flatMap(queue -> queue.running.values().stream())
-        .filter(each -> each.isOverdue(now))
-        .toList()
-        .forEach(this::withdraw);
+    List<Ticket> overdue =
+        queues.values().stream()
+            .filter(queue -> !queue.waiting.isEmpty())
+            .flatMap(queue -> queue.running.values().stream())
+            .filter(each -> each.isOverdue(now))
+            .toList();
+    if (!overdue.isEmpty()) {
+      readsWaitFromNanos = now + NO_WAIT_IN_READS_NANOS;
+      releaseReads();
+    }
+    overdue.forEach(this::withdraw);
     if (queues.values().stream().anyMatch(queue -> !queue.waiting.isEmpty())) {
       watch();
+    }
+  }
+
+  /** Lets the functions that wait in a read go on. They keep their age for their commits. */
+  private void releaseReads() {
+    List<Ticket> inReads =
+        queues.values().stream()
+            .flatMap(queue -> queue.waiting.stream())
+            .filter(each -> each.inFunction)
+            .toList();
+    for (Ticket waiter : inReads) {
+      waiter.turn.complete(Handover.NOTHING);
+      withdraw(waiter);
     }
   }
 

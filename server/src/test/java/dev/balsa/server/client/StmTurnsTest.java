@@ -258,6 +258,24 @@ class StmTurnsTest {
   }
 
   @Test
+  void functionsThatTakeALockHoldEachOtherUpOnlyOnce() {
+    Object lock = new Object();
+    Consumer<Stm.Tx> locked =
+        tx -> {
+          synchronized (lock) {
+            append("hot", "l").accept(tx);
+          }
+        };
+    Call first = holdTurn();
+    Call second = queue(append("hot", "2").andThen(locked));
+    Call holder = queue(locked);
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+    Eventually.until("both commits", () -> second.revision.isDone() && holder.revision.isDone());
+    finish(first, second, holder);
+    assertEquals(4, stored("hot").length());
+  }
+
+  @Test
   void aFunctionThatThrowsPassesItsTurnOnWithoutItsWrites() {
     Runnable fail =
         () -> {
