@@ -138,13 +138,16 @@ public final class Watcher implements AutoCloseable {
     if (follower != null) {
       follower.close();
     }
+    boolean hadEnded;
     synchronized (streams) {
-      if (terminated) {
-        return;
-      }
+      hadEnded = terminated;
       terminated = true;
       leaveStream();
       streams.forget(this);
+    }
+    if (hadEnded) { // its last call frees the buffer, but may wait behind batches that nobody takes
+      rewind(0);
+      return;
     }
     signals.close();
     started.completeExceptionally(new ClientClosedException("the watch was closed", null));
@@ -373,8 +376,7 @@ public final class Watcher implements AutoCloseable {
     WatchBatch batch = new WatchBatch(events.getLast().revision(), List.copyOf(events));
     long from = events.getFirst().revision();
     long charge = streams.buffers.charge(OBJECT_BYTES + bytes);
-    signals.add(
-        new Signal(() -> listener.onBatch(batch), from, charge, true));
+    signals.add(new Signal(() -> listener.onBatch(batch), from, charge, true));
     nextRevision = batch.revision() + 1; // only now: a batch that was not queued must come again
   }
 

@@ -20,6 +20,7 @@ import dev.balsa.client.WatchBatch;
 import dev.balsa.client.WatchEvent;
 import dev.balsa.client.WatchIterator;
 import dev.balsa.client.Watcher;
+import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -300,6 +301,20 @@ class WatchTest extends OnEachServer {
     closer.start();
     assertFalse(changes.hasNext());
     closer.join();
+  }
+
+  @Test
+  void closingAnIteratorWhoseWatchHasEndedFreesWhatWasNotRead() {
+    BalsaClient other = BalsaClient.connect(server.endpoints());
+    WatchIterator changes = other.watches().iterate(Watch.key("k"));
+    changes.watcher().started().await();
+    for (int i = 0; i < 10; i++) {
+      long revision = client.kv().put("k", "v").await().revision();
+      Eventually.until("a batch of its own", () -> changes.watcher().nextRevision() > revision);
+    }
+    other.close();
+    changes.close();
+    assertThrows(ClientClosedException.class, () -> changes.watcher().ended().await(TIMEOUT));
   }
 
   @Test
