@@ -402,10 +402,11 @@ public final class SharedMap<V> {
    * value that is out of date. Only the last run counts, for its result as for its exception, with
    * which the reply then fails. It runs on the client's executor; if that rejects it or runs tasks
    * directly, on a thread of the client's own. So <b>it never sees the caller's {@code
-   * ScopedValue}s or {@code ThreadLocal}s</b>: read them before the call. Other writes of the key
-   * wait for it, however long it takes, and may then time out. So it should be quick, wait for no
-   * request, and have no side effects. Writing a record through a map of this client fails there
-   * with {@link IllegalStateException}.
+   * ScopedValue}s or {@code ThreadLocal}s</b>, such as a Spring transaction: read them before the
+   * call. It must not need a lock that the caller holds. Other writes of the key wait for it,
+   * however long it takes, and may then time out. So it should be quick, wait for no request, and
+   * have no side effects. Writing a record through a map of this client fails there with {@link
+   * IllegalStateException}.
    *
    * <p>One client's waiting updates of a key are applied in turn and share one write, for which
    * watchers see one event with the last value. There is no write if the bytes stay the same.
