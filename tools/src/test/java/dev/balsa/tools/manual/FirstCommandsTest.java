@@ -50,6 +50,18 @@ class FirstCommandsTest {
   }
 
   @Test
+  void theTemporaryServerOfARecoveryOpensNoPortThatOtherAccountsCouldUse() {
+    String steps = Runbook.asTyped("backup.md", "Point-in-time recovery").steps().toString();
+    assertEquals(
+        List.of("unix", "unix"),
+        Pattern.compile("--listen-(?:client|peer)-urls (\\w+)")
+            .matcher(steps)
+            .results()
+            .map(flag -> flag.group(1))
+            .toList());
+  }
+
+  @Test
   @Tag("extended")
   @Needs(Program.CURL)
   @EnabledOnOs(OS.LINUX)

@@ -66,7 +66,7 @@ record Runbook(List<Step> steps) {
   }
 
   private static Command with(String endpoints, Command command) {
-    String line = command.line().replaceFirst("^ETCDCTL_SECRET_FILE= ", "");
+    String line = command.line();
     if (endpoints != null) {
       line = line.replaceFirst("^balsactl (?!--endpoints)", "$0--endpoints " + endpoints + " ");
     }
