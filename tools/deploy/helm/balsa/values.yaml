@@ -41,7 +41,7 @@ auth:
   # Certificates come from existingSecret, from cert-manager, or from an authority that the chart creates. Members use renewed
   # ones without a restart.
   client:
-    # auto means true, except in a cluster without rbac that is insecure, or whose join secret encrypts clients' traffic.
+    # auto means true, except where the join secret encrypts clients' traffic, and in an insecure cluster without rbac.
     secureTransport: auto
     # Requires a certificate from every client.
     enableAuthentication: false
@@ -57,8 +57,8 @@ auth:
     certFilename: tls.crt
     certKeyFilename: tls.key
     caFilename: ca.crt
-    # Without certificates, a shared secret authenticates members and encrypts their traffic. Without rbac and certificates for
-    # clients, those need the secret, too.
+    # Without certificates, a shared secret authenticates members and encrypts their traffic. Clients need it, too, unless
+    # they have certificates, or rbac with client.secureTransport=false.
     joinSecret:
       enabled: true
       # With the key join-secret, such as from openssl rand -hex 32. Default: a random one.

@@ -45,14 +45,16 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- define "balsa.hasTls" -}}
 {{- $auth := (first .).Values.auth -}}
 {{- $tls := get $auth (last .) -}}
-{{- if kindIs "bool" $tls.secureTransport }}{{ if $tls.secureTransport }}true{{ end }}
+{{- if include "balsa.clientsNeedSecret" (first .) }}
+{{- else if kindIs "bool" $tls.secureTransport }}{{ if $tls.secureTransport }}true{{ end }}
 {{- else if or $auth.rbac.create $tls.enableAuthentication (and $auth.peer.secureTransport (not $auth.insecure)) }}true{{ end -}}
 {{- end -}}
 
-{{/* Not empty if the join secret protects the client port, because neither users nor certificates do. */}}
+{{/* Not empty if the join secret protects the client port. Users replace it only if the operator has turned off TLS for clients. */}}
 {{- define "balsa.clientsNeedSecret" -}}
 {{- $auth := .Values.auth -}}
-{{- if and $auth.peer.joinSecret.enabled (not (or $auth.peer.secureTransport (include "balsa.hasTls" (list . "client")) $auth.rbac.create $auth.insecure)) }}true{{ end -}}
+{{- $plain := and $auth.rbac.create (eq (toString $auth.client.secureTransport) "false") -}}
+{{- if and $auth.peer.joinSecret.enabled (not (or $auth.peer.secureTransport $auth.client.enableAuthentication $plain $auth.insecure)) }}true{{ end -}}
 {{- end -}}
 
 {{- define "balsa.clientScheme" -}}

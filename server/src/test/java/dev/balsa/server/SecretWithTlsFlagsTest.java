@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.client.BalsaClient;
-import dev.balsa.client.BalsaException;
-import dev.balsa.client.Tls;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OwnKeys;
 import dev.balsa.programs.Ports;
@@ -208,27 +205,12 @@ class SecretWithTlsFlagsTest {
   }
 
   @Test
-  void usersThatProtectAPortInPlaceOfTheSecretCannotBeDisabled() throws Exception {
+  void aRootPasswordDoesNotLetAnUnverifiedCertificateReplaceTheSecret() {
     List<String> flags = flags("", 1 << FLAGS.indexOf("cert-file"));
     flags.add("--root-password=sesame");
-    BalsaClient.Builder root =
-        BalsaClient.builder().endpoints("https://localhost:" + ports[1]).user("root", "sesame");
-    try (BalsaServer _ = BalsaServer.start(config(flags));
-        BalsaClient client = root.copy().tls(Tls.trusting(authority.certificate())).build()) {
-      String message =
-          assertThrows(BalsaException.class, client.auth().disable()::await).getMessage();
-      assertTrue(message.contains("--trusted-ca-file"), message);
-      assertFalse(isOk(ask(strangers().get(1), ports[1], "/v3/kv/range", RANGE)));
-    }
-
-    starts = 0;
-    try (BalsaServer _ = BalsaServer.start(config(List.of()));
-        BalsaClient client = root.copy().tls(Tls.secret(SECRET)).build()) {
-      client.auth().disable().await();
-    }
-    starts = 0;
     String message =
-        assertThrows(ConfigException.class, () -> BalsaServer.start(config(flags))).getMessage();
-    assertTrue(message.contains("authentication is disabled"), message);
+        assertThrows(ConfigException.class, () -> BalsaServer.start(config(flags)).close())
+            .getMessage();
+    assertTrue(message.contains("would replace the join secret on the client port"), message);
   }
 }

@@ -13,7 +13,6 @@ import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.LimitSettings;
 import dev.balsa.server.config.LoggingSettings;
-import dev.balsa.server.config.SecretRules;
 import dev.balsa.server.platform.env.HeapProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -156,7 +155,6 @@ public final class ClientEndpoints implements AutoCloseable {
         config.electionTimeout().toMillis(),
         config.get(LoggingSettings.WARNING_UNARY_REQUEST_DURATION).toNanos(),
         JoinConfig.authWarning(config),
-        SecretRules.admitsAnyClient(config),
         BackupSetup.requiredRecipients(config));
   }
 }

@@ -8,7 +8,6 @@ import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.PeerTlsSettings;
-import dev.balsa.server.config.SecretRules;
 import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.logging.Log;
@@ -60,15 +59,11 @@ public final class ExposureCheck {
 
   /**
    * @param hasUsers whether authentication is enabled
-   * @throws ConfigException if a port that depends on it would be open in spite of the join secret
    */
   static void run(BalsaConfig config, boolean hasUsers, boolean hasPeerPort) {
     List<URI> clients = new ArrayList<>(config.listenClientUrls());
     clients.addAll(config.get(HttpSettings.LISTEN_CLIENT_HTTP_URLS));
-    if (!hasUsers && SecretRules.admitsAnyClient(config)) {
-      throw new ConfigException(
-          "authentication is disabled, so --cert-file would serve clients without the join secret: remove it, or require certificates with --trusted-ca-file");
-    } else if (!hasUsers) {
+    if (!hasUsers) {
       warn(
           "client",
           clients,

@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 
 /**
  * Keeps etcd's TLS flags from weakening the join secret. A port's own certificate takes the place
- * of the secret's TLS, so something else must then keep callers out: an authority of the operator,
- * or on a client port, users.
+ * of the secret's TLS, so an authority of the operator must then keep callers out. Users do not
+ * count: authentication can be disabled through any member, and some calls need no login.
  */
 public final class SecretRules {
 
@@ -47,22 +47,17 @@ public final class SecretRules {
    * @throws ConfigException if one would serve callers without the secret
    */
   public static void checkClients(BalsaConfig config) {
-    if (!admitsAnyClient(config)) {
-      return;
-    } else if (config.get(ClientTlsSettings.CERT_FILE).isEmpty()) {
+    if (admitsAnyClient(config)) {
       throw new ConfigException(
-          "--auto-tls would replace the join secret on the client port, and verifies no one: remove it, because the secret encrypts that port");
-    } else if (config.get(AuthSettings.ROOT_PASSWORD).isEmpty()
-        && config.get(AuthSettings.ROOT_PASSWORD_FILE).isEmpty()) {
-      throw new ConfigException(
-          "--cert-file without an authority would replace the join secret on the client port, and verifies no one: remove it, require certificates with --trusted-ca-file, or require users with --root-password-file");
+          "%s would replace the join secret on the client port, and verifies no one: remove it, because the secret encrypts that port, or set --cert-file with --trusted-ca-file"
+              .formatted(
+                  config.get(ClientTlsSettings.CERT_FILE).isEmpty()
+                      ? "--auto-tls"
+                      : "--cert-file without an authority"));
     }
   }
 
-  /**
-   * Whether the member has a secret, and a TLS port on which only authentication checks clients.
-   */
-  public static boolean admitsAnyClient(BalsaConfig config) {
+  private static boolean admitsAnyClient(BalsaConfig config) {
     boolean unverified =
         config.get(ClientTlsSettings.CERT_FILE).isEmpty()
             ? config.get(ClientTlsSettings.AUTO_TLS)

@@ -143,7 +143,8 @@ class ChartTest {
     "replicaCount=3, https, true",
     "auth.insecure=true, https, true",
     "auth.rbac.create=false, https, true",
-    "auth.peer.secureTransport=false, https, true",
+    "auth.peer.secureTransport=false, https, false",
+    "'auth.peer.secureTransport=false,auth.client.secureTransport=false', http, false",
     "'auth.peer.secureTransport=false,auth.rbac.create=false', https, false",
     "'auth.rbac.create=false,auth.insecure=true', http, false",
     "auth.client.secureTransport=false, http, false"
@@ -172,11 +173,13 @@ class ChartTest {
         variables.get("ETCD_BALSA_JOIN_SECRET_FILE"), variables.get("ETCDCTL_SECRET_FILE"));
   }
 
-  @Test
-  void aCertificateThatChecksNoClientDoesNotReplaceTheSecret() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aCertificateThatChecksNoClientDoesNotReplaceTheSecret(boolean users) throws Exception {
     Output refused =
         template(
-            "auth.peer.secureTransport=false,auth.rbac.create=false,auth.client.secureTransport=true");
+            "auth.peer.secureTransport=false,auth.client.secureTransport=true,auth.rbac.create="
+                + users);
     assertTrue(refused.err().contains("without the join secret"), refused.err());
   }
 
@@ -196,6 +199,18 @@ class ChartTest {
     assertTrue(refused.err().contains("set auth.client.secureTransport"), refused.err());
     for (String choice : List.of("true", "false")) {
       Output chosen = upgrade("http", "+++", "auth.client.secureTransport=" + choice);
+      assertEquals(0, chosen.exit(), chosen.err());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void anUpgradeAsksUsersForTheSecretOnlyIfItIsToldTo() throws Exception {
+    String secret = "auth.peer.secureTransport=false";
+    Output refused = upgrade("http", "+++", secret);
+    assertTrue(refused.err().contains("clients would need the join secret"), refused.err());
+    for (String choice : List.of("auth.client.secureTransport=false", "forceRollout=true")) {
+      Output chosen = upgrade("http", "+++", secret + "," + choice);
       assertEquals(0, chosen.exit(), chosen.err());
     }
   }
@@ -261,6 +276,7 @@ class ChartTest {
 
   /** Renders the chart and its notes against a cluster that has the chart's defaults installed. */
   private Output upgrade(String clients, String ready, String values) throws Exception {
+    String peers = values.contains("auth.peer.secureTransport=false") ? "http" : "https";
     String base = "pdb.create=false,networkPolicy.enabled=false,serviceAccount.create=false,";
     String checksum =
         text(
@@ -271,8 +287,8 @@ class ChartTest {
           "apps/v1",
           "StatefulSet",
           "balsa",
-          "'metadata':{'name':'balsa','annotations':{'pod-checksum':'%s'}},'spec':{'replicas':%d,'template':{'clients':'%s://0.0.0.0:2379','peers':'https://0.0.0.0:2380'},%s}"
-              .formatted(checksum, ready.length(), clients, IMMUTABLE));
+          "'metadata':{'name':'balsa','annotations':{'pod-checksum':'%s'}},'spec':{'replicas':%d,'template':{'clients':'%s://0.0.0.0:2379','peers':'%s://0.0.0.0:2380'},%s}"
+              .formatted(checksum, ready.length(), clients, peers, IMMUTABLE));
       api.put("v1", "ConfigMap", "mine", "'metadata':{},'data':{'ETCD_DATA_DIR':'/elsewhere'}");
       for (int i = 0; i < ready.length(); i++) {
         api.put(

@@ -15,7 +15,6 @@ import java.util.Optional;
  * @param electionTimeoutMillis how often streams that need a leader are checked
  * @param slowCallNanos a unary call that takes longer is logged; 0 or less for never
  * @param authWarning what the operator who enables authentication is told; usually empty
- * @param needsAuth whether authentication protects a port in place of the join secret
  * @param backupRecipients to whom the backups of an encrypted member have to be encrypted; none if
  *     the user has not chosen yet, and empty if they may be plain
  */
@@ -27,7 +26,6 @@ public record ApiSettings(
     long electionTimeoutMillis,
     long slowCallNanos,
     String authWarning,
-    boolean needsAuth,
     Optional<Recipients> backupRecipients) {
 
   /** What gRPC accepts beyond the size of a request, for its envelope. */
@@ -53,7 +51,6 @@ public record ApiSettings(
         electionTimeoutMillis,
         slowCallNanos,
         "",
-        false,
         Optional.empty());
   }
 
@@ -72,7 +69,6 @@ public record ApiSettings(
         electionTimeoutMillis,
         nanos,
         authWarning,
-        needsAuth,
         backupRecipients);
   }
 }

@@ -141,12 +141,6 @@ final class AuthService {
 
   /** The response to every change is just a header. */
   private void proposeNow(CommandKind kind, byte[] body, UnaryCall call) {
-    if (kind == CommandKind.AUTH_DISABLE && context.settings().needsAuth()) {
-      call.fail(
-          Status.FAILED_PRECONDITION.withDescription(
-              "only authentication protects this member's client port: first restart the members without --cert-file, so that the join secret does, or with --trusted-ca-file"));
-      return;
-    }
     String warning = kind == CommandKind.AUTH_ENABLE ? context.settings().authWarning() : "";
     WriteCall.propose(
         context,
