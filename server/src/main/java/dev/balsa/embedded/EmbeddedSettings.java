@@ -224,7 +224,8 @@ record EmbeddedSettings(
 
     // No operator will compact a full store, so deleting keys must be enough.
     asked.put("balsa-auto-disarm", "true");
-    if (!flags.containsKey("auto-compaction-retention")) {
+    if (!flags.containsKey("auto-compaction-retention")
+        && (!flags.containsKey("auto-compaction-mode") || hasHeapQuota())) {
       asked.put("balsa-early-compaction", "true");
     }
     if (hasHeapQuota()) {

@@ -149,6 +149,16 @@ class FullHistoryTest {
 
   @Test
   @Tag("extended")
+  void aCompactionModeAloneKeepsTheHistory() {
+    try (EmbeddedBalsa balsa = instance(0, 1).flag("auto-compaction-mode", "revision").start();
+        BalsaClient client = patient(balsa)) {
+      assertThrows(RetryLaterException.class, () -> rewrite(client, 2 * VALUES_PER_QUOTA));
+      assertTrue(balsa.member(0).memberApi().reads().view().compactRevision() <= 0);
+    }
+  }
+
+  @Test
+  @Tag("extended")
   void currentValuesStillFillTheStoreAndDeletingThemIsEnough() {
     try (EmbeddedBalsa balsa = instance(0, 1).start();
         BalsaClient client = patient(balsa)) {

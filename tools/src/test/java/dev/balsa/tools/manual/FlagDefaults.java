@@ -41,9 +41,7 @@ final class FlagDefaults {
           entry(
               "--quota-backend-bytes",
               "[a quarter of the heap](embedding.md#what-it-takes-from-its-host)"),
-          entry(
-              "--balsa-auto-disarm",
-              "`true`; also for a member without a directory, unless you set a quota"),
+          entry("--balsa-auto-disarm", "`true`"),
           entry("--balsa-memory-budget-bytes", "[half of the heap](memory.md#the-budget)"),
           entry("--balsa-heap-share-bytes", "[a quarter of the heap](memory.md#the-budget)"),
           entry("--enable-grpc-gateway", "`false`, unless you turn `--balsa-console` on"),
