@@ -2,6 +2,7 @@ package dev.balsa.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -115,6 +116,8 @@ class GrowAndShrinkTest {
 
     ClusterReport report = leaving.shrinkTo("b");
     assertEquals(List.of("b"), report.members().stream().map(each -> each.name()).toList());
+    assertNotEquals("unreachable", report.members().getFirst().health());
+    assertEquals(0, report.failuresTolerated());
     three.get(0).close();
     three.get(2).close();
     assertEquals(1, new ClusterAdmin(three.get(1).client()).shrinkTo("b").configuredVoters());

@@ -14,6 +14,7 @@ import dev.balsa.server.state.apply.VoterSource;
 import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.server.state.command.AutopilotProto.Stored;
 import dev.balsa.server.state.command.AutopilotProto.Update;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +101,7 @@ final class Shrink {
     } else if (state.enabled() && state.source() != VoterSource.SHRINK) {
       leadAndSetOneVoter(kept);
     } else if (others.isEmpty()) {
-      whenDone.accept(new ShrinkOutcome.Done(kept.id()));
+      done(kept, membership.clusterStatus());
     } else if (state.isSwapping() || now.members().stream().filter(m -> !m.learner()).count() > 1) {
       retryUntil(kept, "the leader to leave only one voter");
     } else if (!voting.isEmpty()) {
@@ -184,11 +185,13 @@ final class Shrink {
 
   private void remove(MemberInfo kept, MemberInfo observer) {
     LOG.info("removing a member to shrink the cluster", "member", observer.label());
+    // A member that has left no longer hears from the kept one.
+    ClusterStatus before = membership.clusterStatus();
     membership.changeMembers(
         new MemberChange.Remove(observer.id()),
         outcome -> {
           if (isSelf(observer) && !(outcome instanceof CommandOutcome.Failed)) {
-            whenDone.accept(new ShrinkOutcome.Done(kept.id()));
+            done(kept, before);
           } else {
             next(kept, outcome);
           }
@@ -217,6 +220,12 @@ final class Shrink {
           .node()
           .awaitRaftStatus(_ -> clock.nanoTime() - nowNanos >= PAUSE_NANOS, _ -> step(kept));
     }
+  }
+
+  private void done(MemberInfo kept, ClusterStatus seen) {
+    var only = seen.getMembersList().stream().filter(each -> each.getId() == kept.id()).toList();
+    whenDone.accept(
+        new ShrinkOutcome.Done(seen.toBuilder().clearMembers().addAllMembers(only).build()));
   }
 
   private void refuse(String reason) {

@@ -86,12 +86,7 @@ record AutopilotService(ApiContext context) {
 
   private void shrunk(UnaryCall call, ShrinkOutcome outcome) {
     switch (outcome) {
-      case ShrinkOutcome.Done(long kept) -> {
-        // A member may learn of its own removal without the entry.
-        ClusterStatus seen = context.membership().clusterStatus();
-        var only = seen.getMembersList().stream().filter(each -> each.getId() == kept).toList();
-        call.answer(WireMessage.of(seen.toBuilder().clearMembers().addAllMembers(only).build()));
-      }
+      case ShrinkOutcome.Done(ClusterStatus status) -> call.answer(WireMessage.of(status));
       case ShrinkOutcome.Refused(String reason) ->
           call.fail(
               Status.FAILED_PRECONDITION.withDescription(

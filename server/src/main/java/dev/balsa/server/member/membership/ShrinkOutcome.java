@@ -1,10 +1,12 @@
 package dev.balsa.server.member.membership;
 
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
+
 /** The end of one attempt to shrink a cluster to one member. */
 public sealed interface ShrinkOutcome {
 
-  /** That member is the only one. */
-  record Done(long memberId) implements ShrinkOutcome {}
+  /** The kept member is the only one, as this status shows. */
+  record Done(ClusterStatus status) implements ShrinkOutcome {}
 
   /** The operator has to act first. */
   record Refused(String reason) implements ShrinkOutcome {}
