@@ -373,9 +373,10 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * missing or unreadable, or if they have different ones, they wait and log why. Without {@code
      * join}, the start fails with that reason.
      *
-     * <p>If a restored cluster takes scheduled backups and later loses all its data, the members do
-     * not go back to this backup: they wait, or with the flag {@code balsa-backup-restore} restore
-     * the newest one.
+     * <p>If a cluster has had a backup directory since this restore, and later loses all its data,
+     * the members do not go back to this backup: they wait, or with the flag {@code
+     * balsa-backup-restore} restore the newest one. Otherwise they restore this backup again,
+     * however old it is; but if that flag asks for other backups, they wait until you choose.
      *
      * @param backup a snapshot of Balsa or etcd, as from {@link ClusterAdmin#saveSnapshot}; or a
      *     directory of scheduled backups, whose newest state is restored with the archived log

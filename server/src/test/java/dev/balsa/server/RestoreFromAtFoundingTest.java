@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.ClusterAdmin;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Of the empty members of a self-managing cluster, one restores the backup that it was given. */
@@ -83,6 +85,31 @@ class RestoreFromAtFoundingTest extends ServerCluster {
     start("a", 0, from(file));
 
     assertEquals("saved", get("a"));
+  }
+
+  @Test
+  void aSnapshotThatWasRestoredBeforeBackupsBeganDoesNotReplaceThem() throws IOException {
+    Path seed = snapshot("seed");
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    flags.add(joinList(0));
+    flags.add("--balsa-voters=1");
+    start("a", 0, from(seed));
+    put("a", "later");
+    kill("a");
+    flags.add("--balsa-backup-dir=" + backups);
+    flags.add("--balsa-backup-restore");
+    start("a", 0, from(seed));
+    Eventually.until(
+        "a backup", () -> Stream.of(backups.toFile().list()).anyMatch(it -> it.endsWith(".db")));
+    kill("a");
+    wipe("a");
+
+    start("a", 0, from(seed));
+    awaitReason("a", "which may be newer");
+    kill("a");
+
+    start("a", 0, from(backups));
+    assertEquals("later", get("a"));
   }
 
   @Test

@@ -133,6 +133,15 @@ final class FoundingBackups implements Backups, AutoCloseable {
                   + " that directory; to go back once more, delete %s there")
               .formatted(later.store(), BackupSettings.RESTORE_FROM, earlier.get().fileName()));
     }
+    // No record tells of a restore before the backups began, or of a setting that has never acted.
+    if (config.get(BackupSettings.RESTORE)
+        && !source.isSamePlace(own.orElseThrow())
+        && !own.orElseThrow().list().isEmpty()) {
+      throw new IOException(
+          "%s asks for the backups in %s, which may be newer. Remove either that or %s"
+              .formatted(
+                  BackupSettings.RESTORE, own.orElseThrow().store(), BackupSettings.RESTORE_FROM));
+    }
     return restorable(state.get(), source, false);
   }
 

@@ -33,6 +33,13 @@ record RestoreSource(BalsaConfig config, Environment environment, BackupStore st
     return store.path("").toAbsolutePath();
   }
 
+  /** Whether both settings name one directory or bucket, without following links. */
+  boolean isSamePlace(RestoreSource other) {
+    return store.isLocal() && other.store.isLocal()
+        ? path().normalize().equals(other.path().normalize())
+        : store.toString().equals(other.store.toString());
+  }
+
   /** Changes with the content, and is much cheaper than a search. */
   List<?> version() throws IOException {
     return isFile() ? List.of(Files.size(path()), Files.getLastModifiedTime(path())) : store.list();
