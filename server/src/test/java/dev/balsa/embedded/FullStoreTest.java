@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.api.AlarmRequest.AlarmAction;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Bytes;
@@ -20,6 +21,9 @@ import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
+import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.state.apply.Alarm;
+import dev.balsa.server.state.apply.CommandKind;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -144,6 +149,33 @@ class FullStoreTest {
 
       Eventually.equal("[]", () -> alarms(balsa));
       assertFalse(health(balsa).contains("ALARM"));
+    }
+  }
+
+  /** The default quota falls when a single member gets the settings for three. */
+  @Test
+  void aJobFreesAStoreThatIsFarAboveItsQuota() throws Exception {
+    try (EmbeddedBalsa balsa = limited("app", 1_000_000).start()) {
+      fill(balsa.client(), "large", VALUE_BYTES, NO_SPACE);
+    }
+    try (EmbeddedBalsa balsa = limited("app", 500_000).start()) {
+      cleanUpInAJob(balsa.client());
+    }
+  }
+
+  @Test
+  void theAlarmThatAnEarlierReleaseHasRaisedStopsNoJob() throws Exception {
+    try (EmbeddedBalsa balsa = limited("app", 1_000_000).start()) {
+      fillToTheLastByte(balsa.client());
+      MemberApi api = balsa.member(0).memberApi();
+      Alarm alarm = new Alarm(api.cluster().memberId(), Alarm.NOSPACE);
+      CompletableFuture<Object> raised = new CompletableFuture<>();
+      api.writes()
+          .propose(CommandKind.ALARM, alarm.request(AlarmAction.ACTIVATE), raised::complete);
+      raised.join();
+
+      Eventually.equal(List.of(), api.cluster()::alarms);
+      cleanUpInAJob(balsa.client());
     }
   }
 

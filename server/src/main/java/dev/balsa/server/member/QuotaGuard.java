@@ -42,7 +42,8 @@ public final class QuotaGuard {
 
   /**
    * The reserve ends this part of the quota beyond it, because the writes that the members have
-   * admitted at the same time can exceed the quota.
+   * admitted at the same time can exceed the quota. A store that was larger already, as after a
+   * lower quota, counts with that size instead.
    */
   private static final int QUOTA_PER_EXCESS = 4;
 
@@ -56,6 +57,9 @@ public final class QuotaGuard {
   private final AtomicLong readAtNanos;
   private final AtomicBoolean raising = new AtomicBoolean();
   private final AtomicBoolean refused = new AtomicBoolean();
+
+  /** The store's size at the first use of the reserve; 0 while other writes are admitted. */
+  private volatile long fullAtBytes;
 
   /** When the last warning was logged. Guarded by {@link #raising}. */
   private long warnedNanos;
@@ -129,13 +133,20 @@ public final class QuotaGuard {
   /** Counts this many bytes as stored, if there is room for them. */
   boolean reserve(long costBytes) {
     long quota = quotaBytes;
-    return reserve(costBytes, keepsReserve ? quota - quota / QUOTA_PER_RESERVE : quota);
+    boolean fits = reserve(costBytes, keepsReserve ? quota - quota / QUOTA_PER_RESERVE : quota);
+    if (fits && costBytes > 0 && fullAtBytes != 0) {
+      fullAtBytes = 0;
+    }
+    return fits;
   }
 
   /** Like {@link #reserve}, for a write that may use the reserve. */
   boolean reserveForCoordination(long costBytes) {
-    long quota = quotaBytes;
-    return reserve(costBytes, quota + Math.min(quota / QUOTA_PER_EXCESS, Long.MAX_VALUE - quota));
+    if (fullAtBytes == 0) {
+      fullAtBytes = sizeBytes.get();
+    }
+    long base = Math.max(quotaBytes, fullAtBytes);
+    return reserve(costBytes, base + Math.min(base / QUOTA_PER_EXCESS, Long.MAX_VALUE - base));
   }
 
   private boolean reserve(long costBytes, long limitBytes) {

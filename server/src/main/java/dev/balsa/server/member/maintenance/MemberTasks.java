@@ -39,6 +39,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -175,8 +176,10 @@ public final class MemberTasks {
       tasks.every(SECOND / 5, new FullStoreAlarm(api, member.config().name(), quota));
     }
     if (node.quotaBytes() > 0 && settings.autoDisarm()) {
-      tasks.every(
-          SECOND, new NoSpaceAlarmReset(api, peers::isConnected, member.quota()::quotaBytes));
+      // A member with a reserve needs no alarm, and one from an earlier release would stop its
+      // jobs.
+      LongSupplier limit = quota.keepsReserve() ? () -> Long.MAX_VALUE : quota::quotaBytes;
+      tasks.every(SECOND, new NoSpaceAlarmReset(api, peers::isConnected, limit));
     }
   }
 
