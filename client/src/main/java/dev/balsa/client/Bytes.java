@@ -17,6 +17,9 @@ public final class Bytes implements Comparable<Bytes> {
 
   private final ByteString bytes;
 
+  /** 0 until it is needed. Threads may race to compute it, as for a string's hash code. */
+  private int idHash;
+
   private Bytes(ByteString bytes) {
     this.bytes = bytes;
   }
@@ -125,6 +128,16 @@ public final class Bytes implements Comparable<Bytes> {
   @Override
   public int hashCode() {
     return bytes.hashCode();
+  }
+
+  /** Returns {@link IdHash#of(byte[])}, which takes longer than the rest of a cache's read. */
+  int idHash() {
+    int hash = idHash;
+    if (hash == 0) {
+      hash = IdHash.of(toByteArray());
+      idHash = hash;
+    }
+    return hash;
   }
 
   /**

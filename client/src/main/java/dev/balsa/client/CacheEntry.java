@@ -17,7 +17,7 @@ class CacheEntry<T> {
   /** The key without the prefix of its map. */
   final byte[] id;
 
-  /** That of {@link #hashOf(byte[])}. */
+  /** That of {@link IdHash#of(byte[])}. */
   final int hash;
 
   final T value;
@@ -31,7 +31,7 @@ class CacheEntry<T> {
   CacheEntry(byte[] id, KeyValue stored, T value, int valueBytes) {
     this.id = id;
     this.value = value;
-    hash = hashOf(id);
+    hash = IdHash.of(id);
     revision = stored.modRevision();
     bytes = OVERHEAD_BYTES + id.length + valueBytes;
     checksum = checksumOf(stored);
@@ -48,33 +48,6 @@ class CacheEntry<T> {
             stored.version(),
             stored.lease());
     return new CacheEntry<>(key, stored, kept, OVERHEAD_BYTES + stored.value().size());
-  }
-
-  /**
-   * Whether an ID that consists of such characters is plain. An encoder writes a question mark for
-   * what it cannot encode, so only the bytes of a plain ID belong to no other text.
-   */
-  static boolean isPlain(int character) {
-    return character >= 0 && character < 0x80 && character != '?';
-  }
-
-  /** Returns that of the ID if it is plain, from the hash code that a string has cached. */
-  static int hashOf(String id) {
-    return id.hashCode() << 1;
-  }
-
-  /** Returns an even number for a plain ID, and an odd one for any other. */
-  static int hashOf(byte[] id) {
-    int hash = 0;
-    for (byte each : id) {
-      if (!isPlain(each)) { // with 31, numbers in binary would often collide
-        CRC32C sum = new CRC32C();
-        sum.update(id);
-        return (int) sum.getValue() | 1;
-      }
-      hash = 31 * hash + each;
-    }
-    return hash << 1;
   }
 
   private static int checksumOf(KeyValue stored) {

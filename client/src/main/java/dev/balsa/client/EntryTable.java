@@ -45,14 +45,14 @@ final class EntryTable<V extends CacheEntry<?>> {
     return index & (slots.length - 1);
   }
 
-  /** Returns null unless the ID is found, and is plain; see {@link CacheEntry#isPlain}. */
+  /** Returns null unless the ID is found, and is plain; see {@link IdHash#isPlain}. */
   V findPlain(String id) {
     // A copy and a comparison of arrays take less time than a loop over the characters.
-    return find(id.getBytes(ISO_8859_1), CacheEntry.hashOf(id));
+    return find(id.getBytes(ISO_8859_1), IdHash.of(id));
   }
 
-  V find(byte[] id) {
-    return find(id, CacheEntry.hashOf(id));
+  V find(Bytes id) {
+    return find(id.toByteArray(), id.idHash());
   }
 
   @SuppressWarnings("unchecked")

@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * The place of a record in a {@link MapIndex}: its order field, and then its ID. A row remembers
@@ -45,6 +46,11 @@ sealed class IndexRow<V> implements SortedTree.Position<IndexRow<V>> {
 
   Object field() {
     return field;
+  }
+
+  /** Whether it replaces the other row in each of that one's trees. */
+  boolean hasPlaceOf(IndexRow<V> other) {
+    return Objects.equals(keys, other.keys) && compareWith(other) == 0;
   }
 
   @Override

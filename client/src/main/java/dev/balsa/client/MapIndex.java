@@ -190,7 +190,7 @@ public final class MapIndex<K extends @Nullable Object, V> {
   /** Returns a copy of the values that have this key, in order. {@link #page} has their IDs. */
   public List<V> get(K key) {
     Span<V> span = span(key);
-    return copy(span.rows().slice(span.from(), span.to()), index::valueOf);
+    return valuesOf(slice(span, span.to() - span.from()));
   }
 
   /** Returns how many records have this key. */
@@ -212,27 +212,31 @@ public final class MapIndex<K extends @Nullable Object, V> {
     }
     Span<V> rest =
         cursor == null || cursor.isBlank() ? span(key) : after(IndexCursor.parse(cursor), key);
-    int count = Math.min(limit, rest.to() - rest.from());
-    int from = order.descending ? rest.to() - count : rest.from();
-    List<IndexRow<V>> rows = rest.rows().slice(from, from + count);
-    String next =
-        count == rest.to() - rest.from()
-            ? null
-            : IndexCursor.format(order.descending ? rows.getFirst() : rows.getLast());
-    return new Page<>(copy(rows, this::entryOf), next);
-  }
-
-  private Entry<V> entryOf(IndexRow<V> row) {
-    return new Entry<>(new String(row.entry.id, UTF_8), index.valueOf(row), row.entry.revision);
-  }
-
-  private <T> List<T> copy(List<IndexRow<V>> ascending, Function<IndexRow<V>, T> part) {
-    int count = ascending.size();
-    List<T> parts = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      parts.add(part.apply(ascending.get(order.descending ? count - 1 - i : i)));
+    List<IndexRow<V>> rows = slice(rest, Math.min(limit, rest.to() - rest.from()));
+    // In a short loop of their own, the processor fetches many records from memory at once.
+    List<V> values = valuesOf(rows);
+    List<Entry<V>> entries = new ArrayList<>(rows.size());
+    for (int i = 0; i < rows.size(); i++) {
+      CacheEntry<V> each = rows.get(i).entry;
+      entries.add(new Entry<>(new String(each.id, UTF_8), values.get(i), each.revision));
     }
-    return Collections.unmodifiableList(parts);
+    String next = limit < rest.to() - rest.from() ? IndexCursor.format(rows.getLast()) : null;
+    return new Page<>(Collections.unmodifiableList(entries), next);
+  }
+
+  /** Returns the first rows of a span in the order of this index. */
+  private List<IndexRow<V>> slice(Span<V> span, int count) {
+    return order.descending
+        ? span.rows().slice(span.to() - count, span.to()).reversed()
+        : span.rows().slice(span.from(), span.from() + count);
+  }
+
+  private List<V> valuesOf(List<IndexRow<V>> rows) {
+    List<V> values = new ArrayList<>(rows.size());
+    for (int i = 0; i < rows.size(); i++) {
+      values.add(index.valueOf(rows.get(i)));
+    }
+    return Collections.unmodifiableList(values);
   }
 
   private Span<V> after(IndexCursor cursor, K key) {
@@ -250,7 +254,7 @@ public final class MapIndex<K extends @Nullable Object, V> {
     int from = bounds.isEmpty() ? 0 : new Bound(null, false, true).indexIn(rows);
     int to = rows.size();
     for (Bound each : bounds) {
-      requireAlike(each.field(), rows.size() == 0 ? null : rows.last().field());
+      requireAlike(each.field(), rows.size() == 0 ? null : rows.get(rows.size() - 1).field());
       if (each.upper()) {
         to = Math.min(to, each.indexIn(rows));
       } else {

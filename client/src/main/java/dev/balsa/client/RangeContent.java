@@ -1,8 +1,5 @@
 package dev.balsa.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.balsa.api.WellFormedText;
 import dev.balsa.client.FollowerCore.Change;
 import dev.balsa.client.FollowerCore.Commit;
 import dev.balsa.client.engine.ClientContext;
@@ -37,8 +34,12 @@ final class RangeContent<V extends CacheEntry<?>> {
   /** Something that is derived from the keys, and changes with them under the monitor. */
   interface Index<V> {
 
-    /** Runs outside the monitor, and returns the step that applies the changes under it. */
-    Runnable prepare(List<Change<V>> changes);
+    /**
+     * Runs outside the monitor, and returns the step that applies the changes under it.
+     *
+     * @param ranks for each change, a hint at how many keys precede its own
+     */
+    Runnable prepare(List<Change<V>> changes, int[] ranks);
 
     /** Adds the first entries, before the index has readers. */
     void fill(SortedTree<V> entries);
@@ -98,11 +99,11 @@ final class RangeContent<V extends CacheEntry<?>> {
         return found;
       }
     }
-    return get(WellFormedText.require(id).getBytes(UTF_8));
+    return get(Bytes.of(id));
   }
 
   /** Returns null if there is no such entry. */
-  V get(byte[] id) {
+  V get(Bytes id) {
     View<V> seen = view;
     if (seen != null && seen.table() != null) {
       V found = seen.table().find(id);
@@ -110,12 +111,12 @@ final class RangeContent<V extends CacheEntry<?>> {
         return found;
       }
     }
-    return snapshot().find(CacheEntry.at(id));
+    return snapshot().find(CacheEntry.at(id.toByteArray()));
   }
 
   private static boolean isPlain(String id) {
     for (int i = 0; i < id.length(); i++) {
-      if (!CacheEntry.isPlain(id.charAt(i))) {
+      if (!IdHash.isPlain(id.charAt(i))) {
         return false;
       }
     }
@@ -226,7 +227,7 @@ final class RangeContent<V extends CacheEntry<?>> {
     view = null;
     keys = noKeys;
     bytes = 0;
-    size.set(0, 0);
+    reportSize();
     for (int i = 0; i < indexes.size(); i++) {
       Index<V> index = indexes.get(i).get();
       if (index != null) {
@@ -239,26 +240,29 @@ final class RangeContent<V extends CacheEntry<?>> {
     List<Change<V>> changes = commit.changes();
     SortedTree<V> next = keys();
     long growth = 0;
+    int[] ranks = new int[changes.size()];
     if (areAppended(changes, next)) {
       next = next.withLast(changes.stream().map(Change::after).toList());
       growth = changes.stream().mapToLong(each -> each.after().bytes).sum();
     } else {
-      for (Change<V> each : changes) {
+      for (int i = 0; i < ranks.length; i++) {
+        Change<V> each = changes.get(i);
         V any = each.after() != null ? each.after() : each.before();
         if (any != null) {
           SortedTree.Position<V> position = CacheEntry.at(any.id);
           V old = next.find(position); // not the one before the change, if this is a repetition
           growth += (each.after() == null ? 0 : each.after().bytes) - (old == null ? 0 : old.bytes);
+          ranks[i] = next.countBefore(position);
           next = next.with(position, each.after());
         }
       }
     }
-    show(commit, next, growth, indexes().stream().map(each -> each.prepare(changes)).toList());
+    show(commit, next, growth, indexes().stream().map(it -> it.prepare(changes, ranks)).toList());
   }
 
   /** Whether changes only add keys at the end, as those of a first load do. */
   private boolean areAppended(List<Change<V>> changes, SortedTree<V> tree) {
-    V last = tree.size() == 0 ? null : tree.last();
+    V last = tree.size() == 0 ? null : tree.get(tree.size() - 1);
     for (Change<V> each : changes) {
       if (each.after() == null
           || (last != null && Arrays.compareUnsigned(last.id, each.after().id) >= 0)) {
@@ -287,7 +291,7 @@ final class RangeContent<V extends CacheEntry<?>> {
     }
     keys = next;
     bytes += growth;
-    size.set(next.size(), bytes + (long) INDEX_ROW_BYTES * indexSteps.size() * next.size());
+    reportSize();
     if (commit.whole()) {
       shown = point;
       reported = stillReported;
@@ -295,6 +299,10 @@ final class RangeContent<V extends CacheEntry<?>> {
       VarHandle.storeStoreFence(); // readers see the new view before any change of the table
       view = new View<>(next, updated(table, commit.changes()));
     }
+  }
+
+  synchronized void reportSize() {
+    size.set(keys.size(), bytes + (long) INDEX_ROW_BYTES * indexes.size() * keys.size());
   }
 
   private EntryTable<V> updated(EntryTable<V> table, List<Change<V>> changes) {

@@ -110,7 +110,7 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
   }
 
   @Override
-  public Object get(byte[] key) {
+  public Object get(Bytes key) {
     return valueOf(content.get(key));
   }
 

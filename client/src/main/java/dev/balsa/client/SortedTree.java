@@ -76,11 +76,6 @@ final class SortedTree<E> {
     return size == 0 ? null : item(0);
   }
 
-  /** The tree must not be empty. */
-  E last() {
-    return children == null ? item(size - 1) : child(children.length - 1).last();
-  }
-
   /** Returns an index as {@link Arrays#binarySearch} does. */
   private int search(Position<E> position) {
     int low = 0;
@@ -123,6 +118,32 @@ final class SortedTree<E> {
       count += child(i).size;
     }
     return count;
+  }
+
+  /** The index must be below the size. */
+  E get(int index) {
+    if (children == null) {
+      return item(index);
+    }
+    int i = 0;
+    int rest = index;
+    while (rest >= child(i).size) {
+      rest -= child(i++).size;
+    }
+    return child(i).get(rest);
+  }
+
+  /** Returns a tree in which an element has replaced the one at an index, with its position. */
+  SortedTree<E> withAt(int index, E element) {
+    if (children == null) {
+      return node(splice(items, index, 1, new Object[] {element}), null);
+    }
+    int i = 0;
+    int rest = index;
+    while (rest >= child(i).size) {
+      rest -= child(i++).size;
+    }
+    return withChild(i, child(i).withAt(rest, element));
   }
 
   /** Returns the elements from an index, inclusive, to another, exclusive. */
@@ -179,6 +200,9 @@ final class SortedTree<E> {
     }
     int index = childIndex(found);
     SortedTree<E> next = child(index).changed(position, added);
+    if (next.items.length >= MIN_WIDTH && next.items.length <= MAX_WIDTH) {
+      return withChild(index, next);
+    }
     int total = size - child(index).size + next.size;
     int replaced = next.items.length < MIN_WIDTH ? 2 : 1;
     if (replaced == 2) {
@@ -189,6 +213,14 @@ final class SortedTree<E> {
         splice(items, index, replaced, firstsOf(parts)),
         splice(children, index, replaced, parts),
         total);
+  }
+
+  private SortedTree<E> withChild(int index, SortedTree<E> next) {
+    Object first = next.items[0];
+    return new SortedTree<>(
+        first == items[index] ? items : splice(items, index, 1, new Object[] {first}),
+        splice(children, index, 1, new Object[] {next}),
+        size - child(index).size + next.size);
   }
 
   private SortedTree<E> followedBy(SortedTree<E> sibling) {
@@ -226,8 +258,10 @@ final class SortedTree<E> {
   private static Object[] splice(Object[] array, int index, int removed, Object[] added) {
     Object[] copy = Arrays.copyOf(array, array.length - removed + added.length);
     System.arraycopy(added, 0, copy, index, added.length);
-    int rest = index + removed;
-    System.arraycopy(array, rest, copy, index + added.length, array.length - rest);
+    if (removed != added.length) {
+      int rest = index + removed;
+      System.arraycopy(array, rest, copy, index + added.length, array.length - rest);
+    }
     return copy;
   }
 }

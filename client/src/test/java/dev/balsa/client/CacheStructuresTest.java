@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +53,8 @@ class CacheStructuresTest {
           assertEquals(
               List.copyOf(model.subSet(number, end)),
               tree.slice(tree.countBefore(at(number)), tree.countBefore(at(end))));
-          assertEquals(List.of(model.first(), model.last()), List.of(tree.first(), tree.last()));
+          assertEquals(model.first(), tree.first());
+          assertEquals(model.last(), tree.get(tree.size() - 1));
         }
       }
       assertEquals(List.copyOf(model), tree.slice(0, tree.size()));
@@ -60,6 +62,19 @@ class CacheStructuresTest {
       List<Integer> all = List.copyOf(model);
       int first = random.nextInt(all.size() + 1);
       tree = SortedTree.ofSorted(all.subList(0, first)).withLast(all.subList(first, all.size()));
+    }
+  }
+
+  @Test
+  void anElementThatIsReplacedByItsIndexIsGoneFromEveryLevel() {
+    List<Integer> numbers = IntStream.range(0, 5_000).boxed().toList();
+    SortedTree<Number> tree = SortedTree.ofSorted(List.<Number>copyOf(numbers));
+    for (int each : numbers) {
+      assertEquals(each, tree.get(each));
+      tree = tree.withAt(each, (long) each);
+    }
+    for (long each : numbers) {
+      assertEquals(each, tree.find(other -> Long.compare(each, other.longValue())));
     }
   }
 
@@ -84,7 +99,7 @@ class CacheStructuresTest {
         String id =
             number < collisions ? colliding(number) : (number % 7 == 0 ? "é" : "id") + number;
         CacheEntry<KeyValue> next = entry(id);
-        CacheEntry<KeyValue> found = table.find(next.id);
+        CacheEntry<KeyValue> found = table.find(Bytes.of(id));
         if (found != null || table.isComplete()) {
           assertSame(model.get(id), found);
         }
@@ -95,7 +110,7 @@ class CacheStructuresTest {
         } else {
           model.remove(id);
           table.remove(next);
-          assertNull(table.find(next.id));
+          assertNull(table.find(Bytes.of(id)));
         }
       }
       assertEquals(collisions < 256, table.isComplete());

@@ -23,7 +23,7 @@ public interface RangeCopy<K, V> extends AutoCloseable {
 
   @Nullable V get(String key);
 
-  @Nullable V get(byte[] key);
+  @Nullable V get(K key);
 
   /** Returns the values of one revision, in the order of their keys. */
   List<V> values();

@@ -102,7 +102,7 @@ public final class KeyRangeCache implements AutoCloseable {
 
   /** Returns the cached value of a key; empty if the key does not exist. */
   public Optional<KeyValue> get(Bytes key) {
-    return Optional.ofNullable(copy.get(key.toByteArray()));
+    return Optional.ofNullable(copy.get(key));
   }
 
   /** Returns a copy of the whole range, as of one revision. */

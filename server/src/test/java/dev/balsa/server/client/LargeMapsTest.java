@@ -11,6 +11,7 @@ import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.CacheSize;
 import dev.balsa.client.Get;
 import dev.balsa.client.MapCache;
 import dev.balsa.client.Reply;
@@ -29,6 +30,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -214,13 +216,17 @@ class LargeMapsTest extends OnEachServer {
             text -> {
               int count = text.equals("old") ? 0 : decoded.incrementAndGet();
               if (count == 16) { // the end of the first page, which has nearly 5 MB
-                tap.failNextRead(Status.UNIMPLEMENTED.withDescription("no route"));
+                String service = "unknown service etcdserverpb.KV"; // no other member is tried
+                tap.failNextRead(Status.UNIMPLEMENTED.withDescription(service));
               }
               return count > 16 && again.complete(null) ? resumed.join() : text.strip();
             });
     try (Relay relay = new Relay(server.clientPort());
         BalsaClient far = clientAt(relay.endpoint()).interceptors(tap).build();
         MapCache<String> cache = far.kv().map("m/", failing).cache().await()) {
+      List<CacheSize> sizes = new ArrayList<>();
+      far.onCache(sizes::add);
+      long bytes = sizes.getFirst().bytes();
       relay.cut();
       map.putAll(records("", 30, "new" + " ".repeat(300_000))).await();
       long last = map.put("z", "new").await();
@@ -229,6 +235,7 @@ class LargeMapsTest extends OnEachServer {
       again.join();
       assertEquals(records("", 30, "old"), cache.snapshot());
       assertEquals(Optional.of("old"), cache.get("0"));
+      assertEquals(bytes, sizes.getFirst().bytes(), "the first attempt's records are gone");
       resumed.complete("new");
       cache.awaitRevision(last).await();
       assertEquals(Collections.nCopies(31, "new"), List.copyOf(cache.snapshot().values()));
