@@ -152,9 +152,27 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
     }
     chain.step(
         () -> kv.read(Get.key(range.key()).countOnly(), GetResult::revision),
-        latest ->
-            chain.step(() -> inTime(catchUp(latest, byListener, true), latest), chain::complete));
+        latest -> {
+          Reply<Void> watched = new Reply<>();
+          completeOnceWatched(watched);
+          Supplier<Reply<Void>> caughtUp = () -> inTime(catchUp(latest, byListener, true), latest);
+          chain.step(() -> inTime(watched, latest), none -> chain.step(caughtUp, chain::complete));
+        });
     return chain.reply();
+  }
+
+  /**
+   * Waits while the watch resumes. A restored cluster may have reached the revision of this copy
+   * with other values, and only the check of a new stream notices that.
+   */
+  private void completeOnceWatched(Reply<@Nullable Void> wait) {
+    Watcher watcher = current.watcher;
+    if (watcher == null || content.hasEnded() || context.isClosed() || watches.isActive(watcher)) {
+      wait.complete(null);
+    } else if (!wait.isDone()) {
+      context.pause(
+          FIRST_PROMPT_NANOS, () -> context.execute(wait, () -> completeOnceWatched(wait)));
+    }
   }
 
   private Reply<@Nullable Void> catchUp(long revision, boolean byListener, boolean forSync) {
@@ -428,6 +446,7 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
 
     private void retry(long delayNanos, RuntimeException failure) {
       stop();
+      content.reportSize(); // without what the load has dropped
       if (failure != null) {
         boolean news = content.failed(failure);
         CompletableFuture<Void> attempt = ready;

@@ -79,6 +79,13 @@ public final class Watches {
     return streams.engine.restores().contactLosses();
   }
 
+  /** Whether a server has created a watch, on a stream that has passed the check for a restore. */
+  boolean isActive(Watcher watcher) {
+    synchronized (streams) {
+      return watcher.activeStream() != null;
+    }
+  }
+
   void start(Watcher watcher) {
     streams.add(watcher);
   }

@@ -161,6 +161,26 @@ class RestoredClusterTest {
     assertEquals(Map.of("limit", "saved again"), cache.snapshot());
   }
 
+  /** The read of a sync cannot tell the two histories apart; only the watch's check can. */
+  @Test
+  void aSyncWaitsForTheCheckOfARestoredClusterThatHasReachedTheCachesRevision() throws Exception {
+    RequestTap tap = new RequestTap();
+    BalsaClient client = closeLater(clientOf(fromBackup().member(0)).interceptors(tap).build());
+    SharedMap<String> config = client.kv().map("config/", ValueCodec.text());
+    MapCache<String> cache = closeLater(config.cache().await());
+    cache.awaitRevision(config.put("limit", "lost").await()).await();
+    EmbeddedBalsa restored = fromBackup();
+    restored.client().kv().put("config/limit", "of the same revision").await();
+    BlockingQueue<Runnable> delayed = tap.delayNextWatch();
+
+    switchTo(restored.member(0));
+
+    Runnable resume = delayed.take();
+    var synced = cache.sync().thenApply(done -> cache.snapshot());
+    resume.run();
+    assertEquals(Map.of("limit", "of the same revision"), synced.toCompletableFuture().get());
+  }
+
   @Test
   void theListenerOfAMapGetsEachRecordThatDiffersOnceAndThenFollows() throws Exception {
     SharedMap<String> config = connect().kv().map("config/", ValueCodec.text());
