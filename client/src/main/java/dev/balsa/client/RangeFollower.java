@@ -74,6 +74,8 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
   interface Observer<V> {
 
     /**
+     * Called when readers see this revision.
+     *
      * @param watched every change since the previous call, in the order of the watch and with
      *     {@link Change#stored}; null after a load, which skips revisions
      */

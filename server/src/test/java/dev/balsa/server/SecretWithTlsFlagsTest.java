@@ -82,7 +82,8 @@ class SecretWithTlsFlagsTest {
       String flag = "--" + prefix + FLAGS.get(bit);
       if ((bits >> bit & 1) == 0) {
         continue;
-      } else if (flag.endsWith("cert-file")) {
+      }
+      if (flag.endsWith("cert-file")) {
         all.addAll(
             List.of(flag + "=" + own.certificate(), "--" + prefix + "key-file=" + own.key()));
       } else {

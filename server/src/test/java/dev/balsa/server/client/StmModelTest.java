@@ -88,8 +88,9 @@ class StmModelTest {
   }
 
   private void work(BalsaClient client, Random random, String name) {
+    List<Isolation> levels = List.of(Isolation.values());
     for (int call = 0; call < 20; call++) {
-      Isolation level = Isolation.values()[random.nextInt(Isolation.values().length)];
+      Isolation level = levels.get(random.nextInt(levels.size()));
       long steps = random.nextLong();
       String value = name + "/" + call;
       long notBefore = acknowledged.get();
