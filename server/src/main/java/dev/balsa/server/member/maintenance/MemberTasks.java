@@ -176,8 +176,7 @@ public final class MemberTasks {
       tasks.every(SECOND / 5, new FullStoreAlarm(api, member.config().name(), quota));
     }
     if (node.quotaBytes() > 0 && settings.autoDisarm()) {
-      // A member with a reserve needs no alarm, and one from an earlier release would stop its
-      // jobs.
+      // The reserve replaces the alarm; one that an earlier release has raised would stop jobs.
       LongSupplier limit = quota.keepsReserve() ? () -> Long.MAX_VALUE : quota::quotaBytes;
       tasks.every(SECOND, new NoSpaceAlarmReset(api, peers::isConnected, limit));
     }
