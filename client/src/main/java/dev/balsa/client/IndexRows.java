@@ -201,7 +201,7 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
         nextUnplaced = nextUnplaced.with(CacheEntry.at(id), null);
       }
       IndexRow<V> next = after == null ? null : rowFor(after);
-      // If each record has a row, the rank is right, and saves a third of the time.
+      // If each record has a row, the rank is right, and saves a search.
       IndexRow<V> hinted = rank < nextById.size() ? nextById.get(rank) : null;
       boolean right = hinted != null && at.compareWith(hinted) == 0;
       IndexRow<V> old = right ? hinted : nextById.find(at);

@@ -29,12 +29,13 @@ final class SortedTree<E> {
   /** Null in a leaf. */
   private final Object[] children;
 
-  private final int size;
+  /** How many elements precede each child, and last how many there are; null in a leaf. */
+  private final int[] starts;
 
-  private SortedTree(Object[] items, Object[] children, int size) {
+  private SortedTree(Object[] items, Object[] children, int[] starts) {
     this.items = items;
     this.children = children;
-    this.size = size;
+    this.starts = starts;
   }
 
   static <E> SortedTree<E> empty() {
@@ -50,11 +51,11 @@ final class SortedTree<E> {
   }
 
   private static <E> SortedTree<E> node(Object[] items, Object[] children) {
-    int size = children == null ? items.length : 0;
+    int[] starts = children == null ? null : new int[children.length + 1];
     for (int i = 0; children != null && i < children.length; i++) {
-      size += ((SortedTree<?>) children[i]).size;
+      starts[i + 1] = starts[i] + ((SortedTree<?>) children[i]).size();
     }
-    return new SortedTree<>(items, children, size);
+    return new SortedTree<>(items, children, starts);
   }
 
   @SuppressWarnings("unchecked")
@@ -68,12 +69,12 @@ final class SortedTree<E> {
   }
 
   int size() {
-    return size;
+    return children == null ? items.length : starts[children.length];
   }
 
   /** Returns null if the tree is empty. */
   E first() {
-    return size == 0 ? null : item(0);
+    return items.length == 0 ? null : item(0);
   }
 
   /** Returns an index as {@link Arrays#binarySearch} does. */
@@ -113,11 +114,11 @@ final class SortedTree<E> {
       return found >= 0 ? found : ~found;
     }
     int index = childIndex(found);
-    int count = child(index).countBefore(position);
-    for (int i = 0; i < index; i++) {
-      count += child(i).size;
-    }
-    return count;
+    return starts[index] + child(index).countBefore(position);
+  }
+
+  private int childWith(int index) {
+    return childIndex(Arrays.binarySearch(starts, index));
   }
 
   /** The index must be below the size. */
@@ -125,12 +126,8 @@ final class SortedTree<E> {
     if (children == null) {
       return item(index);
     }
-    int i = 0;
-    int rest = index;
-    while (rest >= child(i).size) {
-      rest -= child(i++).size;
-    }
-    return child(i).get(rest);
+    int i = childWith(index);
+    return child(i).get(index - starts[i]);
   }
 
   /** Returns a tree in which an element has replaced the one at an index, with its position. */
@@ -138,12 +135,8 @@ final class SortedTree<E> {
     if (children == null) {
       return node(splice(items, index, 1, new Object[] {element}), null);
     }
-    int i = 0;
-    int rest = index;
-    while (rest >= child(i).size) {
-      rest -= child(i++).size;
-    }
-    return withChild(i, child(i).withAt(rest, element));
+    int i = childWith(index);
+    return withChild(i, child(i).withAt(index - starts[i], element));
   }
 
   /** Returns the elements from an index, inclusive, to another, exclusive. */
@@ -154,22 +147,18 @@ final class SortedTree<E> {
   }
 
   void forEach(Consumer<E> action) {
-    forEach(0, size, action);
+    forEach(0, size(), action);
   }
 
   private void forEach(int from, int to, Consumer<E> action) {
     if (children == null) {
-      for (int i = Math.max(from, 0); i < Math.min(to, size); i++) {
+      for (int i = Math.max(from, 0); i < Math.min(to, items.length); i++) {
         action.accept(item(i));
       }
       return;
     }
-    int start = 0;
-    for (int i = 0; i < children.length && start < to; i++) {
-      if (start + child(i).size > from) {
-        child(i).forEach(from - start, to - start, action);
-      }
-      start += child(i).size;
+    for (int i = childWith(from); i < children.length && starts[i] < to; i++) {
+      child(i).forEach(from - starts[i], to - starts[i], action);
     }
   }
 
@@ -203,24 +192,26 @@ final class SortedTree<E> {
     if (next.items.length >= MIN_WIDTH && next.items.length <= MAX_WIDTH) {
       return withChild(index, next);
     }
-    int total = size - child(index).size + next.size;
     int replaced = next.items.length < MIN_WIDTH ? 2 : 1;
     if (replaced == 2) {
       next = index == 0 ? next.followedBy(child(1)) : child(--index).followedBy(next);
     }
     Object[] parts = next.parts();
-    return new SortedTree<>(
-        splice(items, index, replaced, firstsOf(parts)),
-        splice(children, index, replaced, parts),
-        total);
+    return node(
+        splice(items, index, replaced, firstsOf(parts)), splice(children, index, replaced, parts));
   }
 
   private SortedTree<E> withChild(int index, SortedTree<E> next) {
     Object first = next.items[0];
+    int growth = next.size() - child(index).size();
+    int[] moved = growth == 0 ? starts : starts.clone();
+    for (int i = index + 1; growth != 0 && i < moved.length; i++) {
+      moved[i] += growth;
+    }
     return new SortedTree<>(
         first == items[index] ? items : splice(items, index, 1, new Object[] {first}),
         splice(children, index, 1, new Object[] {next}),
-        size - child(index).size + next.size);
+        moved);
   }
 
   private SortedTree<E> followedBy(SortedTree<E> sibling) {
