@@ -236,7 +236,8 @@ public final class MapCache<V> implements AutoCloseable {
   /**
    * Completes when the cache shows everything that any client had written before this call. That
    * takes about one round trip, and needs a quorum. It fails as a read of the map does, or with
-   * {@link UnavailableException} if the cache does not catch up within the request timeout.
+   * {@link UnavailableException} if the cache does not catch up within the request timeout. It may
+   * have to wait while another watch of this client replays a long history.
    *
    * <p>etcd before 3.4.31 and 3.5.13, and its gRPC proxy, cannot tell that a watch is up to date.
    * If the latest revision has changed no record of this map, the cache then loads the map again.
