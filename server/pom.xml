@@ -715,6 +715,8 @@
                     <include>**/SkewedClock.class</include>
                     <include>**/Calls.class</include>
                     <include>**/LogTap*.class</include>
+                    <include>**/Browser.class</include>
+                    <include>**/Browser$*.class</include>
                   </includes>
                 </configuration>
               </execution>

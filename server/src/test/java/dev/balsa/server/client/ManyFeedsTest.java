@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Feeds neither fill a small heap nor hold up the rest of the client, and get every change. */
+@Tag("extended")
 @Timeout(600)
 class ManyFeedsTest {
 
@@ -19,7 +20,6 @@ class ManyFeedsTest {
   }
 
   @Test
-  @Tag("extended")
   void tenThousandBlockedFeedsOfACacheGetOneLargePutAll() throws Exception {
     run("cache", "blocked", 10_000, 10_000, 20, 1);
   }
@@ -30,13 +30,11 @@ class ManyFeedsTest {
   }
 
   @Test
-  @Tag("extended")
   void aThousandCountingFeedsOfAMapGetOneLargePutAll() throws Exception {
     run("map", "counting", 1_000, 10_000, 20, 1);
   }
 
   @Test
-  @Tag("extended")
   void fortyBlockedFeedsOfASmallCacheCatchUpFromTheStore() throws Exception {
     run("cache", "blocked", 40, 10, 10_000, 120);
   }
@@ -47,7 +45,6 @@ class ManyFeedsTest {
   }
 
   @Test
-  @Tag("extended")
   void tenThousandBlockedFeedsOfAMapDelayNothingElse() throws Exception {
     run("map", "blocked", 10_000, 1, 1_000, 20);
   }

@@ -70,6 +70,7 @@ class EveryFlagTest {
       Map.of(
           "balsa-(voters|founders|voter-timeout|bootstrap|ephemeral)", Map.of("balsa-join", "a"),
           "balsa-backup-(?!dir).*", Map.of("balsa-backup-dir", "a"),
+          "balsa-restore-unencrypted", Map.of("balsa-restore-from", "a"),
           "balsa-audit-(?!log).*", Map.of("balsa-audit-log", "stdout"),
           "balsa-discovery-dns", Map.of("discovery-srv", "a"),
           "balsa-client-cert-allowed-cn",

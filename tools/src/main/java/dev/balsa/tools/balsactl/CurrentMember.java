@@ -99,9 +99,10 @@ final class CurrentMember {
 
   /** The connected endpoints, beginning with the current one; never empty. */
   private List<String> candidates() {
-    List<String> open;
-    while ((open = OpenEndpoints.of(client).names()).isEmpty()) {
+    List<String> open = OpenEndpoints.of(client).names();
+    while (open.isEmpty()) {
       awaitConnection();
+      open = OpenEndpoints.of(client).names();
     }
     String preferred = current;
     return open.stream().sorted(Comparator.comparing(each -> !each.equals(preferred))).toList();
