@@ -67,7 +67,8 @@ public final class Txn implements Op {
 
   /**
    * Marks the transaction as safe to repeat, so that the client may resend it when a response is
-   * lost. The result is that of the last execution.
+   * lost. The result is that of the last execution, which sees what an earlier one has written. So
+   * the conditions may fail although the transaction has succeeded.
    *
    * <p>You need this only where writes do not take effect exactly once; see {@link Kv}.
    */

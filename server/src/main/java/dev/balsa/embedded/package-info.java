@@ -35,6 +35,9 @@
  * run on the calling thread, and may read the disk. The console and the JSON gateway of a member
  * that joins are off unless you set the flag {@code balsa-console}.
  *
+ * <p>While its member is down, a client can only use addresses that it knows: if all other members
+ * are replaced while it cannot reach them, restart the application.
+ *
  * <h2>Members without join</h2>
  *
  * <p>{@code start()} refuses {@code config-file}, and flags that would have no effect, such as

@@ -21,10 +21,17 @@
  * than the default. Removal is cheapest if few versions outlive a compaction, as with counters and
  * queues, because long runs of old versions are deleted at once.
  *
- * <p>An embedded member compacts early by default, unless it is given a retention. It raises no
- * {@code NOSPACE} in the log: it refuses the application's writes at 95 % of its quota, and admits
- * {@link dev.balsa.server.member.heap.CoordinationWrites} with values of up to 8 KiB until 125 % of
- * the quota, or of a store that was larger already. While it is full, the history is compacted
- * whenever it takes a twentieth of the quota, or a thirty-second of the heap share.
+ * <p>Outside the quota, the leader keeps more log for a member that lags: up to eight times the
+ * size of the store, but never more than half of the free space. A member also keeps a cache in an
+ * unlinked file. It takes at most twice the size of the store, 8 GiB, or a tenth of the free space,
+ * and is freed when the disk fills up.
+ *
+ * <p>An embedded member compacts early by default, unless it is given a retention or a compaction
+ * mode. Without a directory and a quota of your own, only a retention turns that off. An embedded
+ * member raises no {@code NOSPACE} in the log: it refuses the application's writes at 95 % of its
+ * quota, and admits {@link dev.balsa.server.member.heap.CoordinationWrites} with values of up to 8
+ * KiB until 125 % of the quota, or of a store that was larger already. While it is full, the
+ * history is compacted whenever it takes a twentieth of the quota, or a thirty-second of the heap
+ * share.
  */
 package dev.balsa.server.member.space;

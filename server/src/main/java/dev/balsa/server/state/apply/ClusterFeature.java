@@ -7,6 +7,10 @@ import java.util.List;
  * A rule or stored form that an earlier release would misread, and that therefore waits for a
  * {@link ClusterFormat}. Ask {@link ClusterSnapshot#has} before using it.
  *
+ * <p>Without format 3, concurrent writes that make the values kept by an {@code ignore_value}
+ * transaction many times larger can exhaust the members' heaps. And if all members restart
+ * together, the loss of their tokens can end a watch of etcd's Go client.
+ *
  * <p>A new feature gets the format {@link ClusterFormat#LATEST}. If a release has that format
  * already, raise the constant first.
  */
