@@ -5,7 +5,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import dev.balsa.api.KeyValue;
+import dev.balsa.server.api.wire.ConsoleMethods;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
@@ -23,7 +25,8 @@ record ConsoleSteps(Dice dice, Keys keys, StoreModel model) {
 
   Step any() {
     return switch (dice.below(10)) {
-      case 0, 1, 2 -> tree();
+      case 0, 1 -> tree();
+      case 2 -> search();
       case 3, 4, 5, 6 -> changes();
       case 7 -> moment();
       case 8 -> step(new HttpCall(dice.of(PAGES), null), json -> {});
@@ -121,6 +124,31 @@ record ConsoleSteps(Dice dice, Keys keys, StoreModel model) {
           }
           if (isFromStart && !json.has("next")) {
             Messages.requireEqual("the keys of all entries", all, listed);
+          }
+        });
+  }
+
+  /** Searches a range, over gRPC as balsactl does. */
+  private Step search() {
+    Span span = keys.group().all();
+    long revision = readableRevision();
+    HttpCall search =
+        new HttpCall("tree")
+            .with("key", span.key())
+            .with("range_end", span.end())
+            .with("contains", ByteString.copyFromUtf8(Integer.toString(dice.below(100))))
+            .with("revision", revision);
+    Call call =
+        new Call(ConsoleMethods.CALL, ConsoleMethods.request("tree", search.body().toString()));
+    return new Step(
+        List.of(search, call),
+        session -> {
+          String answer = session.route().ask(call).as(BytesValue.class).getValue().toStringUtf8();
+          JsonObject json = JsonParser.parseString(answer).getAsJsonObject();
+          Messages.requireEqual(
+              "keys", (long) model.read(span, revision).size(), number(json, "keys"));
+          for (JsonElement entry : json.getAsJsonArray("entries")) {
+            keysOf(entry.getAsJsonObject(), revision);
           }
         });
   }

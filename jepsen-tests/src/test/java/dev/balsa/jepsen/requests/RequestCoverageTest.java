@@ -42,6 +42,7 @@ class RequestCoverageTest {
           Map.entry("balsactl job delete", "needs an application, and deletes only a few keys"),
           Map.entry("balsactl job resume", "needs an application, and reads only a few keys"),
           Map.entry("balsactl group status", "needs an application, and reads only a few keys"),
+          Map.entry("balsactl console", "relays the calls of the console, which are sent directly"),
           Map.entry("balsactl completion", "sends no request"),
           Map.entry("balsautl certificates", "sends no request"),
           Map.entry("balsautl completion", "sends no request"),
