@@ -201,6 +201,7 @@ final class SortedTree<E> {
         splice(items, index, replaced, firstsOf(parts)), splice(children, index, replaced, parts));
   }
 
+  @SuppressWarnings("ReferenceEquality") // the array is shared only if it has that very item
   private SortedTree<E> withChild(int index, SortedTree<E> next) {
     Object first = next.items[0];
     int growth = next.size() - child(index).size();

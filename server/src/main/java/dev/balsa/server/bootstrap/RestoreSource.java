@@ -35,7 +35,7 @@ record RestoreSource(BalsaConfig config, Environment environment, BackupStore st
 
   /** Whether both settings name one directory or bucket, without following links. */
   boolean isSamePlace(RestoreSource other) {
-    return store.isLocal() && other.store.isLocal()
+    return (store.isLocal() && other.store.isLocal())
         ? path().normalize().equals(other.path().normalize())
         : store.toString().equals(other.store.toString());
   }

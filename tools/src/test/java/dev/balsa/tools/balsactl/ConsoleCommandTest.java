@@ -199,7 +199,8 @@ class ConsoleCommandTest {
     assertEquals(0, ctl().balsactl("", "tree").exit());
     Server older =
         NettyServerBuilder.forAddress(
-                new InetSocketAddress("127.0.0.1", 0), InsecureServerCredentials.create())
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                InsecureServerCredentials.create())
             .build()
             .start();
     try {
