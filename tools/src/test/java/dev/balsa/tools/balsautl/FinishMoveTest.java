@@ -170,6 +170,7 @@ class FinishMoveTest extends ServerCluster {
   @Test
   void aMemberWithASecretSpeaksEtcdsProtocolOnlyOnRequest() throws Exception {
     String secret = "--balsa-join-secret=" + "0123456789abcdef".repeat(4);
+    peerAutoTls = false; // which is refused beside a secret
     founders = 1;
     startEtcds();
     operator.ok(0, "put", "key", "from etcd");
