@@ -315,7 +315,7 @@ groups:
           description: "Member {{ $labels.member_name }} of {{ $labels.job }} is unhealthy: balsactl cluster status says why."
       - alert: BalsaNeedsOperator
         expr: |-
-          max without (instance, pod) (balsa_cluster_notices{job=~".*(etcd|balsa).*", alarm="true", kind!~"NOSPACE|CORRUPT"}) > 0
+          max without (instance, pod) (balsa_cluster_notices{job=~".*(etcd|balsa).*", alarm="true", kind!~"NOSPACE|CORRUPT|full-store"}) > 0
         for: 1m
         labels:
           severity: critical

@@ -180,6 +180,14 @@ class FullStoreTest {
   }
 
   @Test
+  void aRefusedWriteRaisesTheAlarmAlsoWhileSmallerOnesFit() {
+    try (EmbeddedBalsa balsa = limited("app", 1_000_000).start()) {
+      fill(balsa.client(), "large", 350_000, NO_SPACE);
+      Eventually.contains("is full (NOSPACE)", () -> alarms(balsa));
+    }
+  }
+
+  @Test
   void theApplicationsDataCannotRideOnTheWritesOfALock() {
     try (EmbeddedBalsa balsa = limited("app", 1_000_000).start();
         Lease lease = balsa.client().leases().grant(TTL).await()) {

@@ -6,6 +6,7 @@ import dev.balsa.server.config.FeatureGates;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MembershipApi;
+import dev.balsa.server.member.space.FullStoreAlarm;
 import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.metrics.ClusterMetrics;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -121,7 +122,7 @@ final class GaugeBindings {
   }
 
   private static List<Reading> alarms(MemberApi memberApi) {
-    return memberApi.cluster().alarms().stream()
+    return FullStoreAlarm.withAlarmsOfLog(memberApi.cluster()).stream()
         .map(alarm -> new Reading(List.of(Long.toHexString(alarm.memberId()), alarm.typeName()), 1))
         .toList();
   }

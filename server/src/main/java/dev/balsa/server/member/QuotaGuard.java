@@ -56,7 +56,7 @@ public final class QuotaGuard {
   private final AtomicLong addedBytes = new AtomicLong();
   private final AtomicLong readAtNanos;
   private final AtomicBoolean raising = new AtomicBoolean();
-  private final AtomicBoolean refused = new AtomicBoolean();
+  private final AtomicLong refusedBytes = new AtomicLong();
 
   /** The store's size at the first use of the reserve; 0 while other writes are admitted. */
   private volatile long fullAtBytes;
@@ -89,9 +89,18 @@ public final class QuotaGuard {
     return keepsReserve;
   }
 
-  /** Whether a write was refused for the sake of the reserve since the last call. */
-  public boolean hasRefused() {
-    return refused.getAndSet(false);
+  /** The size of the store at which ordinary writes are refused. */
+  public long limitBytes() {
+    long quota = quotaBytes;
+    return keepsReserve ? quota - quota / QUOTA_PER_RESERVE : quota;
+  }
+
+  /**
+   * Returns the cost of the last write that was refused for the sake of the reserve; 0 if there was
+   * none since the previous call.
+   */
+  public long takeRefusedBytes() {
+    return refusedBytes.getAndSet(0);
   }
 
   /**
@@ -109,7 +118,7 @@ public final class QuotaGuard {
       return true;
     }
     if (keepsReserve) {
-      refused.set(true);
+      refusedBytes.set(costBytes);
     } else {
       raise(cluster, writes);
     }
@@ -132,8 +141,7 @@ public final class QuotaGuard {
 
   /** Counts this many bytes as stored, if there is room for them. */
   boolean reserve(long costBytes) {
-    long quota = quotaBytes;
-    boolean fits = reserve(costBytes, keepsReserve ? quota - quota / QUOTA_PER_RESERVE : quota);
+    boolean fits = reserve(costBytes, limitBytes());
     if (fits && costBytes > 0 && fullAtBytes != 0) {
       fullAtBytes = 0;
     }

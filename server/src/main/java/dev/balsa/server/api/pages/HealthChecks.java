@@ -15,7 +15,6 @@ import dev.balsa.server.member.health.MemberHealth;
 import dev.balsa.server.member.space.FullStoreAlarm;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -54,13 +53,9 @@ final class HealthChecks {
     this.reads = reads;
   }
 
-  /** Returns the active alarms. A full embedded member has one that is not in the log. */
+  /** Returns the active alarms. */
   List<Alarm> alarms() {
-    List<Alarm> all = new ArrayList<>(cluster.alarms());
-    if (cluster.health().has(FullStoreAlarm.KIND)) {
-      all.add(new Alarm(cluster.memberId(), Alarm.NOSPACE));
-    }
-    return all;
+    return FullStoreAlarm.withAlarmsOfLog(cluster);
   }
 
   boolean hasLeader() {

@@ -1,20 +1,25 @@
 package dev.balsa.server.member.space;
 
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.QuotaGuard;
 import dev.balsa.server.member.tasks.PeriodicTask;
 import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.Alarm;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * Tells the operator that a member with a reserve refuses the application's writes. Unlike the
- * alarm in the log, this one forbids nothing. It ends when a tenth of the quota is free again. Node
- * agent only.
+ * alarm in the log, this one forbids nothing. It ends when a tenth of the quota is free again, and
+ * the refused write would fit. Node agent only.
  */
 public final class FullStoreAlarm implements PeriodicTask {
 
   /** The kind of the alarm in the cluster's status. */
-  public static final String KIND = "full-store";
+  static final String KIND = "full-store";
 
   private static final Log LOG = Log.of(FullStoreAlarm.class);
 
@@ -22,6 +27,7 @@ public final class FullStoreAlarm implements PeriodicTask {
   private final String name;
   private final QuotaGuard quota;
   private boolean raised;
+  private long neededBytes;
 
   /** Creates the task of the member with this name. */
   public FullStoreAlarm(MemberApi api, String name, QuotaGuard quota) {
@@ -30,16 +36,30 @@ public final class FullStoreAlarm implements PeriodicTask {
     this.quota = quota;
   }
 
+  /** Returns the alarms in the log, and this one as the {@code NOSPACE} that monitoring knows. */
+  public static List<Alarm> withAlarmsOfLog(ClusterView cluster) {
+    Set<Alarm> all = new LinkedHashSet<>(cluster.alarms());
+    if (cluster.health().has(KIND)) {
+      all.add(new Alarm(cluster.memberId(), Alarm.NOSPACE));
+    }
+    return List.copyOf(all);
+  }
+
   @Override
   public void run(TaskRun run) {
-    if (!quota.hasRefused() && !raised) {
+    long refusedBytes = quota.takeRefusedBytes();
+    if (refusedBytes > 0) {
+      // A write that is too large even for an empty store says nothing about this one.
+      neededBytes = refusedBytes < quota.limitBytes() ? refusedBytes : 0;
+    } else if (!raised) {
       return;
     }
     long quotaBytes = quota.quotaBytes();
     long sizeBytes = api.maintenance().storeSizeBytes();
-    // Without this, a single write that is too large for the quota would raise the alarm.
     boolean full =
-        quotaBytes > 0 && sizeBytes >= quotaBytes - NoSpaceAlarmReset.marginBytes(quotaBytes);
+        quotaBytes > 0
+            && (sizeBytes >= quotaBytes - NoSpaceAlarmReset.marginBytes(quotaBytes)
+                || sizeBytes + neededBytes >= quota.limitBytes());
     if (full && !raised) {
       String text =
           "the store of member "
