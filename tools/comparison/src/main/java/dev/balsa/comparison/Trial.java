@@ -108,6 +108,9 @@ final class Trial implements AutoCloseable {
     samples.forEach(
         (row, all) -> medians.put(row, all.stream().sorted().toList().get(all.size() / 2)));
     medians.keySet().removeIf(row -> !rows.contains(row) && !SHARES.containsValue(row));
+    for (Row row : medians.keySet()) { // the spread tells how far a ratio can be trusted
+      System.err.println(column.title() + ", " + row + ": " + samples.get(row));
+    }
     return medians;
   }
 
