@@ -77,6 +77,7 @@ persistence:
   storageClass: ""
   accessModes: [ReadWriteOnce]
   # If you change this or the two above, helm upgrade prints the steps for the existing volumes.
+  # kubectl get pvc shows the new capacity once the disks have grown; some storage drivers need a restart of the pod for that.
   size: 10Gi
 
 backup:

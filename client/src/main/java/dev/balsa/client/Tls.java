@@ -106,6 +106,8 @@ public final class Tls {
   /**
    * Uses the join secret of a cluster, from a file like that of its members. The client then uses
    * TLS for all TCP endpoints, whatever their scheme, and accepts only members with that secret.
+   *
+   * <p>The client reads the file again for each new connection.
    */
   public static Tls secretFile(Path file) {
     return ofSecret(new SecretClient(() -> SharedSecrets.read(file)));

@@ -84,7 +84,8 @@ public final class ValueCodec<V> {
    *
    * <p><b>Updates.</b> {@link SharedMap#compute}, {@link SharedMap#replace} and an {@code Stm}
    * write only what the update has changed. They keep the fields that the class does not know, at
-   * any depth and with exact numbers. A {@code put} or {@code putOp} replaces the whole record.
+   * any depth and with exact numbers. A {@code put} or {@code putOp} replaces the whole record, and
+   * a copy under another ID has only the fields that the class knows.
    *
    * <p><b>Lists.</b> An element that stays equal keeps its unknown fields, wherever it moves. If
    * none has moved and the length is the same, the others were edited in place. Otherwise they were

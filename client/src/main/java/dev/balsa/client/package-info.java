@@ -152,6 +152,8 @@
  * repetitions. It keeps no order between records, for {@code asMap().clear()}, or after an {@code
  * OutcomeUnknownException}.
  *
+ * <p>To get order in every case, await each write, or put the changes into one transaction.
+ *
  * <h2>Waits beyond the usual limits</h2>
  *
  * <p>The manual states how long a call waits when a member fails. The client waits longer in these
@@ -193,6 +195,9 @@
  * overload. Behind a proxy that balances each request, it repeats every late read, and a late write
  * unless the previous write was slow, too.
  *
+ * <p>Copies of a process, such as restored checkpoints or cloned VMs, count as separate clients: if
+ * two of them begin equal writes, both writes take effect.
+ *
  * <h2>Unchecked failures</h2>
  *
  * <p>If a write fails, and you neither wait for its reply nor have a callback for the failure, the
@@ -223,6 +228,8 @@
  * Boot's BOM lowers Gson, JSpecify, protobuf or gRPC; Balsa works with those versions, so put them
  * into the rule's {@code excludes}. gRPC brings in Guava's Android flavour; declare {@code guava}
  * yourself to get the JRE flavour.
+ *
+ * <p>The client works in a fat jar, and in a module that {@code requires balsa.client}.
  */
 @NullMarked
 package dev.balsa.client;

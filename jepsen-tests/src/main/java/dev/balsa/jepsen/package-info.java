@@ -27,5 +27,12 @@
  *
  * <p>In a new workload, let one client watch all keys. Otherwise unknown outcomes and unobserved
  * expiries of leases can leave the search undecided.
+ *
+ * <h2>Mutation testing</h2>
+ *
+ * <p>The profile {@code mutation} uses PIT's default mutators and only quick tests, so neither the
+ * simulator nor the log's exhaustive crash and bit-flip tests. A mutant that no test reaches counts
+ * as a survivor. On a busy machine a slow test also times out, so only a failed test proves that a
+ * mutant is detected.
  */
 package dev.balsa.jepsen;

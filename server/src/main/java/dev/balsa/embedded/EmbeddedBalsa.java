@@ -298,7 +298,11 @@ public final class EmbeddedBalsa implements AutoCloseable {
       return flag("initial-cluster-token", cluster);
     }
 
-    /** Sets how many members of a new cluster vote; 3 by default. All others are observers. */
+    /**
+     * Sets how many members vote; 3 by default. All others are observers. This can raise the number
+     * that the cluster has stored, unless {@link ClusterAdmin#setVoters} has set it, but never
+     * lowers it.
+     */
     public Builder voters(int count) {
       return flag("balsa-voters", String.valueOf(count));
     }
@@ -348,6 +352,9 @@ public final class EmbeddedBalsa implements AutoCloseable {
     /**
      * Uses mutual TLS on all ports: members and clients need a certificate from the same authority.
      * All files are PEM; the certificate must be valid for a server and for a client.
+     *
+     * <p>The member reads the files again when they change. They serve both ports, so when you
+     * replace the authority, replace the clients' certificates, too.
      */
     public Builder tls(Path certificate, Path key, Path authority) {
       draft.tls = true;

@@ -51,5 +51,7 @@
  *       a.b} or Bash's exported functions. To keep those, run {@code bash "$(command -v balsactl)"
  *       lock …}.
  * </ul>
+ *
+ * <p>{@code balsactl} stores keys and values byte for byte, in any locale.
  */
 package dev.balsa.tools;

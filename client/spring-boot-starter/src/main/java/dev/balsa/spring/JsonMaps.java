@@ -42,6 +42,8 @@ import org.springframework.core.ParameterizedTypeReference;
  * <p>A primitive field that an older record lacks reads as 0 or false. A {@code ZonedDateTime} or
  * {@code OffsetDateTime} keeps its zone, unless you have chosen a pattern for the times of that
  * class.
+ *
+ * <p>An application needs Jackson only if it calls a method of this bean.
  */
 public final class JsonMaps {
 

@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
  * The content of a cluster's secret file. Each line is blank, a {@code #} comment, or one secret of
  * at least 32 characters of hex, base64 or base64url; white space around a line does not count.
  *
- * <p>A secret is its text, and is never decoded. Its holder proves the first one, and accepts all,
- * so that a secret can be replaced in steps. Immutable; no message quotes it.
+ * <p>A secret is its text, and is never decoded. A member or client identifies itself with the
+ * first secret of its file, and accepts others that use any of them, so that a secret can be
+ * replaced in steps. Immutable; no message quotes it.
  */
 public final class SharedSecrets {
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An application without any error handling moves money while a cluster with TLS, users and {@code
- * --balsa-join} loses one member after the other.
+ * --balsa-join} loses one member after the other. {@code -Dtransfers.rounds} sets how often.
  */
 @Tag("extended")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "finds the owners of sockets in /proc")

@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
 /**
  * Derives the name and the URLs of a member with {@code --balsa-join} from the machine, so that the
  * same command works on all of them. Settings that are given stay as they are. May query DNS.
+ *
+ * <p>If only the peer port has certificates, and the member has no join secret, its default client
+ * port is only on 127.0.0.1, because those certificates keep no client out.
  */
 public final class JoinDefaults {
 

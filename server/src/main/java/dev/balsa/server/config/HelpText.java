@@ -36,8 +36,8 @@ public final class HelpText {
         is enabled by --name and disabled by --name=false. Every flag has an environment variable: ETCD_ and its name
         in upper case with underscores (ETCD_DATA_DIR for --data-dir). Setting both is an error.
         Durations have units: 300ms, 5s, 1h30m.
-        A setting that etcd does not have is never ignored. The start is refused if its name is misspelt, if it
-        would have no effect, or if the config file gives it another value.
+        The start is refused if a setting that etcd does not have is misspelt, lacks another setting that it
+        needs, or has another value in the config file.
         """);
     for (SettingGroup group : Settings.groups()) {
       text.append('\n').append(group.title()).append(":\n");

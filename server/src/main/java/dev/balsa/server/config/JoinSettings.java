@@ -29,7 +29,7 @@ public final class JoinSettings {
           "balsa-voters",
           ValueTypes.number("N", 1, 9),
           "3",
-          "Number of voters, stored when the cluster is founded; other members are observers.");
+          "Number of voters; other members are observers. It can raise the number that the cluster has stored, unless you have run set-voters, but never lowers it.");
 
   /** 0 for the number of voters. */
   public static final Setting<Long> FOUNDERS =

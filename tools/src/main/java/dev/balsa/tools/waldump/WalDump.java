@@ -56,6 +56,8 @@ import picocli.CommandLine.Spec;
           + " lease-grant, ...),",
       "  conf-change for a membership change, or empty for a new leader's first entry.",
       "  A snapshot record means that the store on disk covers the log up to its index.",
+      "  In Balsa's log, the first entry of each second shows the leader's time. Each attempt of an",
+      "  exactly-once write has an entry with the same write ID, but only one of them has an effect.",
     })
 public final class WalDump implements Callable<Integer> {
 

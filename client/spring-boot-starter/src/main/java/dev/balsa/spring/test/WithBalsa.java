@@ -48,6 +48,8 @@ public @interface WithBalsa {
    * Whether to delete all keys before each test and its {@code @BeforeEach} methods. That includes
    * the keys that the application has written at its start. The test begins when the imported
    * configuration is gone from the beans, and an application that was the leader has won again.
+   *
+   * <p>Caches and the holders of locks notice the deletion a moment later.
    */
   boolean emptyStore() default false;
 }

@@ -80,5 +80,15 @@
  * as some WebSocket libraries do, or {@code Accept-Language} with a GET, as Deno does. Other sites
  * may link to the console, but cannot frame it or read its calls under {@code /balsa/}, even with
  * {@code --cors}.
+ *
+ * <h2>Access</h2>
+ *
+ * <p>The console at a client URL needs the gateway, so {@code --enable-grpc-gateway=false} removes
+ * it. The token of a log-in stays in its browser tab. With authentication on, a member refuses a
+ * browser whose client certificate has a common name, as etcd's gateway does.
+ *
+ * <p>Other sites and host names are refused on all HTTP paths, and for WebSocket. A proxy that
+ * passes the {@code Host} header on with its port, as nginx does with {@code $http_host}, needs
+ * only its name in {@code --host-whitelist}; any other needs {@code --cors}.
  */
 package dev.balsa.server.api.console;

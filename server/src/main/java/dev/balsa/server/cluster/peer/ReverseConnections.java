@@ -16,6 +16,9 @@ import java.util.ArrayDeque;
  * <p>This member's gRPC channel connects to an address inside this JVM, from which the bytes are
  * relayed over a stream that the other member keeps ready. All calls between members therefore work
  * over it.
+ *
+ * <p>etcd's peer protocol has no such connections. So while the cluster has etcd members, a member
+ * cannot send a snapshot to one that it cannot dial.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel closes, which is handled
 final class ReverseConnections implements AutoCloseable {

@@ -29,5 +29,9 @@
  *
  * <p>A member that has lost both files with its history ID may take the data of a newly founded
  * cluster. A cluster from etcd gets such an ID once all members run Balsa and have been connected.
+ *
+ * <p>The alarm about a member that an operator has to rebuild ends when its old ID is removed. If
+ * alarms name too many voters to rebuild them, and their hashes differ, the operator decides as in
+ * a tie.
  */
 package dev.balsa.server.member.damage;

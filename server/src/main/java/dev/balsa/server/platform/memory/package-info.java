@@ -34,5 +34,9 @@
  *
  * <p>Before an embedded member gives up for lack of heap, or refuses your application a large
  * result, it asks for a garbage collection. That can clear your soft references.
+ *
+ * <p>On Windows, a server whose heap runs out prints only {@code OutOfMemoryError}. With G1, the
+ * launcher has a server collect its garbage every two minutes, which gives memory back to the
+ * system; {@code -XX:+DisableExplicitGC} prevents that.
  */
 package dev.balsa.server.platform.memory;

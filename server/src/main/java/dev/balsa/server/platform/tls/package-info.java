@@ -90,5 +90,28 @@
  *   <li>If any list is damaged, the file is not loaded: a start is refused, and a running member
  *       warns and keeps the lists that it has.
  * </ul>
+ *
+ * <h2>Changed and expired files</h2>
+ *
+ * <p>If new peer files make members refuse each other, the status shows an alarm, and counts the
+ * member at fault as lost. Open connections go on, but the next restart or network failure splits
+ * the cluster. A change on an etcd member is noticed only when its connections break.
+ *
+ * <p>A member whose peer certificate has expired keeps its open connections, but gets no new ones,
+ * so the status counts it as lost. A client's open connection also outlasts the expiry or
+ * revocation of its certificate. The warning of an expiry covers the authority, too. It comes 30
+ * days ahead; for a lifetime below 120 days, when a quarter of it is left.
+ *
+ * <h2>The join secret</h2>
+ *
+ * <p>Each holder derives two authorities from the secret, one for members and one for clients, and
+ * issues itself a certificate. Only the signature is checked, so clocks, NAT and changed addresses
+ * do not matter. Any caller can see a member's certificate, with its host names.
+ *
+ * <p>A member reads a changed file within a second. Members stay connected unless one of them
+ * removes the secret with which the other still identifies itself.
+ *
+ * <p>Clients that have the secret use TLS also on an {@code http://} client URL. A proxy between
+ * members must pass TCP through; for one that speaks HTTP/2 itself, set {@code --balsa-insecure}.
  */
 package dev.balsa.server.platform.tls;

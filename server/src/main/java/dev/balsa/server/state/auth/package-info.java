@@ -93,6 +93,9 @@
  *       was started while authentication was off.
  * </ul>
  *
+ * <p>With {@code --balsa-recheck-watches=false}, a member checks a watch only when it begins, as
+ * etcd does, so even a deleted user keeps receiving events.
+ *
  * <h2>The password cache</h2>
  *
  * <p>A member uses half of its cores for bcrypt, and at least one.
@@ -116,5 +119,9 @@
  *
  * <p>{@code --balsa-password-cache=false} turns the cache off. Equal log-ins then share a check
  * only if they wait at the same time.
+ *
+ * <p>When many clients reconnect together, the cache lets a member check each user's password only
+ * once. etcd's Go client does not renew its leases until it has logged in, so their TTL must
+ * outlast those checks.
  */
 package dev.balsa.server.state.auth;

@@ -333,7 +333,7 @@ public final class DataEncryption implements FileKeys {
       if (KeyRing.readIntact(plainDisk, directory) == null) {
         ring.write(plainDisk, directory);
         LOG.warn(
-            "wrote the data keys again, because their file was missing or damaged",
+            "wrote the data keys again, because their file was missing or damaged; nothing is lost, but check the disk, and look for a job that deletes files",
             "path",
             directory.resolve(KeyRing.NAME));
       }

@@ -19,5 +19,9 @@
  *   <li>A file can have up to 156 GiB, and reading one needs room for a temporary copy.
  *   <li>A file in Glacier stops only a restore that needs it. The error names the file to retrieve.
  * </ul>
+ *
+ * <p>The bucket needs a lifecycle rule for incomplete multipart uploads because a member that never
+ * returns cannot abort its own; MinIO needs no such rule. The service of the Debian package does
+ * not see the operator's {@code ~/.aws}.
  */
 package dev.balsa.server.storage.s3;
