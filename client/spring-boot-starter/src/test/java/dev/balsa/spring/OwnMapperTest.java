@@ -71,6 +71,19 @@ class OwnMapperTest {
     assertTrue(message.startsWith("the field " + field), message);
   }
 
+  record RenamedForJackson(@JsonProperty("mail") String email) {}
+
+  record RenamedForBoth(@JsonProperty("address") @SerializedName("mail") String email) {}
+
+  @Test
+  void balsasOwnFormatRefusesAFieldThatOnlyJacksonRenames() throws Exception {
+    String message =
+        assertThrows(RuntimeException.class, () -> JsonCodec.of(RenamedForJackson.class))
+            .getMessage();
+    assertTrue(message.contains("email is called mail for Jackson"), message);
+    assertEquals("a@x", read(JsonCodec.of(RenamedForBoth.class), "{'mail':'a@x'}").email());
+  }
+
   record Line(String sku, int count) {}
 
   record Order(List<Line> lines) {}

@@ -1,6 +1,7 @@
 package dev.balsa.client.json;
 
 import com.google.gson.annotations.SerializedName;
+import dev.balsa.client.json.RecordFormat.UnfitException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -54,6 +55,23 @@ final class JavaFields {
     return given == null
         ? List.of(field.getName())
         : Stream.concat(Stream.of(given.value()), Stream.of(given.alternate())).toList();
+  }
+
+  /**
+   * Refuses a field that only Jackson's annotations rename. They may be meant for HTTP or for the
+   * store, and a wrong choice would read a stored value as null.
+   */
+  static void requireClearName(Field field) {
+    if (!field.isAnnotationPresent(SerializedName.class)) {
+      for (String name : jacksonNamesOf(field)) {
+        if (!name.isEmpty() && !FieldPath.stem(name).equals(FieldPath.stem(field.getName()))) {
+          throw new UnfitException(
+              "is called "
+                  + name
+                  + " for Jackson: add Gson's @SerializedName with its stored name");
+        }
+      }
+    }
   }
 
   /** Returns the names that Jackson's annotations give a field, without depending on Jackson. */
