@@ -43,7 +43,7 @@ final class HeapExhauster {
     exhaustHeap();
     writer.interrupt();
     long end = System.nanoTime() + PATIENCE_NANOS;
-    while (!instances.stream().allMatch(HeapExhauster::write)) {
+    while (!allWrite(instances)) {
       if (System.nanoTime() - end > 0) {
         Thread.getAllStackTraces()
             .forEach((thread, stack) -> System.out.println(thread + " " + List.of(stack)));
@@ -52,6 +52,14 @@ final class HeapExhauster {
     }
     System.out.println("all members serve again");
     instances.forEach(EmbeddedBalsa::close);
+  }
+
+  private static boolean allWrite(List<EmbeddedBalsa> instances) {
+    try {
+      return instances.stream().allMatch(HeapExhauster::write);
+    } catch (OutOfMemoryError overheadLimit) {
+      return false; // G1 also fails the allocation whose collection has freed the heap
+    }
   }
 
   /** An idle member needs no memory, and would not notice that there is none. */

@@ -122,8 +122,8 @@ class LostQuorumTest {
           .stop(BalsaServer::closeWithCluster); // keeps its vote
       Eventually.value(
           "the losses are logged", () -> linesWith("no quorum", log).size(), seen -> seen == count);
-      assertTrue(
-          linesWith("no quorum", log).get(count - 1).startsWith(lossOf(index)), log::toString);
+      String loss = lossOf(index).replace("no quorum: ", "no quorum: this member has no vote; ");
+      assertTrue(linesWith("no quorum", log).get(count - 1).startsWith(loss), log::toString);
       instances.get(index).member(0).start();
       Eventually.value(
           "the recoveries are logged",

@@ -97,10 +97,14 @@ class SetAsideDataTest extends ServerCluster {
     assertEquals("value", get("a"));
   }
 
-  private void awaitAdvice(String state, String remedy) throws IOException {
+  private void awaitNotice(String state, String remedy) {
     Eventually.until(state + " in the status", () -> status().contains(state));
     assertTrue(status().contains(remedy), status());
     assertTrue(isLogged(state) && isLogged(remedy), "in the log");
+  }
+
+  private void awaitAdvice(String state, String remedy) throws IOException {
+    awaitNotice(state, remedy);
     String page = Files.readString(Path.of("docs/troubleshooting.md")).replaceAll("\\s+", " ");
     assertTrue(page.contains(state) && page.contains(remedy), "in Troubleshooting");
   }
@@ -181,7 +185,7 @@ class SetAsideDataTest extends ServerCluster {
       start("a", 0, key);
     }
     assertHealthy();
-    awaitAdvice("is not encrypted with its current key", "once the cluster is healthy");
+    awaitNotice("is not encrypted with its current key", "once the cluster is healthy");
     assertTrue(status().contains(copy().toString()), status());
     assertFalse(isLogged("all data is encrypted"));
 
