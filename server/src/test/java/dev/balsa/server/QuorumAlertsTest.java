@@ -218,13 +218,13 @@ class QuorumAlertsTest extends MonitoredCluster {
 
   @Test
   void twoClustersOfOneNameRaiseTheAlertOnceTheyMeet() {
-    flags.add("--balsa-voters=1");
-    join(0, joinList(0));
-    join(1, joinList(1));
-    List.of(0, 1).forEach(member -> put(member, "k", "v"));
+    // A member that is alone would stop instead.
+    List.of(0, 1, 2).forEach(member -> join(member, joinList(0, 1, 2)));
+    List.of(3, 4, 5).forEach(member -> join(member, joinList(3, 4, 5)));
+    List.of(0, 3).forEach(member -> put(member, "k", "v"));
     silent();
-    kill("m1");
-    join(1, joinList(0, 1));
+    kill("m3");
+    join(3, joinList(0, 1, 2, 3, 4, 5));
     awaitMetric("balsa_cluster_name_conflict", members -> members > 0);
     fires("BalsaTwoClustersOfOneName/critical");
   }
