@@ -180,10 +180,16 @@ class FullStoreTest {
   }
 
   @Test
-  void aRefusedWriteRaisesTheAlarmAlsoWhileSmallerOnesFit() {
+  void aStoreThatIsFullOnlyForLargeValuesSaysSoAndCanBeFreed() {
     try (EmbeddedBalsa balsa = limited("app", 1_000_000).start()) {
-      fill(balsa.client(), "large", 350_000, NO_SPACE);
+      BalsaClient client = balsa.client();
+      fill(client, "large", 350_000, NO_SPACE);
       Eventually.contains("is full (NOSPACE)", () -> alarms(balsa));
+
+      client.kv().delete(Delete.prefix("data/")).await();
+      Put again = Put.of(Bytes.of("again"), incompressible(350_000, 1));
+      Eventually.succeeds(RetryLaterException.class, () -> client.kv().put(again).await());
+      Eventually.equal("[]", () -> alarms(balsa));
     }
   }
 

@@ -47,6 +47,11 @@ public final class QuotaGuard {
    */
   private static final int QUOTA_PER_EXCESS = 4;
 
+  /** For this long, a refused write counts as waiting for room. */
+  private static final long REFUSAL_NANOS = 60_000_000_000L;
+
+  private record Refusal(long costBytes, long atNanos) {}
+
   private final Store store;
   private final Clock clock;
   private final long memberId;
@@ -56,7 +61,9 @@ public final class QuotaGuard {
   private final AtomicLong addedBytes = new AtomicLong();
   private final AtomicLong readAtNanos;
   private final AtomicBoolean raising = new AtomicBoolean();
-  private final AtomicLong refusedBytes = new AtomicLong();
+
+  /** The last write that was refused for the sake of the reserve; null for none. */
+  private volatile Refusal refusal;
 
   /** The store's size at the first use of the reserve; 0 while other writes are admitted. */
   private volatile long fullAtBytes;
@@ -95,12 +102,16 @@ public final class QuotaGuard {
     return keepsReserve ? quota - quota / QUOTA_PER_RESERVE : quota;
   }
 
-  /**
-   * Returns the cost of the last write that was refused for the sake of the reserve; 0 if there was
-   * none since the previous call.
-   */
-  public long takeRefusedBytes() {
-    return refusedBytes.getAndSet(0);
+  /** Whether a write was refused for the sake of the reserve within the last minute. */
+  public boolean hasRefused() {
+    Refusal last = refusal;
+    return last != null && clock.nanoTime() - last.atNanos < REFUSAL_NANOS;
+  }
+
+  /** The room that such a write needs; 0 for none, or if even an empty store would lack it. */
+  public long neededBytes() {
+    long cost = hasRefused() ? refusal.costBytes : 0;
+    return cost < limitBytes() ? cost : 0;
   }
 
   /**
@@ -118,7 +129,7 @@ public final class QuotaGuard {
       return true;
     }
     if (keepsReserve) {
-      refusedBytes.set(costBytes);
+      refusal = new Refusal(costBytes, clock.nanoTime());
     } else {
       raise(cluster, writes);
     }

@@ -146,7 +146,7 @@ public final class MemberTasks {
       member.heap().keepsHistory();
     }
     QuotaGuard quota = member.quota();
-    var disk = new QuotaMonitor(api, member.environment(), quota::quotaBytes);
+    var disk = new QuotaMonitor(api, member.environment(), quota::quotaBytes, quota::neededBytes);
     boolean early = settings.spaceCompaction() == SpaceCompaction.EARLY;
     if (early) {
       api.writes()

@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * Tells the operator that a member with a reserve refuses the application's writes. Unlike the
  * alarm in the log, this one forbids nothing. It ends when a tenth of the quota is free again, and
- * the refused write would fit. Node agent only.
+ * no recently refused write lacks room. Node agent only.
  */
 public final class FullStoreAlarm implements PeriodicTask {
 
@@ -27,7 +27,6 @@ public final class FullStoreAlarm implements PeriodicTask {
   private final String name;
   private final QuotaGuard quota;
   private boolean raised;
-  private long neededBytes;
 
   /** Creates the task of the member with this name. */
   public FullStoreAlarm(MemberApi api, String name, QuotaGuard quota) {
@@ -47,11 +46,7 @@ public final class FullStoreAlarm implements PeriodicTask {
 
   @Override
   public void run(TaskRun run) {
-    long refusedBytes = quota.takeRefusedBytes();
-    if (refusedBytes > 0) {
-      // A write that is too large even for an empty store says nothing about this one.
-      neededBytes = refusedBytes < quota.limitBytes() ? refusedBytes : 0;
-    } else if (!raised) {
+    if (!raised && !quota.hasRefused()) {
       return;
     }
     long quotaBytes = quota.quotaBytes();
@@ -59,7 +54,7 @@ public final class FullStoreAlarm implements PeriodicTask {
     boolean full =
         quotaBytes > 0
             && (sizeBytes >= quotaBytes - NoSpaceAlarmReset.marginBytes(quotaBytes)
-                || sizeBytes + neededBytes >= quota.limitBytes());
+                || sizeBytes + quota.neededBytes() >= quota.limitBytes());
     if (full && !raised) {
       String text =
           "the store of member "

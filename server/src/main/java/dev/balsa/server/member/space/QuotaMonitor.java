@@ -43,6 +43,7 @@ public final class QuotaMonitor implements PeriodicTask {
   private final MaintenanceApi maintenance;
   private final Environment environment;
   private final LongSupplier quota;
+  private final LongSupplier neededBytes;
 
   /** Null while there is plenty of room. */
   private volatile Disk measured;
@@ -69,8 +70,12 @@ public final class QuotaMonitor implements PeriodicTask {
 
   /**
    * @param quota the quota in force; 0 for none
+   * @param neededBytes the cost of a refused write, which can find a store full well below its
+   *     quota
    */
-  public QuotaMonitor(MemberApi api, Environment environment, LongSupplier quota) {
+  public QuotaMonitor(
+      MemberApi api, Environment environment, LongSupplier quota, LongSupplier neededBytes) {
+    this.neededBytes = neededBytes;
     this.reads = api.reads();
     this.maintenance = api.maintenance();
     this.environment = environment;
@@ -123,7 +128,8 @@ public final class QuotaMonitor implements PeriodicTask {
     if (size < floorBytes) {
       floorBytes = size;
     }
-    Room assumed = Room.ofQuota(compacted, quotaBytes, size, size - floorBytes);
+    Room assumed =
+        Room.ofQuota(compacted, quotaBytes, size + neededBytes.getAsLong(), size - floorBytes);
     futileAttempts = assumed.isFull() ? futileAttempts : 0;
     if (!assumed.isFull() && !assumed.needsCompaction()) {
       freedCompaction = compacted; // the store has freed enough by itself
@@ -158,7 +164,8 @@ public final class QuotaMonitor implements PeriodicTask {
       measureNanos = nowNanos + PAUSE_PER_MEASUREMENT * (nowNanos - beganNanos);
       measuredRevision = view.revision();
       long compacted = view.compactRevision();
-      Room room = Room.ofQuota(compacted, quota.getAsLong(), size, history);
+      long wanted = size + neededBytes.getAsLong();
+      Room room = Room.ofQuota(compacted, quota.getAsLong(), wanted, history);
       measuredFull = room.isFull();
       if (futileAttempts == 0 && room.needsCompaction()) {
         retryNanos = nowNanos + PATIENCE_NANOS;
@@ -168,7 +175,7 @@ public final class QuotaMonitor implements PeriodicTask {
       measured =
           Disk.newBuilder()
               .setCompactedRevision(freedCompaction)
-              .setSizeBytes(size)
+              .setSizeBytes(wanted)
               .setHistoryBytes(history)
               .build();
     } catch (MvccException e) {

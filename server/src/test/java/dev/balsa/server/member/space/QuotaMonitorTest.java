@@ -39,7 +39,7 @@ class QuotaMonitorTest {
 
   @AutoClose private final Environment environment = new SlowMachine();
   private final QuotaMonitor monitor =
-      new QuotaMonitor(replica.api(), environment, () -> QUOTA_BYTES);
+      new QuotaMonitor(replica.api(), environment, () -> QUOTA_BYTES, () -> 0);
   private final TaskRunner runner = new TaskRunner(0);
 
   QuotaMonitorTest() {
