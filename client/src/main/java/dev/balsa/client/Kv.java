@@ -83,7 +83,8 @@ public final class Kv {
    * comparator in a sorted collection, or null for an {@code Optional} or the key of a map.
    *
    * @throws IllegalArgumentException if the class would not read back, as with a field whose type
-   *     is {@code Object} or an interface; the message names the field
+   *     is {@code Object} or an interface, or that only Jackson renames; the message names the
+   *     field
    */
   public <V> SharedMap<V> map(String prefix, Class<V> type) {
     return map(prefix, ValueCodec.of(JsonCodec.of(type)));

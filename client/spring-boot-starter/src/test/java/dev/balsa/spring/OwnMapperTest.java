@@ -73,14 +73,25 @@ class OwnMapperTest {
 
   record RenamedForJackson(@JsonProperty("mail") String email) {}
 
+  record RenamedAtItsAccessor(String email) {
+    @Override
+    @JsonProperty("mail")
+    public String email() {
+      return email;
+    }
+  }
+
+  record AliasedForJackson(@JsonAlias("mail") @SerializedName("email") String email) {}
+
   record RenamedForBoth(@JsonProperty("address") @SerializedName("mail") String email) {}
 
   @Test
   void balsasOwnFormatRefusesAFieldThatOnlyJacksonRenames() throws Exception {
-    String message =
-        assertThrows(RuntimeException.class, () -> JsonCodec.of(RenamedForJackson.class))
-            .getMessage();
-    assertTrue(message.contains("email is called mail for Jackson"), message);
+    for (Class<?> type :
+        List.of(RenamedForJackson.class, RenamedAtItsAccessor.class, AliasedForJackson.class)) {
+      String message = assertThrows(RuntimeException.class, () -> JsonCodec.of(type)).getMessage();
+      assertTrue(message.contains("email is called mail for Jackson"), message);
+    }
     assertEquals("a@x", read(JsonCodec.of(RenamedForBoth.class), "{'mail':'a@x'}").email());
   }
 

@@ -3,6 +3,7 @@ package dev.balsa.client.json;
 import com.google.gson.annotations.SerializedName;
 import dev.balsa.client.json.RecordFormat.UnfitException;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -62,23 +65,37 @@ final class JavaFields {
    * store, and a wrong choice would read a stored value as null.
    */
   static void requireClearName(Field field) {
-    if (!field.isAnnotationPresent(SerializedName.class)) {
-      for (String name : jacksonNamesOf(field)) {
-        if (!name.isEmpty() && !FieldPath.stem(name).equals(FieldPath.stem(field.getName()))) {
-          throw new UnfitException(
-              "is called "
-                  + name
-                  + " for Jackson: add Gson's @SerializedName with its stored name");
-        }
-      }
-    }
+    Set<String> known = namesOf(field).stream().map(FieldPath::stem).collect(Collectors.toSet());
+    // With Gson's annotation, the class has said which name is stored, but not which ones were.
+    String kinds =
+        field.isAnnotationPresent(SerializedName.class) ? "Alias" : "Property|Alias|Getter|Setter";
+    String accessors = "(?i)(get|is|set)?" + Pattern.quote(field.getName());
+    Stream.<AnnotatedElement>concat(
+            Stream.of(field),
+            Stream.of(field.getDeclaringClass().getDeclaredMethods())
+                .filter(method -> method.getName().matches(accessors)))
+        .flatMap(member -> jacksonNamesOf(member, kinds).stream())
+        .filter(name -> !name.isEmpty() && !known.contains(FieldPath.stem(name)))
+        .findFirst()
+        .ifPresent(
+            name -> {
+              throw new UnfitException(
+                  "is called "
+                      + name
+                      + " for Jackson: add Gson's @SerializedName with its stored name, and with"
+                      + " each alias as an alternate");
+            });
   }
 
   /** Returns the names that Jackson's annotations give a field, without depending on Jackson. */
   private static List<String> jacksonNamesOf(Field field) {
+    return jacksonNamesOf(field, "Property|Alias");
+  }
+
+  private static List<String> jacksonNamesOf(AnnotatedElement member, String kinds) {
     List<String> names = new ArrayList<>();
-    for (Annotation each : field.getAnnotations()) {
-      if (each.annotationType().getName().matches("com\\.fasterxml\\..*\\.Json(Property|Alias)")) {
+    for (Annotation each : member.getAnnotations()) {
+      if (each.annotationType().getName().matches("com\\.fasterxml\\..*\\.Json(" + kinds + ")")) {
         try {
           Object value = each.annotationType().getMethod("value").invoke(each);
           names.addAll(value instanceof String[] all ? List.of(all) : List.of((String) value));
