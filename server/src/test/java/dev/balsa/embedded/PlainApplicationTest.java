@@ -48,6 +48,7 @@ class PlainApplicationTest {
 
   /** Buildpacks make runtimes that have none of the JDK's own modules for management. */
   @Test
+  @Tag("extended")
   void aMemberServesItsMetricsAndManyConnectionsWithoutTheOptionalModules() throws Exception {
     String modules = "java.logging,java.management,java.naming,jdk.unsupported";
     String output = run(member("--limit-modules=" + modules));

@@ -8,6 +8,7 @@ import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ class SharedThreadsTest {
 
   /** In a JVM of its own, because other tests do use these threads. */
   @Test
+  @Tag("extended")
   void noThreadOfGrpcIsLeftAfterAClose(@TempDir Path directory) throws Exception {
     int[] ports = Ports.free(2);
     ChildJvm.Result application =

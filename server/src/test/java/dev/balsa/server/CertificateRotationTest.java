@@ -123,6 +123,7 @@ class CertificateRotationTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void theOthersNoticeACertificateFromAnAuthorityThatTheyDoNotTrust() throws IOException {
     renew("b-in", next, MEMBER);
     String alarms = awaitStatus(0, Set.of("b"), 2);

@@ -154,7 +154,7 @@ class OneSecretTest extends ServerCluster {
   void aClientWithoutTheSecretIsToldThatItNeedsIt() throws Exception {
     startPair();
     String http2 = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
-    for (String request : List.of("GET /version HTTP/1.1\r\n\r\n", http2)) {
+    for (String request : List.of("GET /version HTTP/1.1\r\nConnection: close\r\n\r\n", http2)) {
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), clientPort(0))) {
         socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
         String reply = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -21,6 +21,7 @@ class RequestsTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("extended")
   void noRequestStopsAMemberWhoseStoreIsLargerThanItsHeap() {
     String kinds =
         "range,write,txn,heavy,stall,compact,lease,watch,large-watch,recipe,auth,admin,console";

@@ -104,6 +104,7 @@ class TemporaryErrorsTest {
   }
 
   @Test
+  @Tag("extended")
   void aCacheAndABalancerThatAreCreatedDuringAnOutageRecover(EmbeddedBalsa balsa) throws Exception {
     ServiceEndpoint shop = ServiceEndpoint.at("a:1");
     new Discovery(balsa.client()).register("shop", shop, TTL).toCompletableFuture().join();

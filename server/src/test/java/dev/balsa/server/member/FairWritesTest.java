@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that write as fast as they can, next to one that writes occasionally. */
@@ -176,6 +177,7 @@ class FairWritesTest {
   }
 
   @Test
+  @Tag("extended")
   void aClientOfAFollowerWaitsForASmallPartOfAQueueOnThatFollower() throws Exception {
     SimulatedCluster cluster = SimulatedCluster.formed(5, 3);
     int batch = (int) (PORTION / VALUE.length());

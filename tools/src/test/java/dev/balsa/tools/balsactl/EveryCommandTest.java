@@ -147,6 +147,7 @@ class EveryCommandTest {
   }
 
   @Test
+  @Tag("extended")
   void withASecretAndUsers() throws IOException {
     variables.put("ETCDCTL_SECRET_FILE", secret().toString());
     variables.put("ETCDCTL_USER", "root:pw");
