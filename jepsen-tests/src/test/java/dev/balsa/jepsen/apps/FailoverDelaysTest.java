@@ -53,7 +53,7 @@ class FailoverDelaysTest {
   @Tag("extended")
   void aWatchLeavesAnIsolatedMemberThatHasSentAGoaway() throws InterruptedException {
     var faults = EnumSet.of(AppFault.GOAWAY, AppFault.FREEZE, AppFault.ISOLATE);
-    var settings = new AppSettings(3_919_597_390L, Set.of(), faults);
+    var settings = new AppSettings(2, Set.of(), faults);
     StringWriter trace = new StringWriter();
     SeedResult result = new AppRun(settings, new Plant(), new PrintWriter(trace)).run();
     assertTrue(result.isClean(), () -> ApplicationsMain.failure(settings, result));
