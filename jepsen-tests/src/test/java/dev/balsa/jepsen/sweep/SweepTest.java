@@ -207,6 +207,12 @@ class SweepTest {
 
   @Test
   @Tag("extended")
+  void aJoiningMemberServesAlthoughTheNoticeOfItsReadinessRunsOutOfMemory() throws Exception {
+    check(Scenario.RECEIVE_SNAPSHOT, Variant.STANDALONE, "OOM-once new Joiner.lambda.run");
+  }
+
+  @Test
+  @Tag("extended")
   void aWatchEndsIfItsTaskRunsOutOfMemory() throws Exception {
     check(Scenario.WATCH_AND_LEASE, Variant.STANDALONE, "OOM-once new PreviousValueRead.complete");
   }

@@ -174,7 +174,7 @@ public final class Joiner implements AutoCloseable {
     attached = member;
     RunningPhase running = new RunningPhase(context, member, rules, mayServe);
     loop.enter(running);
-    var unused = member.ready().thenRun(() -> loop.post(running::onReady));
+    var unused = member.ready().thenRun(() -> loop.post(running::checkReady));
     Stored stored = context.file().content();
     boolean hasSecret = context.config().secret().isSet();
     context

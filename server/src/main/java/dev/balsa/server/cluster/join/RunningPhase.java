@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -51,6 +52,8 @@ final class RunningPhase implements Phase {
 
   /** The members whose last message proved the join secret. */
   private final Set<Long> proven = new TreeSet<>();
+
+  private boolean sawReady;
 
   /** When this member last had a leader, or started. */
   private long ledNanos;
@@ -98,8 +101,14 @@ final class RunningPhase implements Phase {
     return report.build();
   }
 
-  void onReady() throws IOException {
-    twins.onReady(report());
+  /**
+   * Each tick calls this, too, because a full heap can lose the notice that the member is ready.
+   */
+  void checkReady() throws IOException {
+    if (!sawReady && member.ready().state() == Future.State.SUCCESS) {
+      twins.onReady(report());
+      sawReady = true;
+    }
   }
 
   @Override
@@ -271,6 +280,7 @@ final class RunningPhase implements Phase {
 
   @Override
   public void tick() throws IOException {
+    checkReady();
     addresses.tick();
     damaged.show(report(), context.now());
     admission.warnIfClosed();
