@@ -8,8 +8,11 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import com.google.gson.Gson;
 import com.google.gson.annotations.SerializedName;
 import dev.balsa.client.json.JsonCodec;
@@ -83,7 +86,7 @@ class OwnMapperTest {
 
   record AliasedForJackson(@JsonAlias("mail") @SerializedName("email") String email) {}
 
-  record RenamedForBoth(@JsonProperty("address") @SerializedName("mail") String email) {}
+  record RenamedForBoth(@JsonProperty("address") @SerializedName("mail") String email, int age) {}
 
   @Test
   void balsasOwnFormatRefusesAFieldThatOnlyJacksonRenames() throws Exception {
@@ -93,6 +96,65 @@ class OwnMapperTest {
       assertTrue(message.contains("email is called mail for Jackson"), message);
     }
     assertEquals("a@x", read(JsonCodec.of(RenamedForBoth.class), "{'mail':'a@x'}").email());
+  }
+
+  static final class RenamedAtItsConstructor {
+    final String email;
+
+    RenamedAtItsConstructor(@JsonProperty("mail") String email) {
+      this.email = email;
+    }
+  }
+
+  record RenamedAtItsFactory(String email) {
+    @JsonCreator
+    static RenamedAtItsFactory of(@JsonProperty("mail") String address) {
+      return new RenamedAtItsFactory(address);
+    }
+  }
+
+  interface HasMail {
+    @JsonProperty("mail")
+    String email();
+  }
+
+  record RenamedAtItsInterface(String email) implements HasMail {}
+
+  record Unwrapped(@JsonUnwrapped Line line) {}
+
+  @JsonNaming(PropertyNamingStrategies.LowerDotCaseStrategy.class)
+  record Dotted(String firstName) {}
+
+  @Test
+  void itAlsoRefusesNamesThatJacksonFindsElsewhere() {
+    Map.of(
+            RenamedAtItsConstructor.class, "called mail",
+            RenamedAtItsFactory.class, "email may be called mail",
+            RenamedAtItsInterface.class, "email is called mail",
+            Unwrapped.class, "line is unwrapped",
+            Dotted.class, "firstName is named by a @JsonNaming")
+        .forEach(
+            (type, cause) -> {
+              String message =
+                  assertThrows(IllegalArgumentException.class, () -> JsonCodec.of(type))
+                      .getMessage();
+              assertTrue(message.contains(cause + " for Jackson"), message);
+            });
+  }
+
+  @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+  record Clear(String firstName, @SerializedName("email") String email) {
+    @JsonCreator
+    static Clear of(@JsonProperty("first_name") String name, @JsonProperty("mail") String address) {
+      return new Clear(name, address);
+    }
+  }
+
+  @Test
+  void itReadsAClassWhoseStoredNamesAreClearDespiteJacksonsAnnotations() throws Exception {
+    assertEquals(
+        new Clear("Ada", "a@x"),
+        read(JsonCodec.of(Clear.class), "{'first_name':'Ada','email':'a@x'}"));
   }
 
   record Line(String sku, int count) {}

@@ -1,9 +1,6 @@
 package dev.balsa.client.json;
 
 import com.google.gson.annotations.SerializedName;
-import dev.balsa.client.json.RecordFormat.UnfitException;
-import java.lang.annotation.Annotation;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -14,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -60,51 +56,17 @@ final class JavaFields {
         : Stream.concat(Stream.of(given.value()), Stream.of(given.alternate())).toList();
   }
 
-  /**
-   * Refuses a field that only Jackson's annotations rename. They may be meant for HTTP or for the
-   * store, and a wrong choice would read a stored value as null.
-   */
-  static void requireClearName(Field field) {
-    Set<String> known = namesOf(field).stream().map(FieldPath::stem).collect(Collectors.toSet());
-    // With Gson's annotation, the class has said which name is stored, but not which ones were.
-    String kinds =
-        field.isAnnotationPresent(SerializedName.class) ? "Alias" : "Property|Alias|Getter|Setter";
-    String accessors = "(?i)(get|is|set)?" + Pattern.quote(field.getName());
-    Stream.<AnnotatedElement>concat(
-            Stream.of(field),
-            Stream.of(field.getDeclaringClass().getDeclaredMethods())
-                .filter(method -> method.getName().matches(accessors)))
-        .flatMap(member -> jacksonNamesOf(member, kinds).stream())
-        .filter(name -> !name.isEmpty() && !known.contains(FieldPath.stem(name)))
-        .findFirst()
-        .ifPresent(
-            name -> {
-              throw new UnfitException(
-                  "is called "
-                      + name
-                      + " for Jackson: add Gson's @SerializedName with its stored name, and with"
-                      + " each alias as an alternate");
-            });
+  /** Refuses a field of a class that only Jackson's annotations rename. */
+  static void requireClearName(Class<?> type, Field field) {
+    Stream<String> all =
+        of(type).stream()
+            .flatMap(it -> Stream.concat(Stream.of(it.getName()), namesOf(it).stream()));
+    boolean named = field.isAnnotationPresent(SerializedName.class);
+    JacksonNames.requireClear(type, field, stemsOf(namesOf(field).stream()), stemsOf(all), named);
   }
 
-  /** Returns the names that Jackson's annotations give a field, without depending on Jackson. */
-  private static List<String> jacksonNamesOf(Field field) {
-    return jacksonNamesOf(field, "Property|Alias");
-  }
-
-  private static List<String> jacksonNamesOf(AnnotatedElement member, String kinds) {
-    List<String> names = new ArrayList<>();
-    for (Annotation each : member.getAnnotations()) {
-      if (each.annotationType().getName().matches("com\\.fasterxml\\..*\\.Json(" + kinds + ")")) {
-        try {
-          Object value = each.annotationType().getMethod("value").invoke(each);
-          names.addAll(value instanceof String[] all ? List.of(all) : List.of((String) value));
-        } catch (ReflectiveOperationException impossible) {
-          throw new IllegalStateException(impossible);
-        }
-      }
-    }
-    return names;
+  private static Set<String> stemsOf(Stream<String> names) {
+    return names.map(FieldPath::stem).collect(Collectors.toSet());
   }
 
   /** Returns null if there is no owner, no such field, or no access to it. */
@@ -133,7 +95,7 @@ final class JavaFields {
     for (Field each : type.getFields()) {
       if (each.isEnumConstant()) {
         names.addAll(namesOf(each));
-        names.addAll(jacksonNamesOf(each));
+        names.addAll(JacksonNames.of(each));
       }
     }
     return names;
@@ -148,7 +110,7 @@ final class JavaFields {
     for (Field each : of(type)) {
       if (each.trySetAccessible()) {
         namesOf(each).forEach(it -> members.fields().put(FieldPath.stem(it), new Named(it, each)));
-        jacksonNamesOf(each)
+        JacksonNames.of(each)
             .forEach(it -> members.fields().putIfAbsent(FieldPath.stem(it), new Named(it, each)));
       }
     }

@@ -154,7 +154,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
           TypeToken.get(declared).getRawType() == Optional.class
               ? Optional.empty()
               : Array.get(Array.newInstance(field.getType(), 1), 0);
-      JavaFields.requireClearName(field);
+      JavaFields.requireClearName(type, field);
       List<String> names = JavaFields.namesOf(field);
       opened(accessor == null ? field : accessor);
       Slot slot =
