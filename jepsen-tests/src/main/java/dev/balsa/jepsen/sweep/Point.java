@@ -27,7 +27,7 @@ record Point(String call, String target, String thread, String origin) {
   private static final Pattern WRAPPER =
       Pattern.compile(
           ".*(AgentThread|Environment|BackgroundStep|EmbeddedThreads|ParallelStart|MemberLauncher"
-              + "|MemberGroup|CloseSteps|HeapProbe|RetryingSteps).*");
+              + "|MemberGroup|CloseSteps|HeapProbe|RetryingSteps|NettyEventLoops).*");
 
   private static final Pattern DISK = Pattern.compile("dev.balsa.wal.disk..*|.*MeteredDisk.*");
 
