@@ -80,7 +80,8 @@ public final class Kv {
    * to {@code balsa.client}.
    *
    * <p>A write fails if its value would not read back: with an object of a subclass, a cycle, a
-   * comparator in a sorted collection, or null for an {@code Optional} or the key of a map.
+   * comparator in a sorted collection, or null for an {@code Optional} or the key of a map. A read
+   * fails if the record lacks a field, but has a name that only Jackson would read into the class.
    *
    * @throws IllegalArgumentException if the class would not read back, as with a field whose type
    *     is {@code Object} or an interface, or that only Jackson renames; the message names the

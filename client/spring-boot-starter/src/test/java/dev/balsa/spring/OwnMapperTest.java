@@ -1,13 +1,16 @@
 package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,6 +22,7 @@ import dev.balsa.client.json.JsonCodec;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -91,7 +95,11 @@ class OwnMapperTest {
   @Test
   void balsasOwnFormatRefusesAFieldThatOnlyJacksonRenames() throws Exception {
     for (Class<?> type :
-        List.of(RenamedForJackson.class, RenamedAtItsAccessor.class, AliasedForJackson.class)) {
+        List.of(
+            RenamedForJackson.class,
+            RenamedAtItsAccessor.class,
+            RenamedAtItsInterface.class,
+            AliasedForJackson.class)) {
       String message = assertThrows(RuntimeException.class, () -> JsonCodec.of(type)).getMessage();
       assertTrue(message.contains("email is called mail for Jackson"), message);
     }
@@ -125,21 +133,56 @@ class OwnMapperTest {
   @JsonNaming(PropertyNamingStrategies.LowerDotCaseStrategy.class)
   record Dotted(String firstName) {}
 
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+  record Wrapped(String name) {}
+
+  static final class Bean {
+    private boolean isActive;
+
+    public boolean isActive() {
+      return isActive;
+    }
+
+    public void setActive(boolean active) {
+      isActive = active;
+    }
+  }
+
+  static final class Open {
+    private final Map<String, String> more = new HashMap<>();
+
+    @JsonAnySetter
+    void add(String name, String value) {
+      more.put(name, value);
+    }
+  }
+
   @Test
-  void itAlsoRefusesNamesThatJacksonFindsElsewhere() {
-    Map.of(
-            RenamedAtItsConstructor.class, "called mail",
-            RenamedAtItsFactory.class, "email may be called mail",
-            RenamedAtItsInterface.class, "email is called mail",
-            Unwrapped.class, "line is unwrapped",
-            Dotted.class, "firstName is named by a @JsonNaming")
-        .forEach(
-            (type, cause) -> {
-              String message =
-                  assertThrows(IllegalArgumentException.class, () -> JsonCodec.of(type))
-                      .getMessage();
-              assertTrue(message.contains(cause + " for Jackson"), message);
-            });
+  void itRefusesARecordThatMayHaveAFieldUnderANameThatOnlyJacksonReads() throws Exception {
+    Map<Class<?>, String> stored =
+        Map.of(
+            RenamedAtItsConstructor.class, "{'mail':'a@x'}",
+            RenamedAtItsFactory.class, "{'mail':'a@x'}",
+            Unwrapped.class, jackson.writeValueAsString(new Unwrapped(new Line("s", 1))),
+            Dotted.class, jackson.writeValueAsString(new Dotted("Ada")),
+            Wrapped.class, jackson.writeValueAsString(new Wrapped("Ada")),
+            Bean.class, jackson.writeValueAsString(new Bean()),
+            Open.class, "{'colour':'red'}");
+    stored.forEach(
+        (type, text) -> {
+          JsonCodec<?> codec = JsonCodec.of(type);
+          String message =
+              assertThrows(RuntimeException.class, () -> read(codec, text), text).getMessage();
+          assertTrue(message.contains("a name that only Jackson reads"), message);
+        });
+  }
+
+  @Test
+  void suchAClassStillReadsItsOwnRecordsAndThoseWithOtherFields() throws Exception {
+    JsonCodec<Unwrapped> codec = JsonCodec.of(Unwrapped.class);
+    Unwrapped value = new Unwrapped(new Line("s", 1));
+    assertEquals(value, codec.read(codec.write(value)));
+    assertFalse(read(JsonCodec.of(Bean.class), "{'removed':true}").isActive());
   }
 
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)

@@ -58,15 +58,8 @@ final class JavaFields {
 
   /** Refuses a field of a class that only Jackson's annotations rename. */
   static void requireClearName(Class<?> type, Field field) {
-    Stream<String> all =
-        of(type).stream()
-            .flatMap(it -> Stream.concat(Stream.of(it.getName()), namesOf(it).stream()));
-    boolean named = field.isAnnotationPresent(SerializedName.class);
-    JacksonNames.requireClear(type, field, stemsOf(namesOf(field).stream()), stemsOf(all), named);
-  }
-
-  private static Set<String> stemsOf(Stream<String> names) {
-    return names.map(FieldPath::stem).collect(Collectors.toSet());
+    Set<String> stems = namesOf(field).stream().map(FieldPath::stem).collect(Collectors.toSet());
+    JacksonNames.requireClear(type, field, stems, field.isAnnotationPresent(SerializedName.class));
   }
 
   /** Returns null if there is no owner, no such field, or no access to it. */

@@ -8,6 +8,7 @@ import com.google.gson.TypeAdapter;
 import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.reflect.TypeToken;
 import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
 import dev.balsa.api.RedactedException;
 import dev.balsa.api.UnusableValueException;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -74,6 +76,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
   private final List<Slot> slots = new ArrayList<>();
   private final Map<String, Slot> byName = new HashMap<>();
   private final Set<String> stems = new HashSet<>();
+  private final Predicate<String> isReadByJackson;
 
   // One of the two is null.
   private final Constructor<?> constructor;
@@ -87,6 +90,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
     }
     Map<Type, Type> variables = new HashMap<>();
     bind(token.getType(), variables);
+    isReadByJackson = JacksonNames.readInto(type);
     RecordComponent[] components = isRecord ? type.getRecordComponents() : new RecordComponent[0];
     try {
       for (RecordComponent each : components) {
@@ -225,6 +229,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
   public Object read(JsonReader in) throws IOException {
     Object[] values = new Object[slots.size()];
     boolean[] found = new boolean[values.length];
+    boolean onlyForJackson = false;
     in.beginObject();
     while (in.hasNext()) {
       String name = in.nextName();
@@ -233,6 +238,10 @@ final class ObjectAdapter extends TypeAdapter<Object> {
         ((Input) in).needsCheck = true;
       }
       if (slot == null) {
+        onlyForJackson |=
+            isReadByJackson.test(name)
+                && !stems.contains(FieldPath.stem(name))
+                && in.peek() != JsonToken.NULL;
         in.skipValue();
         continue;
       }
@@ -244,10 +253,26 @@ final class ObjectAdapter extends TypeAdapter<Object> {
       found[slot.index] = true;
     }
     in.endObject();
+    if (onlyForJackson) {
+      requireAll(found);
+    }
     try {
       return create(values, found);
     } catch (ReflectiveOperationException e) {
       throw thrown(e) instanceof RuntimeException own ? own : new IllegalStateException(e);
+    }
+  }
+
+  /** A field that is missing may be what Jackson has stored under another name. */
+  private void requireAll(boolean[] found) {
+    for (Slot each : slots) {
+      if (!found[each.index]) {
+        throw failure(
+            each.field,
+            new UnfitException(
+                "is missing, and may be stored under a name that only Jackson reads: use a Jackson"
+                    + " codec, or give Gson's @SerializedName that name"));
+      }
     }
   }
 
