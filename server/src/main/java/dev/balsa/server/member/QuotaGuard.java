@@ -62,7 +62,7 @@ public final class QuotaGuard {
   private final AtomicLong readAtNanos;
   private final AtomicBoolean raising = new AtomicBoolean();
 
-  /** The last write that was refused for the sake of the reserve; null for none. */
+  /** The last write that was refused; null for none. */
   private volatile Refusal refusal;
 
   /** The store's size at the first use of the reserve; 0 while other writes are admitted. */
@@ -102,16 +102,16 @@ public final class QuotaGuard {
     return keepsReserve ? quota - quota / QUOTA_PER_RESERVE : quota;
   }
 
-  /** Whether a write was refused for the sake of the reserve within the last minute. */
+  /** Whether a write was refused within the last minute. */
   public boolean hasRefused() {
     Refusal last = refusal;
     return last != null && clock.nanoTime() - last.atNanos < REFUSAL_NANOS;
   }
 
-  /** The room that such a write needs; 0 for none, or if even an empty store would lack it. */
-  public long neededBytes() {
+  /** The room that such a write needs; 0 for none, or if it cannot fit beside so many bytes. */
+  public long neededBytes(long besideBytes) {
     long cost = hasRefused() ? refusal.costBytes : 0;
-    return cost < limitBytes() ? cost : 0;
+    return besideBytes + cost < limitBytes() ? cost : 0;
   }
 
   /**
@@ -128,9 +128,8 @@ public final class QuotaGuard {
     if (reserveAfterReading(costBytes)) {
       return true;
     }
-    if (keepsReserve) {
-      refusal = new Refusal(costBytes, clock.nanoTime());
-    } else {
+    refusal = new Refusal(costBytes, clock.nanoTime());
+    if (!keepsReserve) {
       raise(cluster, writes);
     }
     return false;

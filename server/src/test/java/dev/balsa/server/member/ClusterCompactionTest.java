@@ -2,6 +2,8 @@ package dev.balsa.server.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.config.AutoCompaction;
@@ -156,5 +158,33 @@ class ClusterCompactionTest {
       put(cluster.leader(), "rewritten", 50_000);
     }
     assertTrue(compactedAfterAWrite() > 0);
+  }
+
+  /** Leaves a store of a megabyte with current values and history, and has it refuse a write. */
+  private void refuse(long costBytes, int currentBytes, int historyBytes) throws Exception {
+    cluster = new SimulatedCluster(5, 1);
+    set(cluster.machine(0), new AutoCompaction.Off(), SpaceCompaction.EARLY, 1_000_000);
+    cluster.start().agree();
+    put(0, "current", currentBytes);
+    put(0, "rewritten", historyBytes);
+    for (int i = 0; i < 30; i++) {
+      put(0, "rewritten", 1);
+    }
+    cluster.pass(4 * SECOND);
+    assertEquals(-1, cluster.machine(0).store.view().compactRevision());
+    assertNotNull(cluster.replica(0).writes().quotaError(CommandKind.PUT, new byte[0], costBytes));
+    cluster.pass(10 * SECOND);
+  }
+
+  @Test
+  void historyGoesForALargeWriteThatThenFits() throws Exception {
+    refuse(650_000, 150_000, 250_000);
+    assertNull(cluster.replica(0).writes().quotaError(CommandKind.PUT, new byte[0], 650_000));
+  }
+
+  @Test
+  void historyStaysIfALargeWriteWouldNotFitWithoutIt() throws Exception {
+    refuse(800_000, 300_000, 120_000);
+    assertEquals(-1, cluster.machine(0).store.view().compactRevision());
   }
 }

@@ -54,7 +54,7 @@ public final class FullStoreAlarm implements PeriodicTask {
     boolean full =
         quotaBytes > 0
             && (sizeBytes >= quotaBytes - NoSpaceAlarmReset.marginBytes(quotaBytes)
-                || sizeBytes + quota.neededBytes() >= quota.limitBytes());
+                || sizeBytes + quota.neededBytes(0) >= quota.limitBytes());
     if (full && !raised) {
       String text =
           "the store of member "

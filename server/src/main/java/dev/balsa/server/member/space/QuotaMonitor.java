@@ -14,6 +14,7 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.command.HealthProto.HealthReport.Disk;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A member's own part of {@code --balsa-early-compaction}. When half of the room in its quota is
@@ -43,7 +44,7 @@ public final class QuotaMonitor implements PeriodicTask {
   private final MaintenanceApi maintenance;
   private final Environment environment;
   private final LongSupplier quota;
-  private final LongSupplier neededBytes;
+  private final LongUnaryOperator neededBytes;
 
   /** Null while there is plenty of room. */
   private volatile Disk measured;
@@ -71,10 +72,10 @@ public final class QuotaMonitor implements PeriodicTask {
   /**
    * @param quota the quota in force; 0 for none
    * @param neededBytes the cost of a refused write, which can find a store full well below its
-   *     quota
+   *     quota; 0 if it cannot fit beside the given bytes
    */
   public QuotaMonitor(
-      MemberApi api, Environment environment, LongSupplier quota, LongSupplier neededBytes) {
+      MemberApi api, Environment environment, LongSupplier quota, LongUnaryOperator neededBytes) {
     this.neededBytes = neededBytes;
     this.reads = api.reads();
     this.maintenance = api.maintenance();
@@ -129,7 +130,7 @@ public final class QuotaMonitor implements PeriodicTask {
       floorBytes = size;
     }
     Room assumed =
-        Room.ofQuota(compacted, quotaBytes, size + neededBytes.getAsLong(), size - floorBytes);
+        Room.ofQuota(compacted, quotaBytes, size + neededBytes.applyAsLong(0), size - floorBytes);
     futileAttempts = assumed.isFull() ? futileAttempts : 0;
     if (!assumed.isFull() && !assumed.needsCompaction()) {
       freedCompaction = compacted; // the store has freed enough by itself
@@ -164,7 +165,8 @@ public final class QuotaMonitor implements PeriodicTask {
       measureNanos = nowNanos + PAUSE_PER_MEASUREMENT * (nowNanos - beganNanos);
       measuredRevision = view.revision();
       long compacted = view.compactRevision();
-      long wanted = size + neededBytes.getAsLong();
+      // No history goes for a write that would not fit without it.
+      long wanted = size + neededBytes.applyAsLong(size - history);
       Room room = Room.ofQuota(compacted, quota.getAsLong(), wanted, history);
       measuredFull = room.isFull();
       if (futileAttempts == 0 && room.needsCompaction()) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.member.space;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.ForwardingEnvironment;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.command.HealthProto.HealthReport.Disk;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
@@ -27,6 +29,7 @@ class QuotaMonitorTest {
   private static final long QUOTA_BYTES = 100L * VALUE_BYTES;
 
   private long nowNanos;
+  private long refusedBytes;
 
   @AutoClose
   private final DirectReplica replica =
@@ -39,7 +42,11 @@ class QuotaMonitorTest {
 
   @AutoClose private final Environment environment = new SlowMachine();
   private final QuotaMonitor monitor =
-      new QuotaMonitor(replica.api(), environment, () -> QUOTA_BYTES, () -> 0);
+      new QuotaMonitor(
+          replica.api(),
+          environment,
+          () -> QUOTA_BYTES,
+          besideBytes -> besideBytes + refusedBytes < QUOTA_BYTES ? refusedBytes : 0);
   private final TaskRunner runner = new TaskRunner(0);
 
   QuotaMonitorTest() {
@@ -103,6 +110,18 @@ class QuotaMonitorTest {
     }
     pass(8);
     assertFalse(monitor.makesRoomFor(VALUE_BYTES));
+  }
+
+  @Test
+  void aRefusedWriteThatNoCompactionMakesRoomForDoesNotFillTheStore() {
+    for (int i = 0; i < 20; i++) {
+      put("current/" + i);
+      put("rewritten");
+    }
+    refusedBytes = QUOTA_BYTES * 9 / 10;
+    pass(1);
+    assertEquals(
+        replica.storeSizeBytes(), monitor.measured().map(Disk::getSizeBytes).orElseThrow());
   }
 
   private void put(String key) {
