@@ -251,6 +251,36 @@ enum Scenario {
     boolean run(Trial trial) throws IOException {
       return RECEIVE_SNAPSHOT.run(trial);
     }
+  },
+
+  /** The only voter is forced to form a new cluster, which an observer then joins. */
+  RECOVERY {
+    @Override
+    void configure(Trial trial) throws IOException {
+      SEND_SNAPSHOT.configure(trial);
+    }
+
+    @Override
+    boolean run(Trial trial) {
+      trial.member.flags.put("force-new-cluster", "true");
+      trial.arm();
+      return trial.start(trial.member) && trial.start(trial.peer);
+    }
+
+    @Override
+    void checkRunning(Trial trial) {
+      if (trial.member.hasStarted()) {
+        if (trial.peer.run() == null) {
+          trial.peer.launch();
+        }
+        trial.expectWhileRunning("no member can join it", trial.peer::hasStarted);
+      }
+    }
+
+    @Override
+    void stop(Trial trial) {
+      SEND_SNAPSHOT.stop(trial);
+    }
   };
 
   private static final int KEYS = 40;

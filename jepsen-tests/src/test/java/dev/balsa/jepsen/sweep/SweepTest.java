@@ -213,6 +213,23 @@ class SweepTest {
 
   @Test
   @Tag("extended")
+  void aRecoveryIsCompletedAlthoughTheNoticeOfReadinessRunsOutOfMemory() throws Exception {
+    // The list of points has only the first allocation of this task.
+    Point notice =
+        new Point(
+            Failure.ALLOCATION,
+            "Joiner.noteReady",
+            "balsa-member",
+            "NodeThreads.doWork>ApplyAgent.doWork>BatchResults.deliver");
+    List<SweepCase> cases =
+        Failure.of(Failure.ALLOCATION).stream()
+            .map(failure -> new SweepCase(Scenario.RECOVERY, Variant.STANDALONE, failure, notice))
+            .toList();
+    assertTrue(passes(sweep, cases) > 0, "the point was not reached");
+  }
+
+  @Test
+  @Tag("extended")
   void aWatchEndsIfItsTaskRunsOutOfMemory() throws Exception {
     check(Scenario.WATCH_AND_LEASE, Variant.STANDALONE, "OOM-once new PreviousValueRead.complete");
   }

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -62,6 +63,7 @@ public final class Joiner implements AutoCloseable {
   /** The member whose removal has yet to be noted, or null. Agent only. */
   private Member attached;
 
+  private volatile boolean readyNoted;
   private volatile String waitingFor = "looking for the other members";
 
   private Joiner(
@@ -167,6 +169,14 @@ public final class Joiner implements AutoCloseable {
     RevisionRaise raise = member.lastRaise();
     long last = raise.equals(RevisionRaise.NONE) ? revision : raise.from();
     loop.post(() -> ReturningPhase.finishRecovery(context, alone, last, revision));
+    readyNoted = true;
+  }
+
+  /** A full heap can lose the notice that the member is ready. A second one changes nothing. */
+  private void noteReadyIfMissed() {
+    if (!readyNoted && attached != null && attached.ready().state() == Future.State.SUCCESS) {
+      noteReady(attached);
+    }
   }
 
   private void run(Member member) throws IOException {
@@ -351,6 +361,7 @@ public final class Joiner implements AutoCloseable {
         survey = new Survey(context, phase, timeouts, lastSurvey);
       }
       if (ticks) { // last, because it fails on a full disk
+        noteReadyIfMissed();
         phase.tick();
         logWait(nowNanos);
       }
