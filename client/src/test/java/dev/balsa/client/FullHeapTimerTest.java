@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Without its timer, a client neither renews leases nor replaces a broken connection. */
@@ -35,6 +36,7 @@ class FullHeapTimerTest {
 
   /** It needs a new JVM, in which no error has been handled yet. */
   @Test
+  @Tag("extended")
   void theTimerSurvivesTheFirstFullHeapOfItsProcess() throws Exception {
     Path errors = Files.createTempFile("full-heap", ".log");
     Process child =

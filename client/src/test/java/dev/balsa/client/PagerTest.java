@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The requests of a read of a whole range, against a sorted map that answers as etcd does. */
@@ -101,6 +102,7 @@ class PagerTest {
   }
 
   @Test
+  @Tag("extended")
   void aServerCountsEachKeyOnlyAFewTimesHoweverManyPagesThereAre() {
     Map<String, IntFunction<String>> ids =
         Map.of(
@@ -129,6 +131,7 @@ class PagerTest {
   }
 
   @Test
+  @Tag("extended")
   void aRequestHasAtMostOneVeryLongKey() {
     fill(100, 0, it -> Bytes.of("r/" + it).plus(Bytes.wrap(new byte[1 << 20])));
     assertEquals(100, scan(Get.prefix("r/"), Integer.MAX_VALUE).size());

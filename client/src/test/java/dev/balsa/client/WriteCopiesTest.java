@@ -7,6 +7,7 @@ import dev.balsa.client.FakeCluster.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ class WriteCopiesTest {
 
   @ParameterizedTest(name = "{0} members, reads wait: {1}")
   @CsvSource({"1,false", "1,true", "3,false", "3,true"})
+  @Tag("extended")
   void copiesDoNotMakeAnOverloadWorse(int members, boolean readsWait) {
     int with = writesOnSlowDisk(members, readsWait, 7);
     int without = writesOnSlowDisk(members, readsWait, 0);

@@ -28,6 +28,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -126,6 +127,7 @@ class DeadRangesTest {
   }
 
   @Property(tries = 5, shrinking = ShrinkingMode.OFF)
+  @Tag("extended")
   void survivorsAreFoundInALargeIndexThatChangesMeanwhileOrWasSaved(@ForAll long seed)
       throws IOException {
     Random random = new Random(seed);

@@ -23,6 +23,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -126,6 +127,7 @@ class DebugLoggingTest {
 
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "the client needs epoll for Unix sockets")
+  @Tag("extended")
   void aConnectionThroughAUnixSocketLogsNoFrames(@TempDir Path directory) {
     String socket = "unix://" + directory.resolve("s");
     try (EmbeddedBalsa balsa = withPassword().flag("listen-client-urls", socket).start()) {

@@ -54,6 +54,7 @@ class DeploymentTest {
   }
 
   @Test
+  @Tag("extended")
   void instancesWithTemporaryDirectoriesScaleFromThreeToOneAndBack() {
     List<EmbeddedBalsa> first = List.of(startIn("a", 0), startIn("b", 1), startIn("c", 2));
     first.forEach(each -> each.ready().join());
@@ -140,6 +141,7 @@ class DeploymentTest {
   }
 
   @Test
+  @Tag("extended")
   void theFilesOfAKilledInstanceAreDeletedByTheNextOneAndNoOthers() throws Exception {
     Path foreign = Files.createDirectory(directory.resolve("balsa-embedded-notes"));
     Process application =

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 class HeapQuotaTest {
 
   @Test
+  @Tag("extended")
   void rewritingOneKeyIsRefusedInTime() throws Exception {
     assertRefused(1_000, 1);
   }

@@ -13,6 +13,7 @@ import dev.balsa.programs.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ class QuotaWarningsTest {
   }
 
   @Test
+  @Tag("extended")
   void aWarningComesBeforeCurrentValuesFillTheQuotaAndNotForHistory() {
     try (EmbeddedBalsa balsa = joined()) {
       for (int i = 0; i < 2 * VALUES_PER_QUOTA; i++) {

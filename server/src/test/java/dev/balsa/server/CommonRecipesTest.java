@@ -12,6 +12,7 @@ import dev.balsa.server.platform.tls.CommonRecipe;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -43,6 +44,7 @@ class CommonRecipesTest extends ServerCluster {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void aClusterFormsAndServesTheJavaClient(CommonRecipe recipe) throws Exception {
     files = recipe.issue(directory);
     form();

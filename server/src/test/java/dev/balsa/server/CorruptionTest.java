@@ -167,6 +167,7 @@ class CorruptionTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void membersWithTheSameDataRaiseNoAlarm() throws Exception {
     checkTime = Duration.ofMillis(100);
     form();

@@ -288,6 +288,7 @@ class HealingAdviceTest extends HealingCluster {
   }
 
   @Test
+  @Tag("extended")
   void alarmsForMostVotersStopNoneOfThem() {
     startWithData();
     List<Long> ids = ALL.stream().map(name -> cluster(name).memberId()).toList();

@@ -14,6 +14,7 @@ import dev.balsa.programs.Ports;
 import dev.balsa.server.member.MemberRemovedException;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that all start with the same {@code --balsa-join}. */
@@ -175,6 +176,7 @@ class JoinTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void anExistingClusterOptsInAndOutByRollingRestarts() throws Exception {
     List<String> names = List.of("a", "b", "c");
     flags.clear();

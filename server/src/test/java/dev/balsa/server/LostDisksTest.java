@@ -18,6 +18,7 @@ import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members return with empty disks and their old flags, in a cluster with TLS. */
@@ -38,6 +39,7 @@ class LostDisksTest extends ServerCluster {
 
   @Test
   @Needs(Program.ETCD)
+  @Tag("extended")
   void wipedMembersOfAClusterThatCameFromEtcdAreRefused() throws Exception {
     startEtcds();
     for (int i = 0; i < SIZE; i++) {
@@ -53,6 +55,7 @@ class LostDisksTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void aRemovedOrRebuiltMemberThatStartsAsAFounderIsRefusedAndCanStillJoin() throws Exception {
     form();
     long id = server(2).memberApi().cluster().memberId();

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A flag left on, a copied directory or an old one costs no acknowledged write. */
@@ -68,6 +69,7 @@ class OperatorMistakesTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void aFlagThatIsLeftOnActsOnceEvenIfNoMemberAnswers() throws Exception {
     startThree();
     kill("a", "b", "c");
@@ -125,6 +127,7 @@ class OperatorMistakesTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void twoSurvivorsWithTheFlagWaitAndTwoRecoveriesRaiseTheAlarm() throws Exception {
     startThree();
     kill("a", "b", "c");
@@ -210,6 +213,7 @@ class OperatorMistakesTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void aMemberWhoseOldDirectoryIsPutBackJoinsUnderANewId() throws Exception {
     startThree();
     long oldId = cluster("c").memberId();

@@ -12,6 +12,7 @@ import dev.balsa.server.config.MemberSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All peer traffic passes through nginx, which ends HTTP/2 as the proxy of a service mesh does. */
@@ -87,6 +88,7 @@ class ProxiedPeersTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void aClusterFormsReplicatesAndSendsSnapshotsThroughAnHttp2Proxy() throws Exception {
     form();
     for (int i = 0; i < SIZE; i++) {

@@ -400,6 +400,7 @@ class RestoreAtFoundingTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void itWaitsUntilTheBackupsCanBeRead() throws Exception {
     flags.addAll(List.of(joinList(0), ALONE));
     Files.createFile(backups);

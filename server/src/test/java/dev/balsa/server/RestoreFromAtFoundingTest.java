@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Of the empty members of a self-managing cluster, one restores the backup that it was given. */
@@ -49,6 +50,7 @@ class RestoreFromAtFoundingTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void membersWaitUntilTheirBackupsAreReadableAndTheSame() throws IOException {
     Path monday = snapshot("monday");
     Path copy = directory.resolve("copy.db");

@@ -69,6 +69,7 @@ class SelfHealingTest extends HealingCluster {
   }
 
   @Test
+  @Tag("extended")
   void aDamagedMemberRunsWhileTheQuorumNeedsIt() throws Exception {
     startWithData();
     long formerId = cluster("a").memberId();
@@ -85,6 +86,7 @@ class SelfHealingTest extends HealingCluster {
   }
 
   @Test
+  @Tag("extended")
   void aLeaderWhoseSnapshotIsRefusedFindsItsDamage() throws Exception {
     startWithData("--balsa-verify-interval=0");
     String leader = leaderName();
@@ -113,6 +115,7 @@ class SelfHealingTest extends HealingCluster {
   }
 
   @Test
+  @Tag("extended")
   void damageThatKeepsReturningLeavesOneCopyAndAMemberThatStaysOut() throws Exception {
     startWithData();
     for (int i = 0; i < 2; i++) {
@@ -137,6 +140,7 @@ class SelfHealingTest extends HealingCluster {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("extended")
   void aMemberThatDisagreesWithTheMajorityIsRebuiltWithoutAnAlarm(boolean leads) throws Exception {
     startWithData();
     String victim = follower();

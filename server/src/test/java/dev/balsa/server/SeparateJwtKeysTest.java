@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SeparateJwtKeysTest extends ServerCluster {
 
   @Test
+  @Tag("extended")
   void noRequestOfTheJavaClientFails(@TempDir Path keys) throws Exception {
     List<String> names = List.of("a", "b", "c");
     Path joinSecret = Files.writeString(keys.resolve("join"), "j".repeat(32));

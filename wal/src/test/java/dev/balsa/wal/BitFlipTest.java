@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -52,6 +53,7 @@ class BitFlipTest {
   }
 
   @Test
+  @Tag("extended")
   void everyFlippedBitOfAnEncryptedLogIsDetectedOrHarmless() throws IOException {
     TestKeys keys = new TestKeys(1);
     writeLog(new EncryptedDisk(disk, keys)).close();

@@ -34,6 +34,7 @@ class FailoverDelaysTest {
     "2, PROXY IDLE SLOW",
     "9, GOAWAY NAT"
   })
+  @Tag("extended")
   void noRequestFailsOrWaitsLong(long seed, String faults) throws InterruptedException {
     Set<AppFault> chosen = EnumSet.noneOf(AppFault.class);
     Arrays.stream(faults.split(" ", -1)).map(AppFault::valueOf).forEach(chosen::add);

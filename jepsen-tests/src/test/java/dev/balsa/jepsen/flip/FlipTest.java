@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ class FlipTest {
   private static final long SEED = Long.getLong("fuzz.seed", new Random().nextLong());
 
   @Test
+  @Tag("extended")
   void aMemberNeverServesCorruptedData() throws IOException, InterruptedException {
     System.out.println("flip test: -Dfuzz.seed=" + SEED + " -Dflip.bytes=" + BYTES);
     Path root = Scratch.directory("flip");

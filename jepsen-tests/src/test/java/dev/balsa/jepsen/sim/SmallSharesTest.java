@@ -26,6 +26,7 @@ class SmallSharesTest {
   /** A small observer beside a retention; a flood of watchers; history alone. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {6, 24, 13})
+  @Tag("extended")
   void aSelfManagingClusterCompactsOnlyWhatItMust(long seed) {
     assertTrue(run(seed, true).contains("runs with small shares"));
   }

@@ -57,6 +57,7 @@ class SweepTest {
   }
 
   @Test
+  @Tag("extended")
   void aMemberKeepsItsPromisesWhenAFileOperationFails() throws Exception {
     System.out.println("sweep test: -Dsweep.seed=" + SEED + " -Dsweep.sample=" + SAMPLE);
     List<SweepCase> onFiles =

@@ -10,6 +10,7 @@ import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.programs.Eventually;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ class DeletionThrottleTest {
   /** Runs of 19 are deleted as ranges, and runs of 3 one by one. */
   @ParameterizedTest
   @CsvSource({"20, false", "20, true", "4, false", "4, true"})
+  @Tag("extended")
   void theRemovalLeavesAMemtableForPutsAndOneForACheckpoint(int nth, boolean encrypted)
       throws RocksDBException {
     RocksBackend rocks = RocksBackend.open(directory, SMALL);

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ class RocksFileCheckTest {
   /** The receiver of a snapshot checks every byte, so its sender must be able to find the same. */
   @ParameterizedTest
   @CsvSource({"KEY, false", "KEY, true", "META, false"})
+  @Tag("extended")
   void aCheckInStepsFindsAFlipInEveryByteOfATable(Space space, boolean encrypted)
       throws IOException {
     try (RocksBackend backend =

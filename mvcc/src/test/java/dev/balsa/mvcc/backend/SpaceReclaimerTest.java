@@ -140,11 +140,13 @@ class SpaceReclaimerTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void spaceIsFreedAfterARestart(Deletion pattern) {
     deleteAndRestart(pattern, 12, false);
   }
 
   @Test
+  @Tag("extended")
   void spaceIsFreedInAnEncryptedStore() {
     deleteAndRestart(Deletion.THE_FEW_LARGE, 12, true);
   }
@@ -217,6 +219,7 @@ class SpaceReclaimerTest {
   }
 
   @Test
+  @Tag("extended")
   void aFewLargeRecordsThatAreNotWorthARewriteCountAsUnusedAndDefragmentingFreesThem() {
     try (Backend backend = open(false)) {
       fill(backend, Deletion.THE_FEW_LARGE, 80_000);

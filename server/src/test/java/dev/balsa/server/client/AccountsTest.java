@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,6 +160,7 @@ class AccountsTest {
   }
 
   @Test
+  @Tag("extended")
   void keysOutliveAnInstanceAndOldInstancesKeepNewFields() {
     deploy();
     Gson gson = new Gson();

@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With {@link ValueCodec#ofJson}, classes of different ages update the same records. */
@@ -96,6 +97,7 @@ class ChangedClassTest {
   }
 
   @Test
+  @Tag("extended")
   void twoClassesUpdateTheSameRecordInEveryWayWithoutLosingAField() {
     long seed = Long.getLong("fuzz.seed", 1);
     System.out.println("seed " + seed);
@@ -286,6 +288,7 @@ class ChangedClassTest {
   }
 
   @Test
+  @Tag("extended")
   void eachOfManyElementsWithUnknownFieldsCanChange() {
     List<NewLine> lines =
         IntStream.range(0, 8_000).mapToObj(i -> new NewLine("s" + i, i, BigDecimal.ONE)).toList();

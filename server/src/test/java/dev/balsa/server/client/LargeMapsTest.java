@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Maps that are large, and caches and listeners that have to load them again. */
 @Timeout(120)
+@Tag("extended")
 class LargeMapsTest extends OnEachServer {
 
   private final List<Integer> pageBytes = new CopyOnWriteArrayList<>();

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -64,6 +65,7 @@ class LockFailoverTest {
   }
 
   @Test
+  @Tag("extended")
   void ownersTakeTurnsWhileOthersGiveUpAndLeadersDie(EmbeddedBalsa balsa, Faults faults)
       throws InterruptedException {
     List<BalsaClient> clients = new ArrayList<>();

@@ -30,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -89,6 +90,7 @@ class LockSessionTest {
   }
 
   @Test
+  @Tag("extended")
   void aLeaseThatHasHadManyLocksIsReplacedAndEndsWithItsLastOne() {
     FencedLock kept = locked("kept");
     long first = holder("kept").lease();

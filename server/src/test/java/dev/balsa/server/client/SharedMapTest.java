@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -253,6 +254,7 @@ class SharedMapTest extends OnEachServer {
   }
 
   @Test
+  @Tag("extended")
   void putAllStoresAnyNumberOfRecordsAndAViewReadsThemInPages() {
     Map<String, Integer> records = new TreeMap<>();
     IntStream.range(0, 10_000).forEach(i -> records.put("id" + i, i));

@@ -41,6 +41,7 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -437,6 +438,7 @@ class SharedWritesTest extends OnEachServer {
   }
 
   @Test
+  @Tag("extended")
   void aCallerThatIsFarAheadWaitsOrIsRefusedAndClosingEndsAllWrites() throws InterruptedException {
     gated.close();
     gated = builder().refuseWhenBusy().executor(Runnable::run).build();

@@ -29,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches while all connections work. */
@@ -270,6 +271,7 @@ class WatchTest extends OnEachServer {
   }
 
   @Test
+  @Tag("extended")
   void anIteratorThatIsNotReadIsNotFilledAndLosesNothing() {
     String large = "x".repeat(100_000);
     int puts = 200;

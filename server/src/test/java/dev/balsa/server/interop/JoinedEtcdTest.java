@@ -153,6 +153,7 @@ class JoinedEtcdTest {
   }
 
   @Test
+  @Tag("extended")
   void compactedEntriesArriveAsASnapshot() throws Exception {
     stop();
     etcd = EtcdProcess.start("--snapshot-count=100");
@@ -352,6 +353,7 @@ class JoinedEtcdTest {
   }
 
   @Test
+  @Tag("extended")
   void aPromotedMemberTakesWritesReadsLeasesAndChangesOfMembers() throws Exception {
     try (BalsaSubject balsa = join();
         WireClient there = new WireClient(balsa.clientPort())) {

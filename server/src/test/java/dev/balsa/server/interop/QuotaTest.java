@@ -11,6 +11,7 @@ import dev.balsa.programs.Program;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,6 +77,7 @@ class QuotaTest {
   @ParameterizedTest
   @ValueSource(strings = {"etcd", "balsa"})
   @Needs(Program.ETCD)
+  @Tag("extended")
   void aFullStoreIsMadeUsableAgainByTheRecipeOfEtcdsGuide(String server) {
     try (Subject subject =
         server.equals("etcd")

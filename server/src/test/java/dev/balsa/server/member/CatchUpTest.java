@@ -9,6 +9,7 @@ import dev.balsa.server.state.apply.CommandOutcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -92,6 +93,7 @@ class CatchUpTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("extended")
   void aMemberWhoseSnapshotIsOvertakenByWritesNeedsNoSecondOne(long seed) throws Exception {
     form(seed, 3);
     cluster.crash(lagging);

@@ -157,6 +157,7 @@ class FairWritesTest {
   }
 
   @Test
+  @Tag("extended")
   void aClientOfAFollowerDelaysThoseOfTheLeaderByItsShareAlone() throws Exception {
     SimulatedCluster cluster = SimulatedCluster.formed(4, 3);
     int batch = (int) (PORTION / VALUE.length());

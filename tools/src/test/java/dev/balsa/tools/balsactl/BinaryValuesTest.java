@@ -10,11 +10,13 @@ import dev.balsa.embedded.EmbeddedBalsa;
 import java.lang.management.ManagementFactory;
 import java.util.HexFormat;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BinaryValuesTest {
 
   @Test
+  @Tag("extended")
   void aBinaryValueIsQuotedOnlyForTheFormatThatShowsItSo() {
     byte[] value = new byte[1 << 20];
     new Random(1).nextBytes(value);

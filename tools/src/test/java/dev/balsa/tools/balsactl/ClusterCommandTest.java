@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +91,7 @@ class ClusterCommandTest {
   }
 
   @Test
+  @Tag("extended")
   void onlyRootChangesTheSettingsAndTheAuditLogRecordsIt(@TempDir Path directory) throws Exception {
     int port = Ports.free(1)[0];
     Path audit = directory.resolve("audit.log");

@@ -249,6 +249,7 @@ class IncidentTest {
   }
 
   @Test
+  @Tag("extended")
   void findsTheClientThatFloodsTheServerWhileOthersAreServed() {
     String lease = ok("--user=root:r lease grant 600").split(" ", -1)[1];
     AtomicBoolean stop = new AtomicBoolean();

@@ -210,6 +210,7 @@ class FinishMoveTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void aMemberThatMissedTheFinishCatchesUpWithOthersThatHaveRestarted() throws Exception {
     founders = 1;
     startEtcds();

@@ -44,6 +44,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -407,6 +408,7 @@ class RestoreTest extends OwnDirectory {
   }
 
   @Test
+  @Tag("extended")
   void aKilledRestoreIsAtomic() throws Exception {
     Path file = snapshot(30_000);
     Path data = directory.resolve("killed");

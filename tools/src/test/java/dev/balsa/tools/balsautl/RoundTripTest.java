@@ -13,6 +13,7 @@ import dev.balsa.server.BalsaServer;
 import dev.balsa.server.SingleServer;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -128,6 +129,7 @@ class RoundTripTest extends OwnDirectory {
   }
 
   @Test
+  @Tag("extended")
   void theDataOfAnEtcdThatWasKilledIsTakenOverWithTheEndOfItsLog() throws Exception {
     Random random = new Random(SEED);
     Path data = directory.resolve("etcd");

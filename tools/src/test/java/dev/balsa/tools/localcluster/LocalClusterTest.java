@@ -119,6 +119,7 @@ class LocalClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void keepsDataUnlessFreshAndRejectsDataOfAnotherCluster() throws Exception {
     Path data = directory.resolve("data");
     Path kept = Files.createDirectories(data.resolve("m1.etcd")).resolve("kept");

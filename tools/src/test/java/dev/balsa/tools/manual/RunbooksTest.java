@@ -145,6 +145,7 @@ class RunbooksTest {
   }
 
   @Test
+  @Tag("extended")
   void aClusterIsRestored() throws Exception {
     startWithGreeting("balsa", 1, 2, 3);
     site.follow("backup.md", "Take a backup");

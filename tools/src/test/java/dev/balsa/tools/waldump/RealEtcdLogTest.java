@@ -8,6 +8,7 @@ import dev.balsa.programs.Needs;
 import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class RealEtcdLogTest {
   @TempDir private Path temp;
 
   @Test
+  @Tag("extended")
   void dumpsTheRequestsInARealEtcdLog() throws Exception {
     Path data = temp.resolve("etcd.data");
     runEtcdWith(data);

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Permissions in the console, in a real browser. */
@@ -174,6 +175,7 @@ class ConsoleAccessTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void worksAtLocalhostAndAtANameThatTheOperatorHasGiven() throws Exception {
     start("host-whitelist", "*,db.example");
     for (String name : List.of("localhost", "db.example")) {

@@ -34,6 +34,7 @@ class ConsoleTransferTest extends ConsoleFixture {
   @TempDir private Path folder;
 
   @Test
+  @Tag("extended")
   void importsMoreKeysThanFitInATransaction() throws Exception {
     open("keys");
     importFile(lines("a/", 300));

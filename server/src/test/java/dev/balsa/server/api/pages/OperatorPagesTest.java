@@ -26,6 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import jdk.jfr.FlightRecorder;
 import jdk.jfr.RecordingState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -99,6 +100,7 @@ class OperatorPagesTest {
   }
 
   @Test
+  @Tag("extended")
   void onlyRootCanProfileTheJvm() throws Exception {
     CompletableFuture<HttpResponse<byte[]>> last;
     try (EmbeddedBalsa balsa =

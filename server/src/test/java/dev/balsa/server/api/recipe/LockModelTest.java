@@ -24,6 +24,7 @@ class LockModelTest {
   private static final List<String> QUEUED = List.of("C calls", "A calls", "A writes", "A reads");
 
   @Test
+  @Tag("extended")
   void aRepeatedCallInAQueueGivesNoSecondHolderAndLeavesNoKeyThatCanGoSafely() {
     explore(
         false,

@@ -151,6 +151,7 @@ class BurstsTest {
 
   @ParameterizedTest
   @CsvSource({"false", "true"})
+  @Tag("extended")
   void largeBodiesOfManyHttpClientsTakeTurns(boolean chunked) throws Exception {
     HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     byte[] json = ("{\"key\":\"" + "QUFB".repeat(250_000) + "\"}").getBytes(StandardCharsets.UTF_8);

@@ -65,6 +65,7 @@ class FrameFloodLimitTest {
   }
 
   @Test
+  @Tag("extended")
   void thousandsOfRenewalsCancelledAfterTheResponseAreNotThrottled() throws InterruptedException {
     try (ServerFixture server = new ServerFixture()) {
       CompletableFuture<Status> ended = new CompletableFuture<>();

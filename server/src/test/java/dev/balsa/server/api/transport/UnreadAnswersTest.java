@@ -46,6 +46,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that read their responses late or never. */
@@ -248,6 +249,7 @@ class UnreadAnswersTest {
   }
 
   @Test
+  @Tag("extended")
   void responsesOfAppliedWritesWaitBeyondTwiceTheLimitWithoutTakingMemory() throws Exception {
     putLargeValues(10);
     TxnRequest txn =

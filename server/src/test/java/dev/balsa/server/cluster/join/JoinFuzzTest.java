@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No join file, request or reply ends an empty member with anything but a stated reason. */
@@ -78,6 +79,7 @@ class JoinFuzzTest {
   }
 
   @Test
+  @Tag("extended")
   void anEmptyMemberAnswersEveryRequestAndSurvivesEveryReply() {
     try (LogTap log =
         new LogTap("dev.balsa.server.cluster.join", line -> line.getLevel().getName())) {

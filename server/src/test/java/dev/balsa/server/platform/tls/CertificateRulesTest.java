@@ -109,6 +109,7 @@ class CertificateRulesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void aServerVerifiesClientsLikeEtcd(TlsLibrary first) throws Exception {
     // A server starts with the library that accepts its own certificate.
     KeyFiles own =

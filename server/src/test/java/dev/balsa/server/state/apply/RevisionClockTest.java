@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ class RevisionClockTest {
   }
 
   @Test
+  @Tag("extended")
   void aRestoreEachHourKeepsFourteenDigitsUntil2057() {
     long revision = 41;
     for (long now = NOW; now < micros("2057-01-01"); now += 3_600 * SECOND) {

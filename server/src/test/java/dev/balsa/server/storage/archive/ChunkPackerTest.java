@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -45,6 +46,7 @@ class ChunkPackerTest {
   }
 
   @Test
+  @Tag("extended")
   void garbageIsCollectedWhileEntriesArePacked() throws Exception {
     ChildJvm.Result jvm =
         ChildJvm.quick(

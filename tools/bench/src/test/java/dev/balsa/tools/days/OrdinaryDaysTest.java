@@ -29,6 +29,7 @@ import picocli.CommandLine;
 class OrdinaryDaysTest {
 
   @Test
+  @Tag("extended")
   void jetcdLosesNothingInARestart() {
     assertServed(
         List.of(

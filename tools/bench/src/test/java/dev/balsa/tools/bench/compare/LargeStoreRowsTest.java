@@ -27,6 +27,7 @@ class LargeStoreRowsTest {
   }
 
   @Test
+  @Tag("extended")
   void theTailIsReportedUpToTheWorstRequest() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       List<ServerTurn.Reading> readings =

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -66,6 +67,7 @@ class ServerGroupTest {
   }
 
   @Test
+  @Tag("extended")
   void reportsTheOriginalFailureWhileServersAreRunning(@TempDir Path directory) {
     List<Long> pids = new ArrayList<>();
     List<Path> used = new ArrayList<>();

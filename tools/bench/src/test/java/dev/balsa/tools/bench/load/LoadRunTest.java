@@ -78,6 +78,7 @@ final class LoadRunTest {
   }
 
   @Test
+  @Tag("extended")
   void aLoadResumesAfterAServerRestart() throws Exception {
     try (EchoServer first = new EchoServer(0)) {
       CompletableFuture<EchoServer> second = new CompletableFuture<>();

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,6 +101,7 @@ final class ServerLoadTest {
   }
 
   @Test
+  @Tag("extended")
   void requestsBeyondTheInFlightLimitAreAnsweredOrRejected() throws Exception {
     int crowd = NodeConfig.DEFAULT_MAX_PENDING_REQUESTS + 1_000;
     LoadPlan plan =
