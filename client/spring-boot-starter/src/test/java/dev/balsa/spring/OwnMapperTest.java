@@ -2,6 +2,7 @@ package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,7 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import com.google.gson.Gson;
 import com.google.gson.annotations.SerializedName;
 import dev.balsa.client.json.JsonCodec;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -148,8 +150,30 @@ class OwnMapperTest {
     }
   }
 
+  static final class Tagged {
+    private final List<String> tagList = new ArrayList<>();
+
+    public List<String> getTags() {
+      return tagList;
+    }
+  }
+
+  static final class Person {
+    String firstName;
+    transient String retired;
+
+    public void setFullName(String name) {
+      firstName = name;
+    }
+
+    public void setRetired(String value) {
+      retired = value;
+    }
+  }
+
   static final class Open {
     private final Map<String, String> more = new HashMap<>();
+    String added;
 
     @JsonAnySetter
     void add(String name, String value) {
@@ -161,13 +185,22 @@ class OwnMapperTest {
   void itRefusesARecordThatMayHaveAFieldUnderANameThatOnlyJacksonReads() throws Exception {
     Map<Class<?>, String> stored =
         Map.of(
-            RenamedAtItsConstructor.class, "{'mail':'a@x'}",
-            RenamedAtItsFactory.class, "{'mail':'a@x'}",
-            Unwrapped.class, jackson.writeValueAsString(new Unwrapped(new Line("s", 1))),
-            Dotted.class, jackson.writeValueAsString(new Dotted("Ada")),
-            Wrapped.class, jackson.writeValueAsString(new Wrapped("Ada")),
-            Bean.class, jackson.writeValueAsString(new Bean()),
-            Open.class, "{'colour':'red'}");
+            RenamedAtItsConstructor.class,
+            "{'mail':'a@x'}",
+            RenamedAtItsFactory.class,
+            "{'mail':'a@x'}",
+            Unwrapped.class,
+            jackson.writeValueAsString(new Unwrapped(new Line("s", 1))),
+            Dotted.class,
+            jackson.writeValueAsString(new Dotted("Ada")),
+            Wrapped.class,
+            jackson.writeValueAsString(new Wrapped("Ada")),
+            Bean.class,
+            jackson.writeValueAsString(new Bean()),
+            Tagged.class,
+            "{'tags':['t']}",
+            Open.class,
+            "{'colour':'red'}");
     stored.forEach(
         (type, text) -> {
           JsonCodec<?> codec = JsonCodec.of(type);
@@ -183,6 +216,10 @@ class OwnMapperTest {
     Unwrapped value = new Unwrapped(new Line("s", 1));
     assertEquals(value, codec.read(codec.write(value)));
     assertFalse(read(JsonCodec.of(Bean.class), "{'removed':true}").isActive());
+    assertNull(read(JsonCodec.of(Open.class), "{'more':{},'removed':1}").added);
+    JsonCodec<Person> people = JsonCodec.of(Person.class);
+    assertNull(read(people, "{'retired':'x'}").firstName);
+    assertEquals("Ada", read(people, "{'first_name':'Ada','full_name':'Ada L'}").firstName);
   }
 
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)

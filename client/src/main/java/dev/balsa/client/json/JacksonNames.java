@@ -6,10 +6,13 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,6 +38,8 @@ final class JacksonNames {
 
   /** The kinds of annotations whose value is a name. */
   private static final String NAMING = "Property|Alias|Getter|Setter";
+
+  private static final Pattern ACCESSOR = Pattern.compile("(?:get|is|set|with)(.+)");
 
   private JacksonNames() {}
 
@@ -63,38 +68,64 @@ final class JacksonNames {
     }
   }
 
-  /** Returns whether Jackson may read a name into a class, whatever its fields are called. */
-  static Predicate<String> readInto(Class<?> type) {
-    List<Class<?>> classes =
+  /** Returns whether Jackson may read a name, which no field has, into a field of a class. */
+  static BiPredicate<String, Field> readInto(Class<?> type) {
+    List<AnnotatedElement> members =
         Stream.concat(Stream.of(type), buildersOf(type))
             .flatMap(JacksonNames::hierarchyOf)
+            .flatMap(JacksonNames::membersOf)
             .toList();
-    List<AnnotatedElement> members = classes.stream().flatMap(JacksonNames::membersOf).toList();
-    if (annotations(members.stream(), "Unwrapped|AnyGetter|AnySetter").findAny().isPresent()
-        || members.stream()
-            .flatMap(it -> Stream.of(it.getAnnotations()))
-            .anyMatch(JacksonNames::hidesNames)) {
-      return _ -> true;
+    if (members.stream()
+        .flatMap(it -> Stream.of(it.getAnnotations()))
+        .anyMatch(JacksonNames::hidesNames)) {
+      return (_, _) -> true;
     }
-    // A method without a parameter may only compute a value, which is written but not read.
-    Stream<String> annotated =
-        names(
-            members.stream()
-                .filter(
-                    it ->
-                        !(it instanceof Method getter)
-                            || getter.getParameterCount() > 0
-                            || hasSetter(getter)),
-            NAMING);
-    Stream<String> setters =
+    Set<String> ignored =
         members.stream()
             .flatMap(
                 it ->
-                    it instanceof Method each && isSetter(each) ? Stream.of(each) : Stream.empty())
-            .map(setter -> setter.getName().substring("set".length()));
+                    it instanceof Field field && isIgnored(it) ? Stream.of(field) : Stream.empty())
+            .map(field -> FieldPath.stem(field.getName()))
+            .collect(Collectors.toSet());
     Set<String> stems =
-        Stream.concat(annotated, setters).map(FieldPath::stem).collect(Collectors.toSet());
-    return name -> stems.contains(FieldPath.stem(name));
+        members.stream()
+            .filter(it -> !isIgnored(it))
+            .flatMap(JacksonNames::inputsOf)
+            .map(FieldPath::stem)
+            .filter(stem -> !ignored.contains(stem))
+            .collect(Collectors.toSet());
+    boolean takesAny = has(members.stream(), "AnyGetter|AnySetter");
+    boolean unwraps = has(members.stream(), "Unwrapped");
+    return (name, field) ->
+        stems.contains(FieldPath.stem(name))
+            || (takesAny && Map.class.isAssignableFrom(field.getType()))
+            || (unwraps && has(fieldAndAccessors(type, field), "Unwrapped"));
+  }
+
+  /** Returns the names that Jackson reads through a member. */
+  private static Stream<String> inputsOf(AnnotatedElement member) {
+    Stream<String> given = names(Stream.of(member), NAMING);
+    if (!(member instanceof Method method)) {
+      return given;
+    }
+    Matcher accessor = ACCESSOR.matcher(method.getName());
+    Stream<String> implied = accessor.matches() ? Stream.of(accessor.group(1)) : Stream.empty();
+    return takesInput(method) ? Stream.concat(given, implied) : Stream.empty();
+  }
+
+  /** Jackson also fills what a getter returns. Other getters may only compute a value. */
+  private static boolean takesInput(Method method) {
+    Class<?> result = method.getReturnType();
+    return isSetter(method)
+        || (method.getParameterCount() == 0
+            && (hasSetter(method)
+                || Collection.class.isAssignableFrom(result)
+                || Map.class.isAssignableFrom(result)));
+  }
+
+  private static boolean isIgnored(AnnotatedElement member) {
+    return has(Stream.of(member), "Ignore")
+        || (member instanceof Field field && Modifier.isTransient(field.getModifiers()));
   }
 
   /** Whether an annotation renames or wraps fields in a way that only Jackson can tell. */
@@ -103,15 +134,12 @@ final class JacksonNames {
       case "Naming" ->
           !KEEPS_STEM.matcher(((Class<?>) valueOf(annotation, "value")).getName()).matches();
       case "TypeInfo" -> valueOf(annotation, "include").toString().equals("WRAPPER_OBJECT");
-      default ->
-          annotations(Stream.of(annotation.annotationType()), NAMING + "|Naming|Unwrapped")
-              .findAny()
-              .isPresent();
+      default -> has(Stream.of(annotation.annotationType()), NAMING + "|Naming|Unwrapped");
     };
   }
 
   private static boolean isSetter(Method method) {
-    return method.getName().matches("set.+") && method.getParameterCount() == 1;
+    return method.getParameterCount() == 1 && !method.getName().matches("(get|is).*");
   }
 
   private static boolean hasSetter(Method getter) {
@@ -160,6 +188,10 @@ final class JacksonNames {
         .map(it -> valueOf(it, "value"))
         .flatMap(it -> it instanceof String[] all ? Stream.of(all) : Stream.of((String) it))
         .filter(name -> !name.isEmpty());
+  }
+
+  private static boolean has(Stream<? extends AnnotatedElement> members, String kinds) {
+    return annotations(members, kinds).findAny().isPresent();
   }
 
   private static Stream<Annotation> annotations(

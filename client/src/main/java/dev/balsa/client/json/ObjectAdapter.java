@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -76,7 +76,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
   private final List<Slot> slots = new ArrayList<>();
   private final Map<String, Slot> byName = new HashMap<>();
   private final Set<String> stems = new HashSet<>();
-  private final Predicate<String> isReadByJackson;
+  private final BiPredicate<String, Field> isReadByJackson;
 
   // One of the two is null.
   private final Constructor<?> constructor;
@@ -229,7 +229,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
   public Object read(JsonReader in) throws IOException {
     Object[] values = new Object[slots.size()];
     boolean[] found = new boolean[values.length];
-    boolean onlyForJackson = false;
+    List<String> unknown = new ArrayList<>(0);
     in.beginObject();
     while (in.hasNext()) {
       String name = in.nextName();
@@ -238,10 +238,9 @@ final class ObjectAdapter extends TypeAdapter<Object> {
         ((Input) in).needsCheck = true;
       }
       if (slot == null) {
-        onlyForJackson |=
-            isReadByJackson.test(name)
-                && !stems.contains(FieldPath.stem(name))
-                && in.peek() != JsonToken.NULL;
+        if (in.peek() != JsonToken.NULL || stems.contains(FieldPath.stem(name))) {
+          unknown.add(name);
+        }
         in.skipValue();
         continue;
       }
@@ -253,8 +252,10 @@ final class ObjectAdapter extends TypeAdapter<Object> {
       found[slot.index] = true;
     }
     in.endObject();
-    if (onlyForJackson) {
-      requireAll(found);
+    if (!unknown.isEmpty()) {
+      slots.stream()
+          .filter(each -> !found[each.index])
+          .forEach(each -> requireAbsent(each, unknown));
     }
     try {
       return create(values, found);
@@ -264,15 +265,20 @@ final class ObjectAdapter extends TypeAdapter<Object> {
   }
 
   /** A field that is missing may be what Jackson has stored under another name. */
-  private void requireAll(boolean[] found) {
-    for (Slot each : slots) {
-      if (!found[each.index]) {
-        throw failure(
-            each.field,
-            new UnfitException(
-                "is missing, and may be stored under a name that only Jackson reads: use a Jackson"
-                    + " codec, or give Gson's @SerializedName that name"));
-      }
+  private void requireAbsent(Slot missing, List<String> unknown) {
+    String stem = FieldPath.stem(missing.name);
+    boolean respelled = unknown.stream().map(FieldPath::stem).anyMatch(stem::equals);
+    if (!respelled
+        && unknown.stream()
+            .anyMatch(
+                it ->
+                    !stems.contains(FieldPath.stem(it))
+                        && isReadByJackson.test(it, missing.field))) {
+      throw failure(
+          missing.field,
+          new UnfitException(
+              "is missing, and may be stored under a name that only Jackson reads: use a Jackson"
+                  + " codec, or give Gson's @SerializedName that name"));
     }
   }
 
