@@ -129,8 +129,7 @@ public final class QuotaMonitor implements PeriodicTask {
     if (size < floorBytes) {
       floorBytes = size;
     }
-    Room assumed =
-        Room.ofQuota(compacted, quotaBytes, size + neededBytes.applyAsLong(0), size - floorBytes);
+    Room assumed = assumed(compacted, size);
     futileAttempts = assumed.isFull() ? futileAttempts : 0;
     if (!assumed.isFull() && !assumed.needsCompaction()) {
       freedCompaction = compacted; // the store has freed enough by itself
@@ -151,6 +150,12 @@ public final class QuotaMonitor implements PeriodicTask {
     }
   }
 
+  /** The room if all that was added since the last measurement is history. */
+  private Room assumed(long compacted, long size) {
+    long wanted = size + neededBytes.applyAsLong(0);
+    return Room.ofQuota(compacted, quota.getAsLong(), wanted, size - floorBytes);
+  }
+
   private void measure() {
     long beganNanos = environment.clock().nanoTime();
     View view = reads.view();
@@ -168,7 +173,7 @@ public final class QuotaMonitor implements PeriodicTask {
       // No history goes for a write that would not fit without it.
       long wanted = size + neededBytes.applyAsLong(size - history);
       Room room = Room.ofQuota(compacted, quota.getAsLong(), wanted, history);
-      measuredFull = room.isFull();
+      measuredFull = assumed(compacted, size).isFull();
       if (futileAttempts == 0 && room.needsCompaction()) {
         retryNanos = nowNanos + PATIENCE_NANOS;
       } else if (futileAttempts == 0 && retryNanos - nowNanos > SECOND) {

@@ -30,12 +30,14 @@ class QuotaMonitorTest {
 
   private long nowNanos;
   private long refusedBytes;
+  private boolean defragmented;
 
   @AutoClose
   private final DirectReplica replica =
       new DirectReplica() {
         @Override
         public void defragment(Consumer<Throwable> onDone) {
+          defragmented = true;
           onDone.accept(null);
         }
       };
@@ -122,6 +124,19 @@ class QuotaMonitorTest {
     pass(1);
     assertEquals(
         replica.storeSizeBytes(), monitor.measured().map(Disk::getSizeBytes).orElseThrow());
+  }
+
+  @Test
+  void forSuchAWriteTheStoreIsDefragmentedInsteadOfBeingMeasuredWithoutPause() {
+    for (int i = 0; i < 20; i++) {
+      put("current/" + i);
+    }
+    refusedBytes = QUOTA_BYTES * 9 / 10;
+    for (int i = 0; i < 5; i++) {
+      put("rewritten");
+      pass(1);
+    }
+    assertTrue(defragmented);
   }
 
   private void put(String key) {
