@@ -346,6 +346,7 @@ public final class Joiner implements AutoCloseable {
       if (closing || outcome.isCompletedExceptionally()) {
         return;
       }
+      noteReadyIfMissed();
       if (survey != null && survey.isOver()) {
         Survey.Result result = survey.end();
         lastSurvey = survey;
@@ -361,7 +362,6 @@ public final class Joiner implements AutoCloseable {
         survey = new Survey(context, phase, timeouts, lastSurvey);
       }
       if (ticks) { // last, because it fails on a full disk
-        noteReadyIfMissed();
         phase.tick();
         logWait(nowNanos);
       }
