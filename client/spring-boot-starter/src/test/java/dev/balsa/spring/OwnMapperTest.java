@@ -150,7 +150,7 @@ class OwnMapperTest {
     }
   }
 
-  static final class Tagged {
+  static final class FilledByGetter {
     private final List<String> tagList = new ArrayList<>();
 
     public List<String> getTags() {
