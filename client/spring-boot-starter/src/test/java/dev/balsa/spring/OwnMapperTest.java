@@ -197,7 +197,7 @@ class OwnMapperTest {
             jackson.writeValueAsString(new Wrapped("Ada")),
             Bean.class,
             jackson.writeValueAsString(new Bean()),
-            Tagged.class,
+            FilledByGetter.class,
             "{'tags':['t']}",
             Open.class,
             "{'colour':'red'}");
