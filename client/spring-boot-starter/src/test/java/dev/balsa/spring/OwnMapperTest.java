@@ -160,14 +160,29 @@ class OwnMapperTest {
 
   static final class Person {
     String firstName;
-    transient String retired;
 
     public void setFullName(String name) {
       firstName = name;
     }
 
+    @JsonIgnore
     public void setRetired(String value) {
-      retired = value;
+      firstName = value;
+    }
+  }
+
+  record Split(String first) {
+    Split withName(String name) {
+      return new Split(name);
+    }
+  }
+
+  static final class UnwrappedByGetter {
+    private Line content;
+
+    @JsonUnwrapped
+    public Line getLine() {
+      return content;
     }
   }
 
@@ -199,6 +214,8 @@ class OwnMapperTest {
             jackson.writeValueAsString(new Bean()),
             FilledByGetter.class,
             "{'tags':['t']}",
+            UnwrappedByGetter.class,
+            "{'sku':'s'}",
             Open.class,
             "{'colour':'red'}");
     stored.forEach(
@@ -217,6 +234,7 @@ class OwnMapperTest {
     assertEquals(value, codec.read(codec.write(value)));
     assertFalse(read(JsonCodec.of(Bean.class), "{'removed':true}").isActive());
     assertNull(read(JsonCodec.of(Open.class), "{'more':{},'removed':1}").added);
+    assertNull(read(JsonCodec.of(Split.class), "{'name':'x'}").first());
     JsonCodec<Person> people = JsonCodec.of(Person.class);
     assertNull(read(people, "{'retired':'x'}").firstName);
     assertEquals("Ada", read(people, "{'first_name':'Ada','full_name':'Ada L'}").firstName);

@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -76,7 +75,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
   private final List<Slot> slots = new ArrayList<>();
   private final Map<String, Slot> byName = new HashMap<>();
   private final Set<String> stems = new HashSet<>();
-  private final BiPredicate<String, Field> isReadByJackson;
+  private final JacksonInputs jacksonInputs;
 
   // One of the two is null.
   private final Constructor<?> constructor;
@@ -90,7 +89,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
     }
     Map<Type, Type> variables = new HashMap<>();
     bind(token.getType(), variables);
-    isReadByJackson = JacksonNames.readInto(type);
+    jacksonInputs = new JacksonInputs(type, JavaFields.of(type));
     RecordComponent[] components = isRecord ? type.getRecordComponents() : new RecordComponent[0];
     try {
       for (RecordComponent each : components) {
@@ -273,7 +272,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
             .anyMatch(
                 it ->
                     !stems.contains(FieldPath.stem(it))
-                        && isReadByJackson.test(it, missing.field))) {
+                        && jacksonInputs.mayFill(it, missing.field))) {
       throw failure(
           missing.field,
           new UnfitException(
