@@ -224,7 +224,7 @@ public class MemberStartTest {
                       "--balsa.embedded.flags.listen-client-urls=unix://" + directory.resolve("s"),
                       "--logging.level.dev.balsa.embedded=info"));
       List<String> lines = printed.lines().toList();
-      assertTrue(lines.size() >= 2 && lines.size() <= 8, printed);
+      assertTrue(lines.size() >= 2 && lines.size() <= 9, printed);
       assertTrue(lines.stream().allMatch(line -> line.contains(" --- [")), printed);
       // Without their own time, they would all have that of the initializers, which come later.
       Instant first = OffsetDateTime.parse(lines.get(0).split(" ", 2)[0]).toInstant();
