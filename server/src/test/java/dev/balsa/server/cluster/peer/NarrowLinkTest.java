@@ -136,7 +136,7 @@ class NarrowLinkTest {
     wire.throttleRequests(BYTES / 20);
     List<Entry> large = List.of(new Entry(1, 1, EntryType.NORMAL, new byte[BYTES]));
     from.send(List.of(new Message(MessageType.APPEND, A, B, 1, 0, 0, large, 0, false, 0, 7, null)));
-    wire.forget(0); // the urgent stream connects first
+    wire.forgetAllBelow(BYTES / 20); // either stream may have connected first
     while (a.unreachable.poll(TICK_MILLIS, TimeUnit.MILLISECONDS) == null) {
       from.tick();
     }

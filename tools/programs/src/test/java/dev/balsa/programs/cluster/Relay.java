@@ -1,5 +1,6 @@
 package dev.balsa.programs.cluster;
 
+import dev.balsa.programs.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -13,7 +14,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /**
  * A TCP proxy on loopback that injects network faults. It stands in for a balancer, a NAT, a
@@ -36,7 +39,8 @@ public final class Relay implements AutoCloseable {
   private volatile long bytesPerSecond;
   private long busyUntilNanos = System.nanoTime();
 
-  private record Connection(Socket client, Socket server, Link own, long opensAtNanos) {}
+  private record Connection(
+      Socket client, Socket server, Link own, long opensAtNanos, AtomicLong passedBytes) {}
 
   /** The faults of one direction, on every connection. */
   private static final class Direction {
@@ -133,7 +137,14 @@ public final class Relay implements AutoCloseable {
     connections.get(connection).own().set(Link.Mode.HELD, 0);
   }
 
-  /** The same for all existing connections, like a firewall that has restarted. */
+  /** Waits until a connection has passed so many bytes, and forgets those that have not. */
+  public void forgetAllBelow(long bytes) {
+    Predicate<Connection> busy = each -> each.passedBytes().get() >= bytes;
+    Eventually.until("a busy connection", () -> connections.stream().anyMatch(busy));
+    connections.stream().filter(busy.negate()).forEach(each -> each.own().set(Link.Mode.HELD, 0));
+  }
+
+  /** Forgets all existing connections, like a firewall that has restarted. */
   public void forgetConnections() {
     connections.forEach(connection -> connection.own().set(Link.Mode.HELD, 0));
   }
@@ -163,7 +174,12 @@ public final class Relay implements AutoCloseable {
       while (true) {
         Socket client = listener.accept();
         Connection connection =
-            new Connection(client, new Socket(), new Link(), System.nanoTime() + openingNanos);
+            new Connection(
+                client,
+                new Socket(),
+                new Link(),
+                System.nanoTime() + openingNanos,
+                new AtomicLong());
         connections.add(connection); // before the check, so that no cut misses it
         if (link.mode() == Link.Mode.CUT) {
           reset(connection);
@@ -209,6 +225,7 @@ public final class Relay implements AutoCloseable {
         TimeUnit.NANOSECONDS.sleep(delayNanos + reserve(read) + read * direction.nanosPerByte);
         if (!direction.discards && link.mode() != Link.Mode.CUT) {
           to.getOutputStream().write(buffer, 0, read);
+          connection.passedBytes().addAndGet(read);
         }
       }
     } catch (IOException | InterruptedException ended) {
