@@ -263,6 +263,7 @@ enum Scenario {
     @Override
     boolean run(Trial trial) {
       trial.member.flags.put("force-new-cluster", "true");
+      trial.member.flags.put("balsa-backup-unencrypted", "true"); // it saves the history first
       trial.arm();
       return trial.start(trial.member) && trial.start(trial.peer);
     }

@@ -231,6 +231,12 @@ class SweepTest {
 
   @Test
   @Tag("extended")
+  void aRecoveryIsCompletedAlthoughItsRecordCannotBeWrittenAtFirst() throws Exception {
+    check(Scenario.RECOVERY, Variant.STANDALONE, "-once \\w+ \\S+/join.new .*finishRecovery");
+  }
+
+  @Test
+  @Tag("extended")
   void aWatchEndsIfItsTaskRunsOutOfMemory() throws Exception {
     check(Scenario.WATCH_AND_LEASE, Variant.STANDALONE, "OOM-once new PreviousValueRead.complete");
   }

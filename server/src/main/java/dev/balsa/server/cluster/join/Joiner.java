@@ -64,6 +64,10 @@ public final class Joiner implements AutoCloseable {
   private Member attached;
 
   private volatile boolean readyNoted;
+
+  /** Null before the member is ready, and once the step has succeeded. */
+  private volatile JoinContext.Task unfinishedRecovery;
+
   private volatile String waitingFor = "looking for the other members";
 
   private Joiner(
@@ -168,8 +172,18 @@ public final class Joiner implements AutoCloseable {
     boolean alone = api.cluster().members().size() == 1;
     RevisionRaise raise = member.lastRaise();
     long last = raise.equals(RevisionRaise.NONE) ? revision : raise.from();
-    loop.post(() -> ReturningPhase.finishRecovery(context, alone, last, revision));
+    unfinishedRecovery = () -> ReturningPhase.finishRecovery(context, alone, last, revision);
     readyNoted = true;
+    loop.post(this::finishRecovery);
+  }
+
+  /** Each tick calls this, too, because no member can join until the disk has taken the record. */
+  private void finishRecovery() throws IOException {
+    JoinContext.Task step = unfinishedRecovery;
+    if (step != null) {
+      step.run();
+      unfinishedRecovery = null;
+    }
   }
 
   /** A full heap can lose the notice that the member is ready. A second one changes nothing. */
@@ -363,6 +377,7 @@ public final class Joiner implements AutoCloseable {
       }
       if (ticks) { // last, because it fails on a full disk
         phase.tick();
+        finishRecovery();
         logWait(nowNanos);
       }
     }
