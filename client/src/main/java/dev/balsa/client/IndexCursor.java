@@ -54,7 +54,7 @@ final class IndexCursor {
     String number = field == null ? "" : OrderField.numberOf(field).toString();
     String start =
         field instanceof String string ? string.replace("\0", ESCAPED_ZERO) + END_OF_TEXT : "";
-    String both = number + ":" + start + new String(row.entry.id, UTF_8);
+    String both = number + ":" + start + new String(row.entry().id, UTF_8);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(both.getBytes(UTF_8));
   }
 
@@ -62,12 +62,12 @@ final class IndexCursor {
     Object field = row.field();
     if (number != null && field instanceof String other) {
       int order = ascii ? text.compareTo(other) : OrderField.compare(text, other);
-      return order != 0 ? order : Arrays.compareUnsigned(idAfterText, row.entry.id);
+      return order != 0 ? order : Arrays.compareUnsigned(idAfterText, row.entry().id);
     }
     int order =
         number == null || field == null
             ? Boolean.compare(number != null, field != null)
             : number.compareTo(OrderField.numberOf(field));
-    return order != 0 ? order : Arrays.compareUnsigned(rest, row.entry.id);
+    return order != 0 ? order : Arrays.compareUnsigned(rest, row.entry().id);
   }
 }

@@ -7,45 +7,45 @@ import java.util.Objects;
  * The place of a record in a {@link MapIndex}: its order field, and then its ID. A row remembers
  * its keys and its field, so that an index stays in order even if a value is modified. Immutable.
  */
-sealed class IndexRow<V> implements SortedTree.Position<IndexRow<V>> {
+final class IndexRow<V> implements SortedTree.Position<IndexRow<V>> {
 
-  final CacheEntry<V> entry;
+  /** Cast only when it is needed, because that fetches it from memory. */
+  final Object record;
 
   /** The record's only key, or what {@link IndexRows} makes of several. */
   final Object keys;
 
-  private final Object field;
+  /** The field; {@code Long.class} if that is a whole number, which so needs no box. */
+  final Object object;
 
-  /** Saves the box of the most common field. */
-  private static final class OfLong<V> extends IndexRow<V> {
-    private final long number;
+  /** 0 unless it is the field. */
+  final long number;
 
-    OfLong(CacheEntry<V> entry, Object keys, long number) {
-      super(entry, keys, null);
-      this.number = number;
-    }
-
-    @Override
-    Object field() {
-      return number;
-    }
-  }
-
-  private IndexRow(CacheEntry<V> entry, Object keys, Object field) {
-    this.entry = entry;
+  IndexRow(Object record, Object keys, Object object, long number) {
+    this.record = record;
     this.keys = keys;
-    this.field = field;
+    this.object = object;
+    this.number = number;
   }
 
   /** Takes a field from {@link OrderField#normalized}. */
   static <V> IndexRow<V> of(CacheEntry<V> entry, Object keys, Object field) {
-    return field instanceof Long number
-        ? new OfLong<>(entry, keys, number)
-        : new IndexRow<>(entry, keys, field);
+    return field instanceof Long whole
+        ? new IndexRow<>(entry, keys, Long.class, whole)
+        : new IndexRow<>(entry, keys, field, 0);
+  }
+
+  @SuppressWarnings("unchecked")
+  CacheEntry<V> entry() {
+    return (CacheEntry<V>) record;
+  }
+
+  private boolean hasNumber() {
+    return object == Long.class;
   }
 
   Object field() {
-    return field;
+    return hasNumber() ? Long.valueOf(number) : object;
   }
 
   /** Whether it replaces the other row in each of that one's trees. */
@@ -56,9 +56,9 @@ sealed class IndexRow<V> implements SortedTree.Position<IndexRow<V>> {
   @Override
   public int compareWith(IndexRow<V> other) {
     int order =
-        this instanceof OfLong<V> one && other instanceof OfLong<V> two
-            ? Long.compare(one.number, two.number)
+        hasNumber() && other.hasNumber()
+            ? Long.compare(number, other.number)
             : OrderField.compare(field(), other.field());
-    return order != 0 ? order : Arrays.compareUnsigned(entry.id, other.entry.id);
+    return order != 0 ? order : Arrays.compareUnsigned(entry().id, other.entry().id);
   }
 }

@@ -35,7 +35,7 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
 
   // Created early, because their first use needs memory.
   private final BiConsumer<Draft, CacheEntry<V>> evaluate = Draft::evaluate;
-  private final SortedTree<IndexRow<V>> noRows = SortedTree.empty();
+  private final SortedTree<IndexRow<V>> noRows = SortedTree.leaf(PackedRows.none());
   private final SortedTree<CacheEntry<V>> noRecords = SortedTree.empty();
 
   /** A key's tree, or its only row: in an index of unique keys, trees would double the size. */
@@ -81,8 +81,8 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
     return rows;
   }
 
-  V valueOf(IndexRow<V> row) {
-    return reader.apply(row.entry);
+  V valueOf(CacheEntry<V> entry) {
+    return reader.apply(entry);
   }
 
   /** Throws if the class of a record's order field cannot order an index. */
@@ -104,7 +104,7 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
   private SortedTree<IndexRow<V>> group(Object key) {
     Object found = groups.getOrDefault(key, noRows);
     return found instanceof IndexRow<?> only
-        ? SortedTree.of((IndexRow<V>) only)
+        ? SortedTree.leaf(PackedRows.of((IndexRow<V>) only))
         : (SortedTree<IndexRow<V>>) found;
   }
 
@@ -172,9 +172,9 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
     byKey.forEach(
         (key, rows) -> {
           rows.sort(IndexRow::compareWith);
-          draft.changed.put(key, SortedTree.ofSorted(rows));
+          draft.changed.put(key, noRows.withLast(rows));
         });
-    draft.nextById = SortedTree.ofSorted(all);
+    draft.nextById = noRows.withLast(all);
     draft.run();
   }
 
@@ -196,7 +196,7 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
     }
 
     void replace(byte[] id, int rank, CacheEntry<V> after) {
-      SortedTree.Position<IndexRow<V>> at = each -> Arrays.compareUnsigned(id, each.entry.id);
+      SortedTree.Position<IndexRow<V>> at = each -> Arrays.compareUnsigned(id, each.entry().id);
       if (nextUnplaced.size() > 0) {
         nextUnplaced = nextUnplaced.with(CacheEntry.at(id), null);
       }

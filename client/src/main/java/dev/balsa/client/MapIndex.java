@@ -212,29 +212,34 @@ public final class MapIndex<K extends @Nullable Object, V> {
     }
     Span<V> rest =
         cursor == null || cursor.isBlank() ? span(key) : after(IndexCursor.parse(cursor), key);
-    List<IndexRow<V>> rows = slice(rest, Math.min(limit, rest.to() - rest.from()));
+    List<CacheEntry<V>> records = slice(rest, Math.min(limit, rest.to() - rest.from()));
     // In a short loop of their own, the processor fetches many records from memory at once.
-    List<V> values = valuesOf(rows);
-    List<Entry<V>> entries = new ArrayList<>(rows.size());
-    for (int i = 0; i < rows.size(); i++) {
-      CacheEntry<V> each = rows.get(i).entry;
+    List<V> values = valuesOf(records);
+    List<Entry<V>> entries = new ArrayList<>(records.size());
+    for (int i = 0; i < records.size(); i++) {
+      CacheEntry<V> each = records.get(i);
       entries.add(new Entry<>(new String(each.id, UTF_8), values.get(i), each.revision));
     }
-    String next = limit < rest.to() - rest.from() ? IndexCursor.format(rows.getLast()) : null;
+    String next = limit < rest.to() - rest.from() ? IndexCursor.format(last(rest, limit)) : null;
     return new Page<>(Collections.unmodifiableList(entries), next);
   }
 
-  /** Returns the first rows of a span in the order of this index. */
-  private List<IndexRow<V>> slice(Span<V> span, int count) {
+  /** Returns the first records of a span in the order of this index. */
+  private List<CacheEntry<V>> slice(Span<V> span, int count) {
     return order.descending
-        ? span.rows().slice(span.to() - count, span.to()).reversed()
-        : span.rows().slice(span.from(), span.from() + count);
+        ? PackedRows.recordsOf(span.rows(), span.to() - count, span.to()).reversed()
+        : PackedRows.recordsOf(span.rows(), span.from(), span.from() + count);
   }
 
-  private List<V> valuesOf(List<IndexRow<V>> rows) {
-    List<V> values = new ArrayList<>(rows.size());
-    for (int i = 0; i < rows.size(); i++) {
-      values.add(index.valueOf(rows.get(i)));
+  /** Returns the row of the last record of that slice. */
+  private IndexRow<V> last(Span<V> span, int count) {
+    return span.rows().get(order.descending ? span.to() - count : span.from() + count - 1);
+  }
+
+  private List<V> valuesOf(List<CacheEntry<V>> records) {
+    List<V> values = new ArrayList<>(records.size());
+    for (int i = 0; i < records.size(); i++) {
+      values.add(index.valueOf(records.get(i)));
     }
     return Collections.unmodifiableList(values);
   }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeContent<V extends CacheEntry<?>> {
 
-  /** An estimate of a row with its slots in two trees. */
-  private static final int INDEX_ROW_BYTES = 40;
+  /** An estimate of a packed row, which is in two trees. */
+  private static final int INDEX_ROW_BYTES = 25;
 
   /** The keys of a revision. The table is null unless it has the same. */
   private record View<V extends CacheEntry<?>>(SortedTree<V> keys, EntryTable<V> table) {}

@@ -29,6 +29,10 @@ class CacheStructuresTest {
     return each -> Integer.compare(number, each);
   }
 
+  private static <E> SortedTree<E> treeOf(List<E> sorted) {
+    return SortedTree.<E>empty().withLast(sorted);
+  }
+
   private static CacheEntry<KeyValue> entry(String id) {
     return CacheEntry.of(id.getBytes(UTF_8), new KeyValue(Bytes.of(id), Bytes.EMPTY, 1, 1, 1, 0));
   }
@@ -61,14 +65,14 @@ class CacheStructuresTest {
       assertEquals(oldElements, old.slice(0, old.size()));
       List<Integer> all = List.copyOf(model);
       int first = random.nextInt(all.size() + 1);
-      tree = SortedTree.ofSorted(all.subList(0, first)).withLast(all.subList(first, all.size()));
+      tree = treeOf(all.subList(0, first)).withLast(all.subList(first, all.size()));
     }
   }
 
   @Test
   void anElementThatIsReplacedByItsIndexIsGoneFromEveryLevel() {
     List<Integer> numbers = IntStream.range(0, 5_000).boxed().toList();
-    SortedTree<Number> tree = SortedTree.ofSorted(List.<Number>copyOf(numbers));
+    SortedTree<Number> tree = treeOf(List.<Number>copyOf(numbers));
     for (int each : numbers) {
       assertEquals(each, tree.get(each));
       tree = tree.withAt(each, (long) each);
@@ -122,7 +126,7 @@ class CacheStructuresTest {
     // Latin-1 writes a question mark for each of these letters, and the hash codes are equal.
     String alias = new String(new char[] {4707, 262, 272, 266, 284});
     assertEquals("?????".hashCode(), alias.hashCode());
-    assertNull(new EntryTable<>(SortedTree.of(entry("?????"))).findPlain(alias));
-    assertNull(new EntryTable<>(SortedTree.of(entry("é"))).findPlain("Ã©"));
+    assertNull(new EntryTable<>(treeOf(List.of(entry("?????")))).findPlain(alias));
+    assertNull(new EntryTable<>(treeOf(List.of(entry("é")))).findPlain("Ã©"));
   }
 }
