@@ -56,16 +56,17 @@ public final class Lease implements AutoCloseable {
   private final LeaseQueueKeys queueKeys;
   private final Map<Bytes, Bytes> put = new LinkedHashMap<>();
   private final Consumer<LeaseLostException> reportEnd = this::reportEnd;
+  private final Consumer<LeaseLostException> reportExpiry = this::reportExpiry;
 
   /** Null until {@link #begin}. */
   private volatile ClientTimer.Alarm alarm;
 
   // Guarded by this.
-  private long endNanos;
-  private long endWallMillis;
   private long nextNanos;
 
   // Written under the monitor.
+  private volatile long endNanos;
+  private volatile long endWallMillis;
   private volatile LeaseLostException loss;
   private volatile boolean finished;
 
@@ -127,12 +128,16 @@ public final class Lease implements AutoCloseable {
     return Duration.ofNanos(Math.max(0, remainingNanos()));
   }
 
-  /** Depends on no timer and needs no memory. */
-  private synchronized long remainingNanos() {
-    return finished ? 0 : Math.min(endNanos - clocks.nanoTime(), remainingByWallClock());
+  /** Depends on no timer, and needs no lock and no memory. */
+  private long remainingNanos() {
+    return finished ? 0 : Math.min(nanosUntilExpiry(), remainingByWallClock());
   }
 
-  private synchronized long remainingByWallClock() {
+  long nanosUntilExpiry() {
+    return endNanos - clocks.nanoTime();
+  }
+
+  private long remainingByWallClock() {
     return TimeUnit.MILLISECONDS.toNanos(endWallMillis - clocks.wallMillis());
   }
 
@@ -314,19 +319,46 @@ public final class Lease implements AutoCloseable {
    * @param reason null if the owner ends the lease
    */
   private void finish(LeaseLostException reason) {
-    synchronized (this) {
-      if (finished) {
-        return;
-      }
-      loss = reason;
-      finished = true;
+    if (markEnded(reason)) {
+      Recovery.run(reportEnd, reason);
     }
-    Recovery.run(reportEnd, reason);
+  }
+
+  /** Loses the lease because its time is over. It waits for no other part of the client. */
+  void expire() {
+    LeaseLostException reason =
+        lossBecause("it could not be renewed in time", renewer.lastFailure());
+    if (markEnded(reason)) {
+      Recovery.run(reportExpiry, reason);
+    }
+  }
+
+  /** Returns false if it had ended before. */
+  private synchronized boolean markEnded(LeaseLostException reason) {
+    if (finished) {
+      return false;
+    }
+    loss = reason;
+    finished = true;
+    return true;
   }
 
   private void reportEnd(LeaseLostException reason) {
+    stopRenewing();
+    tellOwners(reason);
+  }
+
+  private void reportExpiry(LeaseLostException reason) {
+    renewer.engine.timer().execute(this::stopRenewing);
+    tellOwners(reason);
+  }
+
+  private void stopRenewing() {
     cancelAlarm();
     renewer.remove(this);
+  }
+
+  private void tellOwners(LeaseLostException reason) {
     for (QueueTicket each : queueKeys.tickets()) {
       if (reason == null) {
         each.leaseEnded(null);
@@ -400,7 +432,11 @@ public final class Lease implements AutoCloseable {
   }
 
   void lose(String explanation, Throwable cause) {
-    finish(new LeaseLostException("lease " + Long.toHexString(id) + ": " + explanation, cause));
+    finish(lossBecause(explanation, cause));
+  }
+
+  private LeaseLostException lossBecause(String explanation, Throwable cause) {
+    return new LeaseLostException("lease " + Long.toHexString(id) + ": " + explanation, cause);
   }
 
   /** A clock that was set back would otherwise hide as much of a later sleep. */
@@ -459,7 +495,7 @@ public final class Lease implements AutoCloseable {
       }
     }
     if (ended) {
-      lose("it could not be renewed in time", renewer.lastFailure());
+      expire();
       return;
     }
     if (due) {

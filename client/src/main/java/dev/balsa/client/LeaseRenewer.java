@@ -33,8 +33,9 @@ final class LeaseRenewer extends StreamOpener {
   private final Set<Lease> leases = new LinkedHashSet<>();
   private final List<Request> requests = new ArrayList<>();
   private final AtomicReference<Timestamp> lastReading;
+  private final LeaseWatchdog watchdog;
   private KeepAliveStream stream;
-  private BalsaException lastFailure;
+  private volatile BalsaException lastFailure;
   private boolean closed;
 
   /** How often the policy has moved the stream since the last response. */
@@ -48,6 +49,7 @@ final class LeaseRenewer extends StreamOpener {
   LeaseRenewer(Engine engine) {
     super(engine, new Backoff(Duration.ofMillis(50), Duration.ofMillis(500)));
     lastReading = new AtomicReference<>(Timestamp.first(engine.environment()));
+    watchdog = new LeaseWatchdog(engine);
   }
 
   Timestamp now() {
@@ -83,13 +85,14 @@ final class LeaseRenewer extends StreamOpener {
     }
   }
 
-  synchronized BalsaException lastFailure() {
+  BalsaException lastFailure() {
     return lastFailure;
   }
 
   synchronized void add(Lease lease) {
     if (!closed && !lease.hasEnded()) {
       leases.add(lease);
+      watchdog.add(lease);
       startClockCheck();
     }
   }
@@ -111,6 +114,7 @@ final class LeaseRenewer extends StreamOpener {
 
   synchronized void remove(Lease lease) {
     leases.remove(lease);
+    watchdog.remove(lease);
     if (leases.isEmpty()) {
       abandonStream("no leases left to renew");
     }
@@ -266,6 +270,7 @@ final class LeaseRenewer extends StreamOpener {
     List<Lease> last;
     synchronized (this) {
       closed = true;
+      watchdog.close();
       last = new ArrayList<>(leases);
       abandonStream("the client was closed");
     }

@@ -14,7 +14,6 @@ import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,14 +41,14 @@ class OccupiedCarriersTest {
   }
 
   static final class Application {
-    private static final CountDownLatch OCCUPIED = new CountDownLatch(1);
+    private static final CompletableFuture<Void> OCCUPIED = new CompletableFuture<>();
 
     private Application() {}
 
     /** A virtual thread cannot leave its carrier while it initializes a class. */
     private static final class Pin {
       static {
-        OCCUPIED.countDown();
+        OCCUPIED.complete(null);
         new CompletableFuture<Void>().join();
       }
 
@@ -57,17 +56,21 @@ class OccupiedCarriersTest {
     }
 
     private static void spin() {
-      OCCUPIED.countDown();
+      OCCUPIED.complete(null);
       while (true) {
         Thread.onSpinWait(); // the subject of the test
       }
     }
 
-    public static void main(String[] arguments) throws InterruptedException {
+    static void occupy(String occupant) {
+      Thread.startVirtualThread(occupant.equals("pinned") ? Pin::new : Application::spin);
+      OCCUPIED.join();
+    }
+
+    public static void main(String[] arguments) {
       int members = Integer.parseInt(arguments[1]);
       Duration ttl = Duration.ofSeconds(members == 1 ? 3 : 15);
-      Thread.startVirtualThread(arguments[0].equals("pinned") ? Pin::new : Application::spin);
-      OCCUPIED.await();
+      occupy(arguments[0]);
       Thread starved = Thread.startVirtualThread(() -> {});
       try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(members).breakable().start()) {
         BalsaClient client = balsa.client();

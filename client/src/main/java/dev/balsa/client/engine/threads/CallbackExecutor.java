@@ -20,9 +20,8 @@ import java.util.function.Consumer;
  *
  * <p>The JDK does not preempt virtual threads, so the application's may occupy all carriers for a
  * long time. Caches, jobs and the release of locks must go on meanwhile. So platform threads stand
- * in for as long as the starting thread is overdue. That does not help if a virtual thread is just
- * waiting for a monitor, be it the client's or the JDK's: Java 25 wakes no other waiter until that
- * one has run (JDK-8369019).
+ * in for as long as the starting thread is overdue. Threads that wait for a lock behind a virtual
+ * thread are the concern of the leases' watchdog.
  */
 final class CallbackExecutor implements Executor, AutoCloseable {
 
