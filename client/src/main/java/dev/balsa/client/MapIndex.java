@@ -1,8 +1,5 @@
 package dev.balsa.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.balsa.client.SharedMap.Entry;
 import dev.balsa.client.SharedMap.Page;
 import java.io.Serializable;
 import java.util.ArrayList;
@@ -190,7 +187,7 @@ public final class MapIndex<K extends @Nullable Object, V> {
   /** Returns a copy of the values that have this key, in order. {@link #page} has their IDs. */
   public List<V> get(K key) {
     Span<V> span = span(key);
-    return valuesOf(slice(span, span.to() - span.from()));
+    return Collections.unmodifiableList(valuesOf(slice(span, span.to() - span.from())));
   }
 
   /** Returns how many records have this key. */
@@ -213,15 +210,8 @@ public final class MapIndex<K extends @Nullable Object, V> {
     Span<V> rest =
         cursor == null || cursor.isBlank() ? span(key) : after(IndexCursor.parse(cursor), key);
     List<CacheEntry<V>> records = slice(rest, Math.min(limit, rest.to() - rest.from()));
-    // In a short loop of their own, the processor fetches many records from memory at once.
-    List<V> values = valuesOf(records);
-    List<Entry<V>> entries = new ArrayList<>(records.size());
-    for (int i = 0; i < records.size(); i++) {
-      CacheEntry<V> each = records.get(i);
-      entries.add(new Entry<>(new String(each.id, UTF_8), values.get(i), each.revision));
-    }
     String next = limit < rest.to() - rest.from() ? IndexCursor.format(last(rest, limit)) : null;
-    return new Page<>(Collections.unmodifiableList(entries), next);
+    return new Page<>(new PageEntries<>(records, valuesOf(records)), next);
   }
 
   /** Returns the first records of a span in the order of this index. */
@@ -236,12 +226,13 @@ public final class MapIndex<K extends @Nullable Object, V> {
     return span.rows().get(order.descending ? span.to() - count : span.from() + count - 1);
   }
 
+  /** In a short loop of their own, the processor fetches many records from memory at once. */
   private List<V> valuesOf(List<CacheEntry<V>> records) {
     List<V> values = new ArrayList<>(records.size());
     for (int i = 0; i < records.size(); i++) {
       values.add(index.valueOf(records.get(i)));
     }
-    return Collections.unmodifiableList(values);
+    return values;
   }
 
   private Span<V> after(IndexCursor cursor, K key) {
