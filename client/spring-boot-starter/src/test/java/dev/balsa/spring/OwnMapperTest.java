@@ -158,8 +158,30 @@ class OwnMapperTest {
     }
   }
 
+  static final class FilledByHiddenGetter {
+    private final List<String> items = new ArrayList<>();
+
+    @JsonProperty("tags")
+    List<String> getTags() {
+      return items;
+    }
+  }
+
+  static final class FilledThroughField {
+    private final FilledByGetter box = new FilledByGetter();
+
+    public List<String> getTags() {
+      return box.getTags();
+    }
+  }
+
   static final class Person {
     String firstName;
+    @JsonIgnore transient String old;
+
+    public void setOld(String value) {
+      old = value;
+    }
 
     public void setFullName(String name) {
       firstName = name;
@@ -218,13 +240,16 @@ class OwnMapperTest {
             "{'sku':'s'}",
             Open.class,
             "{'colour':'red'}");
-    stored.forEach(
-        (type, text) -> {
-          JsonCodec<?> codec = JsonCodec.of(type);
-          String message =
-              assertThrows(RuntimeException.class, () -> read(codec, text), text).getMessage();
-          assertTrue(message.contains("a name that only Jackson reads"), message);
-        });
+    stored.forEach(this::assertOnlyJacksonReads);
+    assertOnlyJacksonReads(FilledByHiddenGetter.class, "{'tags':['t']}");
+    assertOnlyJacksonReads(FilledThroughField.class, "{'tags':['t']}");
+  }
+
+  private void assertOnlyJacksonReads(Class<?> type, String text) {
+    JsonCodec<?> codec = JsonCodec.of(type);
+    String message =
+        assertThrows(RuntimeException.class, () -> read(codec, text), text).getMessage();
+    assertTrue(message.contains("a name that only Jackson reads"), message);
   }
 
   @Test
@@ -237,6 +262,7 @@ class OwnMapperTest {
     assertNull(read(JsonCodec.of(Split.class), "{'name':'x'}").first());
     JsonCodec<Person> people = JsonCodec.of(Person.class);
     assertNull(read(people, "{'retired':'x'}").firstName);
+    assertNull(read(people, "{'old':'x'}").firstName);
     assertEquals("Ada", read(people, "{'first_name':'Ada','full_name':'Ada L'}").firstName);
   }
 

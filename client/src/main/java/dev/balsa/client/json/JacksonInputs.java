@@ -12,6 +12,7 @@ import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -48,7 +49,7 @@ final class JacksonInputs {
     List<AnnotatedElement> members =
         Stream.concat(JacksonNames.hierarchyOf(type), builders.stream())
             .flatMap(JacksonInputs::membersOf)
-            .filter(it -> !has(Stream.of(it), "Ignore"))
+            .filter(it -> !has(Stream.of(it), "Ignore") && !setsIgnoredField(it))
             .toList();
     for (AnnotatedElement each : members) {
       if (each instanceof Method method) {
@@ -73,7 +74,7 @@ final class JacksonInputs {
     String stem = FieldPath.stem(name);
     return open.contains(field)
         || stems.contains(stem)
-        || (containerStems.contains(stem) && isContainer(field.getType()));
+        || (containerStems.contains(stem) && mayHoldContainer(field.getType()));
   }
 
   /** Opens the fields that match, or all if it is unknown which one is meant. */
@@ -98,12 +99,27 @@ final class JacksonInputs {
     if (method.getParameterCount() == 1 && name.matches("(" + setterPrefixes + ").+")) {
       stems.add(FieldPath.stem(name.replaceFirst(setterPrefixes, "")));
     } else if (method.getParameterCount() == 0
-        && name.matches("get.+")
-        && Modifier.isPublic(method.getModifiers())
+        && (has(Stream.of(method), NAMING)
+            || (name.matches("get.+") && Modifier.isPublic(method.getModifiers())))
         && isContainer(method.getReturnType())) {
-      containerStems.add(FieldPath.stem(name.replaceFirst("get", "")));
+      containerStems.add(FieldPath.stem(name.replaceFirst("^get", "")));
       addNamesOf(method);
     }
+  }
+
+  /** Jackson ignores the setter of an ignored field, too, unless that has an annotation. */
+  private static boolean setsIgnoredField(AnnotatedElement member) {
+    return member instanceof Method method
+        && method.getAnnotations().length == 0
+        && Stream.of(method.getDeclaringClass().getDeclaredFields())
+            .filter(it -> has(Stream.of(it), "Ignore"))
+            .map(Field::getName)
+            .anyMatch(
+                it ->
+                    method
+                        .getName()
+                        .equals(
+                            "set" + it.substring(0, 1).toUpperCase(Locale.ROOT) + it.substring(1)));
   }
 
   private static boolean hasSetter(Method getter) {
@@ -114,6 +130,13 @@ final class JacksonInputs {
 
   private static boolean isContainer(Class<?> type) {
     return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+  }
+
+  /** A getter may also return a collection from inside a field. */
+  private static boolean mayHoldContainer(Class<?> type) {
+    return type == Object.class
+        || type.isArray()
+        || !(type.isEnum() || type.getPackageName().matches("java\\.(lang|math|time)"));
   }
 
   /** Whether an annotation renames or wraps fields in a way that only Jackson can tell. */
