@@ -16,15 +16,15 @@ final class IndexRow<V> implements SortedTree.Position<IndexRow<V>> {
   final Object keys;
 
   /** The field; {@code Long.class} if that is a whole number, which so needs no box. */
-  final Object object;
+  final Object fieldOrTag;
 
   /** 0 unless it is the field. */
   final long number;
 
-  IndexRow(Object record, Object keys, Object object, long number) {
+  IndexRow(Object record, Object keys, Object fieldOrTag, long number) {
     this.record = record;
     this.keys = keys;
-    this.object = object;
+    this.fieldOrTag = fieldOrTag;
     this.number = number;
   }
 
@@ -41,11 +41,11 @@ final class IndexRow<V> implements SortedTree.Position<IndexRow<V>> {
   }
 
   private boolean hasNumber() {
-    return object == Long.class;
+    return fieldOrTag == Long.class;
   }
 
   Object field() {
-    return hasNumber() ? Long.valueOf(number) : object;
+    return hasNumber() ? Long.valueOf(number) : fieldOrTag;
   }
 
   /** Whether it replaces the other row in each of that one's trees. */

@@ -251,6 +251,11 @@ final class IndexRows<V> implements RangeContent.Index<CacheEntry<V>> {
   }
 
   @Override
+  public int keyCount() {
+    return groups.size();
+  }
+
+  @Override
   public void clear() {
     groups.clear();
     byId = noRows;

@@ -36,7 +36,7 @@ final class ItemArray<E> implements Items<E> {
     return new ItemArray<>(copy);
   }
 
-  /** Returns a copy with room for a number of elements at an index, instead of so many others. */
+  /** Returns a copy with {@code added} slots at an index, in place of {@code removed} elements. */
   static Object[] resized(Object[] array, int index, int removed, int added) {
     Object[] copy = Arrays.copyOf(array, array.length - removed + added);
     if (removed != added) {

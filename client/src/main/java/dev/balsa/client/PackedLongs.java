@@ -67,7 +67,7 @@ final class PackedLongs {
     return of(numbers);
   }
 
-  /** As {@link Items#splice}, of so many numbers. */
+  /** As {@link Items#splice}; {@code count} is how many numbers this has. */
   PackedLongs splice(int count, int index, int removed, long[] added) {
     int rest = index + removed;
     int end = index + added.length;

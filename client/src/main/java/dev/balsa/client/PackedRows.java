@@ -14,13 +14,13 @@ final class PackedRows<V> implements Items<IndexRow<V>> {
 
   private final Object[] records;
   private final Object[] keys;
-  private final Object[] objects;
+  private final Object[] fieldsOrTags;
   private final PackedLongs numbers;
 
-  private PackedRows(Object[] records, Object[] keys, Object[] objects, PackedLongs numbers) {
+  private PackedRows(Object[] records, Object[] keys, Object[] fieldsOrTags, PackedLongs numbers) {
     this.records = records;
     this.keys = keys;
-    this.objects = objects;
+    this.fieldsOrTags = fieldsOrTags;
     this.numbers = numbers;
   }
 
@@ -32,7 +32,7 @@ final class PackedRows<V> implements Items<IndexRow<V>> {
     return new PackedRows<>(
         new Object[] {row.record},
         new Object[] {row.keys},
-        new Object[] {row.object},
+        new Object[] {row.fieldOrTag},
         PackedLongs.repeating(row.number));
   }
 
@@ -52,7 +52,7 @@ final class PackedRows<V> implements Items<IndexRow<V>> {
   @Override
   public IndexRow<V> get(int index) {
     return new IndexRow<>(
-        records[index], cell(keys, index), cell(objects, index), numbers.get(index));
+        records[index], cell(keys, index), cell(fieldsOrTags, index), numbers.get(index));
   }
 
   private static Object cell(Object[] column, int index) {
@@ -66,7 +66,7 @@ final class PackedRows<V> implements Items<IndexRow<V>> {
     return new PackedRows<>(
         spliced(records, index, removed, added, row -> row.record),
         splicedIfChanged(keys, index, removed, added, row -> row.keys),
-        splicedIfChanged(objects, index, removed, added, row -> row.object),
+        splicedIfChanged(fieldsOrTags, index, removed, added, row -> row.fieldOrTag),
         numbers.splice(size(), index, removed, addedNumbers));
   }
 
@@ -120,7 +120,7 @@ final class PackedRows<V> implements Items<IndexRow<V>> {
     return new PackedRows<>(
         Arrays.copyOfRange(records, from, to),
         range(keys, from, to),
-        range(objects, from, to),
+        range(fieldsOrTags, from, to),
         numbers.range(from, to));
   }
 

@@ -28,6 +28,9 @@ final class RangeContent<V extends CacheEntry<?>> {
   /** An estimate of a packed row, which is in two trees. */
   private static final int INDEX_ROW_BYTES = 25;
 
+  /** An estimate of a key's node in a hash map, with its only row or the root of its tree. */
+  private static final int INDEX_KEY_BYTES = 150;
+
   /** The keys of a revision. The table is null unless it has the same. */
   private record View<V extends CacheEntry<?>>(SortedTree<V> keys, EntryTable<V> table) {}
 
@@ -43,6 +46,8 @@ final class RangeContent<V extends CacheEntry<?>> {
 
     /** Adds the first entries, before the index has readers. */
     void fill(SortedTree<V> entries);
+
+    int keyCount();
 
     void clear();
   }
@@ -212,6 +217,7 @@ final class RangeContent<V extends CacheEntry<?>> {
     SortedTree<V> entries = keys();
     size.add((long) INDEX_ROW_BYTES * entries.size());
     index.fill(entries);
+    size.add((long) INDEX_KEY_BYTES * index.keyCount());
     synchronized (this) {
       indexes.add(new WeakReference<>(index));
     }
@@ -227,13 +233,13 @@ final class RangeContent<V extends CacheEntry<?>> {
     view = null;
     keys = noKeys;
     bytes = 0;
-    reportSize();
     for (int i = 0; i < indexes.size(); i++) {
       Index<V> index = indexes.get(i).get();
       if (index != null) {
         index.clear();
       }
     }
+    reportSize();
   }
 
   void apply(Commit<V> commit) {
@@ -302,7 +308,12 @@ final class RangeContent<V extends CacheEntry<?>> {
   }
 
   synchronized void reportSize() {
-    size.set(keys.size(), bytes + (long) INDEX_ROW_BYTES * indexes.size() * keys.size());
+    long total = bytes + (long) INDEX_ROW_BYTES * indexes.size() * keys.size();
+    for (int i = 0; i < indexes.size(); i++) { // an iterator would need memory
+      Index<V> index = indexes.get(i).get();
+      total += index == null ? 0 : (long) INDEX_KEY_BYTES * index.keyCount();
+    }
+    size.set(keys.size(), total);
   }
 
   private EntryTable<V> updated(EntryTable<V> table, List<Change<V>> changes) {

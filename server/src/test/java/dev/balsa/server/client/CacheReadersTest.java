@@ -174,6 +174,10 @@ class CacheReadersTest {
     assertEquals(bytes, size.bytes());
     var index = cache.index(any -> 0);
     assertTrue(bytes > 0 && size.bytes() > bytes && index.count(0) == IDS);
+    long withOneKey = size.bytes() - bytes;
+    var unique = cache.index(any -> new Object());
+    long withUniqueKeys = size.bytes() - bytes - withOneKey;
+    assertTrue(withUniqueKeys > 3 * withOneKey && unique.count(0) == index.count(1));
     cache.close();
     assertEquals(0, size.bytes());
     assertTrue(size.ended().toCompletableFuture().isDone());
