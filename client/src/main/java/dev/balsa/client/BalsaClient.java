@@ -383,7 +383,9 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * callbacks. By default they run on virtual threads, and any number of them may block. Those
      * have the context class loader of the thread that has built the client, and inherit no thread
      * locals. Platform threads report the loss of a lease or lock, and stand in while the
-     * application's virtual threads occupy all carriers. Leases are renewed without any executor.
+     * application's virtual threads occupy all carriers. Leases are renewed without any executor,
+     * but one that you set also reports their loss, so it should not use virtual threads that may
+     * lack a carrier.
      *
      * <p>Replies complete on this executor, so its other tasks that wait for a reply count as
      * blocked callbacks. So does {@link BalsaClient#close} while a write of several requests is

@@ -56,7 +56,7 @@ public final class Lease implements AutoCloseable {
   private final LeaseQueueKeys queueKeys;
   private final Map<Bytes, Bytes> put = new LinkedHashMap<>();
   private final Consumer<LeaseLostException> reportEnd = this::reportEnd;
-  private final Consumer<LeaseLostException> reportExpiry = this::reportExpiry;
+  private final Consumer<LeaseLostException> tellOwners = this::tellOwners;
 
   /** Null until {@link #begin}. */
   private volatile ClientTimer.Alarm alarm;
@@ -324,12 +324,14 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /** Loses the lease because its time is over. It waits for no other part of the client. */
+  /** Loses the lease because its time is over. The next {@link #step} stops its renewals. */
   void expire() {
-    LeaseLostException reason =
-        lossBecause("it could not be renewed in time", renewer.lastFailure());
-    if (markEnded(reason)) {
-      Recovery.run(reportExpiry, reason);
+    if (!finished) {
+      LeaseLostException reason =
+          lossBecause("it could not be renewed in time", renewer.lastFailure());
+      if (markEnded(reason)) {
+        Recovery.run(tellOwners, reason);
+      }
     }
   }
 
@@ -343,18 +345,17 @@ public final class Lease implements AutoCloseable {
     return true;
   }
 
+  /** The owners come first, because a stalled thread may hold the renewer's monitor. */
   private void reportEnd(LeaseLostException reason) {
+    tellOwners(reason);
     stopRenewing();
-    tellOwners(reason);
-  }
-
-  private void reportExpiry(LeaseLostException reason) {
-    renewer.engine.timer().execute(this::stopRenewing);
-    tellOwners(reason);
   }
 
   private void stopRenewing() {
-    cancelAlarm();
+    ClientTimer.Alarm last = alarm;
+    if (last != null) {
+      last.cancel();
+    }
     renewer.remove(this);
   }
 
@@ -370,13 +371,6 @@ public final class Lease implements AutoCloseable {
       boolean ignored = lost.cancel(false);
     } else {
       renewer.executeUrgently(lost, () -> lost.complete(reason));
-    }
-  }
-
-  private void cancelAlarm() {
-    ClientTimer.Alarm last = alarm;
-    if (last != null) {
-      last.cancel();
     }
   }
 
@@ -474,7 +468,7 @@ public final class Lease implements AutoCloseable {
       obsolete.cancel();
     }
     if (finished) {
-      cancelAlarm();
+      stopRenewing();
     }
   }
 
@@ -484,11 +478,8 @@ public final class Lease implements AutoCloseable {
     boolean ended;
     boolean due;
     synchronized (this) {
-      if (finished) {
-        return;
-      }
       endNanos = now + Math.min(endNanos - now, Math.max(remainingByWallClock(), GRACE_NANOS));
-      ended = now - endNanos >= 0;
+      ended = finished || now - endNanos >= 0;
       due = now - nextNanos >= 0;
       if (due) {
         nextNanos = now + retryNanos();
@@ -496,6 +487,7 @@ public final class Lease implements AutoCloseable {
     }
     if (ended) {
       expire();
+      stopRenewing();
       return;
     }
     if (due) {

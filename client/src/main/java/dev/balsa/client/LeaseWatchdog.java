@@ -8,16 +8,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Looks after a client's leases from a thread that waits for no other part of the client. The
- * threads that renew them share locks with the application's virtual threads, and so can stall
- * while those occupy all {@link Carriers}. It gets them going again before a lease is over, and
- * reports the loss in time if that fails.
+ * Monitors a client's leases on a timer of its own. The threads that renew them share locks with
+ * the application's virtual threads, and so can stall while those occupy all {@link Carriers}. It
+ * adds a carrier once a lease is half over, and reports the expiry if that does not help.
  *
- * <p>Guarded by the monitor of {@link LeaseRenewer}, which its own thread never takes.
+ * <p>Callers hold the monitor of {@link LeaseRenewer}, which its own thread never takes.
  */
 final class LeaseWatchdog implements AutoCloseable {
 
-  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** A new lease, or one after a sleep of the machine, lasts at least this long. */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** While a renewal is overdue. It gives an added carrier time to end the stall. */
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Engine engine;
   private final Carriers carriers;
@@ -29,7 +32,7 @@ final class LeaseWatchdog implements AutoCloseable {
   /** Whether a check is scheduled or under way. */
   private final AtomicBoolean checking = new AtomicBoolean();
 
-  /** For its own thread: how many it has yet to warn of. */
+  /** Since the last warning. Used only by the checks. */
   private int addedCarriers;
 
   LeaseWatchdog(Engine engine) {
@@ -41,7 +44,7 @@ final class LeaseWatchdog implements AutoCloseable {
   void add(Lease lease) {
     timer = timer == null ? new ClientTimer(engine.environment()) : timer;
     leases.add(lease);
-    checkAfter(CHECK_NANOS);
+    checkAfter(MAX_PAUSE_NANOS);
   }
 
   void remove(Lease lease) {
@@ -61,36 +64,39 @@ final class LeaseWatchdog implements AutoCloseable {
 
   /** If this throws, the timer runs it again. */
   private void check() {
-    long nextNanos = CHECK_NANOS;
+    long pauseNanos = MAX_PAUSE_NANOS;
     boolean overdue = false;
     for (Lease each : leases) {
       long leftNanos = each.nanosUntilExpiry();
       if (leftNanos <= 0) {
         each.expire();
-        leases.remove(each);
       } else {
-        nextNanos = Math.min(nextNanos, leftNanos);
-        overdue |= leftNanos < each.ttl().toNanos() / 2;
+        long untilHalfNanos = leftNanos - each.ttl().toNanos() / 2;
+        overdue |= untilHalfNanos <= 0;
+        pauseNanos =
+            Math.min(pauseNanos, Math.min(leftNanos, Math.max(untilHalfNanos, MIN_PAUSE_NANOS)));
       }
     }
     if (overdue && carriers.addOneIfNeeded()) {
       addedCarriers++;
-      nextNanos = 0;
     } else if (!overdue && addedCarriers > 0) {
-      engine.timer().execute(warningAbout(addedCarriers)); // a logger has locks, too
+      warnLater(addedCarriers);
       addedCarriers = 0;
     }
     checking.set(false);
-    checkAfter(nextNanos);
+    checkAfter(pauseNanos);
   }
 
-  private static Runnable warningAbout(int added) {
+  /** Not on this thread, because virtual threads share the logger's locks, too. */
+  private void warnLater(int added) {
     String message =
         "leases were at risk because virtual threads occupied all carrier threads, so the client"
-            + " started %d more for a while. Do long computations and native calls on platform threads";
-    return () ->
-        System.getLogger(LeaseWatchdog.class.getName())
-            .log(System.Logger.Level.WARNING, message.formatted(added));
+            + " started %d more. Do long computations and native calls on platform threads";
+    Runnable warn =
+        () ->
+            System.getLogger(LeaseWatchdog.class.getName())
+                .log(System.Logger.Level.WARNING, message.formatted(added));
+    engine.environment().newThread("balsa-client-warning", warn).start();
   }
 
   @Override

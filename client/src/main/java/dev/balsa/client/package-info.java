@@ -68,7 +68,8 @@
  * the application provides an executor. All are daemons and end with {@link BalsaClient#close},
  * which neither waits for a callback nor interrupts it. Any number of callbacks may block. Renewals
  * and logins run on the timer and the event loops, so they need no carrier thread. From the first
- * lease on, {@code LeaseWatchdog} has a second timer, in case those stall.
+ * lease on, {@code LeaseWatchdog} has a second timer, in case those stall; the carriers that it may
+ * add end when no virtual thread is queued.
  *
  * <ol>
  *   <li>The timer and the event loops wait neither for a server nor for the application. They hand

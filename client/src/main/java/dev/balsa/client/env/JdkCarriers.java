@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.regex.Pattern;
 
 /**
  * The carriers of the JDK's scheduler.
@@ -19,20 +19,25 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * a connection's thread or an embedded member. Any lock will do that both kinds of thread use, also
  * those of gRPC and of {@code SecureRandom}, so the only cure is to let that virtual thread run.
  *
- * <p>An added thread helps the scheduler's pool until nothing is queued. Raising the parallelism
- * instead would change a setting of the application, and start no carrier while each of the pool's
- * queues has a task.
+ * <p>An added thread helps the scheduler's pool until nothing is queued, even if the client is
+ * closed before. Raising the parallelism instead would change a setting of the application, and
+ * start no carrier while each of the pool's queues has a task.
  */
 final class JdkCarriers implements Carriers {
 
   /** A thread that can run gets a lock much sooner. */
   private static final long CONFIRM_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** The JDK's own limit for carriers. */
-  private static final int MAX_ADDED = 256;
+  /** In the whole JVM. More would take the processors from the threads that they should free. */
+  private static final int MAX_ADDED_PER_CARRIER = 4;
+
+  private static final String NAME = "balsa-client-carrier";
+
+  /** The threads that a renewal needs. Those of callbacks may wait for the application's locks. */
+  private static final Pattern RENEWING =
+      Pattern.compile("balsa-(client-(timer|io|port)|in-process|member|apply|wal|peer).*");
 
   private final ClientEnvironment environment;
-  private final AtomicInteger added = new AtomicInteger();
 
   JdkCarriers(ClientEnvironment environment) {
     this.environment = environment;
@@ -42,20 +47,14 @@ final class JdkCarriers implements Carriers {
   public boolean addOneIfNeeded() {
     List<Thread> threads = platformThreads();
     ForkJoinPool pool = schedulerOf(threads).filter(JdkCarriers::isBehind).orElse(null);
-    if (pool == null || added.get() >= MAX_ADDED || !isAnyStalled(threads)) {
+    long added = threads.stream().filter(each -> each.getName().equals(NAME)).count();
+    if (pool == null
+        || added >= (long) MAX_ADDED_PER_CARRIER * pool.getParallelism()
+        || !isAnyStalled(threads)) {
       return false;
     }
-    environment.newThread("balsa-client-carrier", () -> help(pool)).start();
-    added.incrementAndGet();
+    environment.newThread(NAME, () -> pool.awaitQuiescence(0, TimeUnit.NANOSECONDS)).start();
     return true;
-  }
-
-  private void help(ForkJoinPool pool) {
-    try {
-      boolean unused = pool.awaitQuiescence(0, TimeUnit.NANOSECONDS);
-    } finally {
-      added.decrementAndGet();
-    }
   }
 
   private static List<Thread> platformThreads() {
@@ -81,7 +80,9 @@ final class JdkCarriers implements Carriers {
 
   private static boolean isAnyStalled(List<Thread> threads) {
     List<Thread> waiting =
-        threads.stream().filter(it -> it.getName().startsWith("balsa-") && wantsLock(it)).toList();
+        threads.stream()
+            .filter(it -> wantsLock(it) && RENEWING.matcher(it.getName()).matches())
+            .toList();
     if (!waiting.isEmpty()) {
       LockSupport.parkNanos(CONFIRM_NANOS);
     }

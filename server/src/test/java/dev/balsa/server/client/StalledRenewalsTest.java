@@ -8,6 +8,7 @@ import dev.balsa.api.LeaseKeepAliveRequest;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
+import dev.balsa.client.Watch;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Eventually;
@@ -19,6 +20,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -68,21 +70,62 @@ class StalledRenewalsTest {
     }
   }
 
-  private static void run(String lock) throws Exception {
+  private static void run(Class<?> main, Object... arguments) throws Exception {
     ChildJvm.Result application =
-        ChildJvm.quick("-Djdk.virtualThreadScheduler.parallelism=1").run(Application.class, lock);
+        ChildJvm.quick("-Djdk.virtualThreadScheduler.parallelism=1").run(main, arguments);
     assertEquals(0, application.exitCode(), application.output());
   }
 
   @Test
   void aLeaseOutlastsAMonitorThatGoesToAVirtualThreadWithoutACarrier() throws Exception {
-    run("monitor");
+    run(Application.class, "monitor");
   }
 
   @Test
   @Tag("extended")
   void aLeaseOutlastsAReentrantLockThatGoesToAVirtualThreadWithoutACarrier() throws Exception {
-    run("reentrant");
+    run(Application.class, "reentrant");
+  }
+
+  @Test
+  @Tag("extended")
+  void blockedListenersNeitherHideALossNorGetSpareCarriers() throws Exception {
+    run(WithBlockedListeners.class);
+  }
+
+  static final class WithBlockedListeners {
+    /** More than there are platform threads to stand in. */
+    private static final int LISTENERS = 260;
+
+    private WithBlockedListeners() {}
+
+    public static void main(String[] arguments) {
+      OccupiedCarriersTest.Application.occupy("pinned");
+      Thread starved = Thread.startVirtualThread(() -> {});
+      Renewals renewals = new Renewals();
+      BalsaClient client = EmbeddedBalsa.start().clientBuilder().interceptors(renewals).build();
+      Lease lease = client.leases().grant(Duration.ofSeconds(6)).await();
+      Object monitor = new Object();
+      AtomicInteger called = new AtomicInteger();
+      synchronized (monitor) {
+        for (int i = 0; i < LISTENERS; i++) {
+          client.watches().listen(Watch.key("key").fromRevision(1), _ -> enter(monitor, called));
+        }
+        client.kv().put("key", "value").await();
+        Eventually.equal(LISTENERS, called::get);
+        renewals.before = new CompletableFuture<Void>()::join;
+        Eventually.until("the loss", lease.lost()::isDone);
+        assertTrue(starved.isAlive(), "a carrier was added");
+        System.exit(0); // a stalled client cannot be closed
+      }
+    }
+
+    private static void enter(Object monitor, AtomicInteger called) {
+      called.incrementAndGet();
+      synchronized (monitor) {
+        called.decrementAndGet();
+      }
+    }
   }
 
   static final class Application {

@@ -51,14 +51,10 @@ final class CallbackExecutor implements Executor, AutoCloseable {
   private final AtomicReference<Start> start = new AtomicReference<>(Start.DONE);
   private final AtomicBoolean standInStarting = new AtomicBoolean();
   private final AtomicBoolean checkScheduled = new AtomicBoolean();
-  private final ThreadPoolExecutor standIns =
-      new ThreadPoolExecutor(
-          0,
-          MAX_STAND_INS,
-          IDLE_SECONDS,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          this::newPlatformThread);
+  private final ThreadPoolExecutor standIns = newPlatformPool();
+
+  /** Apart from the stand-ins, all of which blocked listeners may hold. */
+  private final ThreadPoolExecutor urgent = newPlatformPool();
 
   // Created early, because the first use of a lambda needs memory. A check repeats a failed start.
   private final Runnable startVirtual = this::startVirtual;
@@ -69,6 +65,16 @@ final class CallbackExecutor implements Executor, AutoCloseable {
 
   CallbackExecutor(ClientTimer timer) {
     this.timer = timer;
+  }
+
+  private ThreadPoolExecutor newPlatformPool() {
+    return new ThreadPoolExecutor(
+        0,
+        MAX_STAND_INS,
+        IDLE_SECONDS,
+        TimeUnit.SECONDS,
+        new SynchronousQueue<>(),
+        this::newPlatformThread);
   }
 
   /**
@@ -87,7 +93,7 @@ final class CallbackExecutor implements Executor, AutoCloseable {
   /** Runs a callback that cannot wait for a carrier, on a platform thread if one is left. */
   void executeUrgently(Runnable callback) {
     try {
-      standIns.execute(callback);
+      urgent.execute(callback);
     } catch (RejectedExecutionException allBusy) {
       requireOpen();
       waiting.addFirst(callback);
@@ -194,6 +200,7 @@ final class CallbackExecutor implements Executor, AutoCloseable {
   @Override
   public void close() {
     standIns.shutdown();
+    urgent.shutdown();
     if (!waiting.isEmpty()) { // no check will follow
       Recovery.guard(run, () -> newPlatformThread(this::runWaiting).start(), standInFailed);
     }
