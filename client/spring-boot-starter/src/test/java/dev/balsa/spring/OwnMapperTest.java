@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -175,13 +176,38 @@ class OwnMapperTest {
     }
   }
 
+  static final class Priced {
+    long cents;
+    @JsonIgnore transient String price;
+
+    @JsonProperty
+    public String getPrice() {
+      return Long.toString(cents);
+    }
+
+    public void setPrice(String text) {
+      cents = Long.parseLong(text);
+    }
+  }
+
+  static final class Computed {
+    String csv;
+    UUID id;
+    byte[] photo;
+    Line line;
+
+    public List<String> getTags() {
+      return List.of(csv);
+    }
+
+    @JsonProperty(value = "all", access = JsonProperty.Access.READ_ONLY)
+    List<String> tags() {
+      return getTags();
+    }
+  }
+
   static final class Person {
     String firstName;
-    @JsonIgnore transient String old;
-
-    public void setOld(String value) {
-      old = value;
-    }
 
     public void setFullName(String name) {
       firstName = name;
@@ -242,6 +268,7 @@ class OwnMapperTest {
             "{'colour':'red'}");
     stored.forEach(this::assertOnlyJacksonReads);
     assertOnlyJacksonReads(FilledByHiddenGetter.class, "{'tags':['t']}");
+    assertOnlyJacksonReads(Priced.class, "{'price':'42'}");
     assertOnlyJacksonReads(FilledThroughField.class, "{'tags':['t']}");
   }
 
@@ -262,7 +289,7 @@ class OwnMapperTest {
     assertNull(read(JsonCodec.of(Split.class), "{'name':'x'}").first());
     JsonCodec<Person> people = JsonCodec.of(Person.class);
     assertNull(read(people, "{'retired':'x'}").firstName);
-    assertNull(read(people, "{'old':'x'}").firstName);
+    assertNull(read(JsonCodec.of(Computed.class), "{'csv':'a','tags':['a'],'all':['a']}").id);
     assertEquals("Ada", read(people, "{'first_name':'Ada','full_name':'Ada L'}").firstName);
   }
 

@@ -12,9 +12,10 @@ import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -31,6 +32,9 @@ final class JacksonInputs {
       Pattern.compile(
           "(com\\.fasterxml|tools)\\.jackson\\.databind\\.PropertyNamingStrateg(y|ies)"
               + "(\\$((Lower|Upper)Camel|(Upper)?Snake|Lower|Kebab)CaseStrategy)?");
+
+  private static final Set<Class<?>> WRAPPERS =
+      Set.of(Object.class, Optional.class, AtomicReference.class);
 
   /** The stems of the names that may fill any field. */
   private final Set<String> stems = new HashSet<>();
@@ -49,7 +53,7 @@ final class JacksonInputs {
     List<AnnotatedElement> members =
         Stream.concat(JacksonNames.hierarchyOf(type), builders.stream())
             .flatMap(JacksonInputs::membersOf)
-            .filter(it -> !has(Stream.of(it), "Ignore") && !setsIgnoredField(it))
+            .filter(it -> !has(Stream.of(it), "Ignore"))
             .toList();
     for (AnnotatedElement each : members) {
       if (each instanceof Method method) {
@@ -74,7 +78,7 @@ final class JacksonInputs {
     String stem = FieldPath.stem(name);
     return open.contains(field)
         || stems.contains(stem)
-        || (containerStems.contains(stem) && mayHoldContainer(field.getType()));
+        || (containerStems.contains(stem) && mayHoldContainer(field.getType(), new HashSet<>()));
   }
 
   /** Opens the fields that match, or all if it is unknown which one is meant. */
@@ -84,7 +88,11 @@ final class JacksonInputs {
   }
 
   private void addNamesOf(AnnotatedElement member) {
-    JacksonNames.names(Stream.of(member), NAMING).map(FieldPath::stem).forEach(stems::add);
+    namesOf(member).forEach(stems::add);
+  }
+
+  private static Stream<String> namesOf(AnnotatedElement member) {
+    return JacksonNames.names(Stream.of(member), NAMING).map(FieldPath::stem);
   }
 
   /** Most getters do not count, because they may only compute a value. */
@@ -99,27 +107,11 @@ final class JacksonInputs {
     if (method.getParameterCount() == 1 && name.matches("(" + setterPrefixes + ").+")) {
       stems.add(FieldPath.stem(name.replaceFirst(setterPrefixes, "")));
     } else if (method.getParameterCount() == 0
-        && (has(Stream.of(method), NAMING)
-            || (name.matches("get.+") && Modifier.isPublic(method.getModifiers())))
+        && (name.matches("get.+") || has(Stream.of(method), NAMING))
         && isContainer(method.getReturnType())) {
       containerStems.add(FieldPath.stem(name.replaceFirst("^get", "")));
-      addNamesOf(method);
+      namesOf(method).forEach(containerStems::add);
     }
-  }
-
-  /** Jackson ignores the setter of an ignored field, too, unless that has an annotation. */
-  private static boolean setsIgnoredField(AnnotatedElement member) {
-    return member instanceof Method method
-        && method.getAnnotations().length == 0
-        && Stream.of(method.getDeclaringClass().getDeclaredFields())
-            .filter(it -> has(Stream.of(it), "Ignore"))
-            .map(Field::getName)
-            .anyMatch(
-                it ->
-                    method
-                        .getName()
-                        .equals(
-                            "set" + it.substring(0, 1).toUpperCase(Locale.ROOT) + it.substring(1)));
   }
 
   private static boolean hasSetter(Method getter) {
@@ -133,10 +125,19 @@ final class JacksonInputs {
   }
 
   /** A getter may also return a collection from inside a field. */
-  private static boolean mayHoldContainer(Class<?> type) {
-    return type == Object.class
-        || type.isArray()
-        || !(type.isEnum() || type.getPackageName().matches("java\\.(lang|math|time)"));
+  private static boolean mayHoldContainer(Class<?> type, Set<Class<?>> seen) {
+    if (type.isArray()) {
+      return mayHoldContainer(type.componentType(), seen);
+    } else if (type.isPrimitive() || type.isEnum() || !seen.add(type)) {
+      return false;
+    } else if (isContainer(type) || type.isInterface() || WRAPPERS.contains(type)) {
+      return true;
+    }
+    return JacksonNames.hierarchyOf(type)
+        .filter(it -> !it.getName().startsWith("java."))
+        .flatMap(it -> Stream.of(it.getDeclaredFields()))
+        .anyMatch(
+            it -> !Modifier.isStatic(it.getModifiers()) && mayHoldContainer(it.getType(), seen));
   }
 
   /** Whether an annotation renames or wraps fields in a way that only Jackson can tell. */
