@@ -8,6 +8,7 @@ import dev.balsa.api.LeaseKeepAliveRequest;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
+import dev.balsa.client.Reply;
 import dev.balsa.client.Watch;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.ChildJvm;
@@ -19,11 +20,14 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -91,6 +95,38 @@ class StalledRenewalsTest {
   @Tag("extended")
   void blockedListenersNeitherHideALossNorGetSpareCarriers() throws Exception {
     run(WithBlockedListeners.class);
+  }
+
+  @Test
+  @Tag("extended")
+  void moreLossesThanThreadsAreAllReported() throws Exception {
+    run(WithManyLeases.class);
+  }
+
+  static final class WithManyLeases {
+    private WithManyLeases() {}
+
+    public static void main(String[] arguments) {
+      Renewals renewals = new Renewals();
+      BalsaClient client = EmbeddedBalsa.start().clientBuilder().interceptors(renewals).build();
+      List<Lease> leases =
+          Stream.generate(() -> client.leases().grant(Duration.ofSeconds(9)))
+              .limit(300)
+              .toList()
+              .stream()
+              .map(Reply::await)
+              .toList();
+      CompletableFuture<Void> released = new CompletableFuture<>();
+      List<?> unused = leases.stream().map(each -> each.lost().thenRun(released::join)).toList();
+      renewals.before = new CompletableFuture<Void>()::join;
+      OccupiedCarriersTest.Application.occupy("pinned");
+      Eventually.until("the expiry", () -> leases.stream().noneMatch(Lease::isAlive));
+      Callable<Long> reported = () -> leases.stream().filter(it -> it.lost().isDone()).count();
+      Eventually.until("a loss on each thread", () -> reported.call() >= 256);
+      released.complete(null);
+      Eventually.equal((long) leases.size(), reported);
+      System.exit(0);
+    }
   }
 
   static final class WithBlockedListeners {

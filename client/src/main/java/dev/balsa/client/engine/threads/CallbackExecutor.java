@@ -56,6 +56,9 @@ final class CallbackExecutor implements Executor, AutoCloseable {
   /** Apart from the stand-ins, all of which blocked listeners may hold. */
   private final ThreadPoolExecutor urgent = newPlatformPool();
 
+  /** Urgent callbacks for which no thread was left. */
+  private final Deque<Runnable> overflow = new ConcurrentLinkedDeque<>();
+
   // Created early, because the first use of a lambda needs memory. A check repeats a failed start.
   private final Runnable startVirtual = this::startVirtual;
   private final Consumer<Throwable> virtualFailed = this::virtualFailed;
@@ -93,12 +96,21 @@ final class CallbackExecutor implements Executor, AutoCloseable {
   /** Runs a callback that cannot wait for a carrier, on a platform thread if one is left. */
   void executeUrgently(Runnable callback) {
     try {
-      urgent.execute(callback);
+      urgent.execute(() -> runUrgent(callback));
     } catch (RejectedExecutionException allBusy) {
       requireOpen();
-      waiting.addFirst(callback);
+      overflow.addLast(callback);
+      waiting.addFirst(() -> runUrgent(overflow.poll())); // in case they all block for ever
       startThread();
       scheduleCheck();
+    }
+  }
+
+  /** Runs a callback, unless it is null, and then those for which no thread was left. */
+  private void runUrgent(Runnable first) {
+    for (Runnable next = first; next != null; next = overflow.poll()) {
+      next.run();
+      boolean unused = Thread.interrupted();
     }
   }
 
