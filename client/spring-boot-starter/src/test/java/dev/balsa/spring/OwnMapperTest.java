@@ -176,6 +176,40 @@ class OwnMapperTest {
     }
   }
 
+  interface Labelled {
+    @JsonProperty("labels")
+    List<String> getTags();
+  }
+
+  static final class Joined implements Labelled {
+    String csv;
+
+    @Override
+    public List<String> getTags() {
+      return List.of(csv);
+    }
+
+    public void setTags(List<String> tags) {
+      csv = String.join(",", tags);
+    }
+  }
+
+  static class Box {
+    String label;
+
+    List<String> content() {
+      return List.of();
+    }
+  }
+
+  static final class FilledThroughSubclass {
+    Box box;
+
+    public List<String> getTags() {
+      return box.content();
+    }
+  }
+
   static final class Priced {
     long cents;
     @JsonIgnore transient String price;
@@ -268,6 +302,8 @@ class OwnMapperTest {
             "{'colour':'red'}");
     stored.forEach(this::assertOnlyJacksonReads);
     assertOnlyJacksonReads(FilledByHiddenGetter.class, "{'tags':['t']}");
+    assertOnlyJacksonReads(FilledThroughSubclass.class, "{'tags':['t']}");
+    assertOnlyJacksonReads(Joined.class, "{'labels':['t']}");
     assertOnlyJacksonReads(Priced.class, "{'price':'42'}");
     assertOnlyJacksonReads(FilledThroughField.class, "{'tags':['t']}");
   }

@@ -57,6 +57,9 @@ final class JacksonInputs {
             .toList();
     for (AnnotatedElement each : members) {
       if (each instanceof Method method) {
+        if (method.getParameterCount() > 0 || hasSetter(method, members)) {
+          addNamesOf(method);
+        }
         add(method, builders.contains(method.getDeclaringClass()) ? "set|with" : "set");
       } else {
         addNamesOf(each);
@@ -97,9 +100,6 @@ final class JacksonInputs {
 
   /** Most getters do not count, because they may only compute a value. */
   private void add(Method method, String setterPrefixes) {
-    if (method.getParameterCount() > 0 || hasSetter(method)) {
-      addNamesOf(method);
-    }
     if (Modifier.isStatic(method.getModifiers()) || method.getDeclaringClass().isRecord()) {
       return;
     }
@@ -114,10 +114,14 @@ final class JacksonInputs {
     }
   }
 
-  private static boolean hasSetter(Method getter) {
+  private static boolean hasSetter(Method getter, List<AnnotatedElement> members) {
     String name = getter.getName().replaceFirst("^(get|is)", "set");
-    return Stream.of(getter.getDeclaringClass().getDeclaredMethods())
-        .anyMatch(it -> it.getParameterCount() == 1 && it.getName().equals(name));
+    return members.stream()
+        .anyMatch(
+            it ->
+                it instanceof Method each
+                    && each.getParameterCount() == 1
+                    && each.getName().equals(name));
   }
 
   private static boolean isContainer(Class<?> type) {
@@ -130,14 +134,16 @@ final class JacksonInputs {
       return mayHoldContainer(type.componentType(), seen);
     } else if (type.isPrimitive() || type.isEnum() || !seen.add(type)) {
       return false;
-    } else if (isContainer(type) || type.isInterface() || WRAPPERS.contains(type)) {
-      return true;
+    } else if (type.getName().startsWith("java.")) {
+      return isContainer(type) || type.isInterface() || WRAPPERS.contains(type);
     }
-    return JacksonNames.hierarchyOf(type)
-        .filter(it -> !it.getName().startsWith("java."))
-        .flatMap(it -> Stream.of(it.getDeclaredFields()))
-        .anyMatch(
-            it -> !Modifier.isStatic(it.getModifiers()) && mayHoldContainer(it.getType(), seen));
+    return isContainer(type)
+        || !Modifier.isFinal(type.getModifiers()) // a subclass may have one
+        || JacksonNames.hierarchyOf(type)
+            .flatMap(it -> Stream.of(it.getDeclaredFields()))
+            .anyMatch(
+                it ->
+                    !Modifier.isStatic(it.getModifiers()) && mayHoldContainer(it.getType(), seen));
   }
 
   /** Whether an annotation renames or wraps fields in a way that only Jackson can tell. */
