@@ -58,6 +58,8 @@ public final class Lease implements AutoCloseable {
   private final Consumer<LeaseLostException> reportEnd = this::reportEnd;
   private final Consumer<LeaseLostException> tellOwners = this::tellOwners;
 
+  final LeaseWatchdog.Watched watched = new Expiry();
+
   /** Null until {@link #begin}. */
   private volatile ClientTimer.Alarm alarm;
 
@@ -133,7 +135,7 @@ public final class Lease implements AutoCloseable {
     return finished ? 0 : Math.min(nanosUntilExpiry(), remainingByWallClock());
   }
 
-  long nanosUntilExpiry() {
+  private long nanosUntilExpiry() {
     return endNanos - clocks.nanoTime();
   }
 
@@ -325,7 +327,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /** Loses the lease because its time is over. The next {@link #step} stops its renewals. */
-  void expire() {
+  private void expire() {
     if (!finished) {
       LeaseLostException reason =
           lossBecause("it could not be renewed in time", renewer.lastFailure());
@@ -375,6 +377,24 @@ public final class Lease implements AutoCloseable {
   }
 
   // --- Keeping alive. ---
+
+  /** The lease itself would have to make these methods public. */
+  private final class Expiry implements LeaseWatchdog.Watched {
+    @Override
+    public long ttlNanos() {
+      return TimeUnit.SECONDS.toNanos(ttlSeconds);
+    }
+
+    @Override
+    public long nanosUntilExpiry() {
+      return Lease.this.nanosUntilExpiry();
+    }
+
+    @Override
+    public void expire() {
+      Lease.this.expire();
+    }
+  }
 
   void begin(Timestamp requested, long remainingSeconds) {
     synchronized (this) {

@@ -92,7 +92,7 @@ final class LeaseRenewer extends StreamOpener {
   synchronized void add(Lease lease) {
     if (!closed && !lease.hasEnded()) {
       leases.add(lease);
-      watchdog.add(lease);
+      watchdog.add(lease.watched);
       startClockCheck();
     }
   }
@@ -114,7 +114,7 @@ final class LeaseRenewer extends StreamOpener {
 
   synchronized void remove(Lease lease) {
     leases.remove(lease);
-    watchdog.remove(lease);
+    watchdog.remove(lease.watched);
     if (leases.isEmpty()) {
       abandonStream("no leases left to renew");
     }

@@ -12,9 +12,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * the application's virtual threads, and so can stall while those occupy all {@link Carriers}. It
  * adds a carrier once a lease is half over, and reports the expiry if that does not help.
  *
- * <p>Callers hold the monitor of {@link LeaseRenewer}, which its own thread never takes.
+ * <p>Callers hold the monitor of {@code LeaseRenewer}, which its own thread never takes.
  */
 final class LeaseWatchdog implements AutoCloseable {
+
+  /** A lease. These methods must not wait for a thread that may have stalled. */
+  interface Watched {
+    long ttlNanos();
+
+    long nanosUntilExpiry();
+
+    void expire();
+  }
 
   /** A new lease, or one after a sleep of the machine, lasts at least this long. */
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -24,7 +33,7 @@ final class LeaseWatchdog implements AutoCloseable {
 
   private final Engine engine;
   private final Carriers carriers;
-  private final Set<Lease> leases;
+  private final Set<Watched> leases;
 
   /** Null until there is a lease, because many clients never need the thread. */
   private volatile ClientTimer timer;
@@ -41,23 +50,25 @@ final class LeaseWatchdog implements AutoCloseable {
     leases = engine.environment().newConcurrentSet();
   }
 
-  void add(Lease lease) {
+  void add(Watched lease) {
     timer = timer == null ? new ClientTimer(engine.environment()) : timer;
     leases.add(lease);
     checkAfter(MAX_PAUSE_NANOS);
   }
 
-  void remove(Lease lease) {
+  void remove(Watched lease) {
     leases.remove(lease);
   }
 
   private void checkAfter(long nanos) {
     if (!leases.isEmpty() && checking.compareAndSet(false, true)) {
+      ClientTimer.Alarm alarm = null;
       try {
-        ClientTimer.Alarm ignored = timer.after(nanos, this::check);
-      } catch (Throwable thrown) {
-        checking.set(false);
-        throw thrown;
+        alarm = timer.after(nanos, this::check);
+      } finally {
+        if (alarm == null) {
+          checking.set(false);
+        }
       }
     }
   }
@@ -66,12 +77,12 @@ final class LeaseWatchdog implements AutoCloseable {
   private void check() {
     long pauseNanos = MAX_PAUSE_NANOS;
     boolean overdue = false;
-    for (Lease each : leases) {
+    for (Watched each : leases) {
       long leftNanos = each.nanosUntilExpiry();
       if (leftNanos <= 0) {
         each.expire();
       } else {
-        long untilHalfNanos = leftNanos - each.ttl().toNanos() / 2;
+        long untilHalfNanos = leftNanos - each.ttlNanos() / 2;
         overdue |= untilHalfNanos <= 0;
         pauseNanos =
             Math.min(pauseNanos, Math.min(leftNanos, Math.max(untilHalfNanos, MIN_PAUSE_NANOS)));
