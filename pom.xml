@@ -4,7 +4,7 @@
 
   <groupId>dev.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Balsa</name>
   <description>An embeddable, strongly consistent key-value store for the JVM that speaks etcd's v3 API.</description>

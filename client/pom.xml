@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
 
   <artifactId>balsa-client</artifactId>

@@ -5,7 +5,7 @@
   <!-- No parent, because importing this BOM would then also import the versions of all our dependencies. -->
   <groupId>dev.balsa</groupId>
   <artifactId>balsa-bom</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Balsa BOM</name>
   <description>Aligns the versions of Balsa's artifacts. It manages no other versions.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

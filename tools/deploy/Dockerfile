@@ -1,10 +1,10 @@
 # The server with a minimal Java runtime. Build it from the root of the project:
 #
-#   mvn -q -DskipTests package && docker build -f tools/deploy/Dockerfile -t balsa:0.3.0 .
+#   mvn -q -DskipTests package && docker build -f tools/deploy/Dockerfile -t balsa:0.4.0 .
 #
 # On macOS and Windows, add -Ddist.platform=linux-x86_64 or -Ddist.platform=linux-aarch_64 to the Maven command.
 #
-# Tags are semantic versions (balsa:0.3.0, balsa:0.1, never only "latest"), so that a deployment names the version it runs.
+# Tags are semantic versions (balsa:0.4.0, balsa:0.1, never only "latest"), so that a deployment names the version it runs.
 FROM eclipse-temurin:25-jdk AS build
 
 ADD target/balsa-*.tar.gz /opt/
@@ -47,5 +47,5 @@ VOLUME /var/lib/balsa
 EXPOSE 2379 2380
 STOPSIGNAL SIGTERM
 
-# CMD instead of ENTRYPOINT, as in etcd's images: `docker run balsa:0.3.0 etcd --name m1 ...` runs the given command.
+# CMD instead of ENTRYPOINT, as in etcd's images: `docker run balsa:0.4.0 etcd --name m1 ...` runs the given command.
 CMD ["/usr/local/bin/balsa"]

@@ -5,7 +5,7 @@
 name: balsa
 
 x-member: &member
-  image: balsa:0.3.0
+  image: balsa:0.4.0
   build: {context: ../.., dockerfile: tools/deploy/Dockerfile}
   restart: unless-stopped
   # On SIGTERM, a member transfers leadership and completes pending requests.

@@ -6,7 +6,7 @@
   <version>1</version>
 
   <properties>
-    <balsa.version>0.3.0</balsa.version>
+    <balsa.version>0.4.0</balsa.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

@@ -134,7 +134,7 @@ spec:
               app.kubernetes.io/name: "balsa"
       containers:
         - name: balsa
-          image: balsa:0.3.0
+          image: balsa:0.4.0
           imagePullPolicy: IfNotPresent
           command: [balsa]
           env:

@@ -12,7 +12,7 @@
   <version>1</version>
 
   <properties>
-    <balsa.version>0.3.0</balsa.version>
+    <balsa.version>0.4.0</balsa.version>
   </properties>
 
   <dependencies>
