@@ -53,6 +53,7 @@
     <common-protos.version>2.64.1</common-protos.version>
     <!-- The oldest versions that applications may use instead; only for tests. -->
     <grpc.oldest.version>1.62.2</grpc.oldest.version>
+    <gson.oldest.version>2.8.9</gson.oldest.version>
     <protobuf.oldest.version>3.25.5</protobuf.oldest.version>
     <!-- Storage under the MVCC store: an LSM tree with atomic flush and cheap checkpoints. -->
     <rocksdb.version>11.14.0</rocksdb.version>

@@ -620,7 +620,7 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Other versions of gRPC and protobuf, for OtherVersionsTest. -->
+                <!-- Other versions of gRPC, Gson and protobuf, for OtherVersionsTest. -->
                 <id>other-versions</id>
                 <phase>process-test-resources</phase>
                 <goals>
@@ -686,6 +686,12 @@
                       <groupId>io.grpc</groupId>
                       <artifactId>grpc-util</artifactId>
                       <version>${grpc.oldest.version}</version>
+                      <outputDirectory>${project.build.directory}/other-versions/oldest</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>com.google.code.gson</groupId>
+                      <artifactId>gson</artifactId>
+                      <version>${gson.oldest.version}</version>
                       <outputDirectory>${project.build.directory}/other-versions/oldest</outputDirectory>
                     </artifactItem>
                     <artifactItem>

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.mvcc.backend.RocksVersion;
 import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Ports;
+import dev.balsa.server.client.GoldenRecords;
 import dev.balsa.server.state.auth.AuthConfig;
 import java.io.File;
 import java.io.IOException;
@@ -35,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Applications that bring their own versions of gRPC and protobuf. The build puts the oldest ones
- * into {@code target/other-versions}.
+ * Applications that bring their own versions of gRPC, Gson and protobuf. The build puts the oldest
+ * ones into {@code target/other-versions}.
  */
 class OtherVersionsTest {
 
@@ -87,6 +88,14 @@ class OtherVersionsTest {
   @Test
   void clientAndServerRunWithWhatTheApplicationHas() throws Exception {
     assertRuns(classPathWith(others("oldest"), NONE));
+  }
+
+  @Test
+  void theOldestGsonReadsAndWritesTheSameRecords() throws Exception {
+    try (URLClassLoader loader = new LastingLoader(classPathWith(others("oldest"), NONE))) {
+      Method main = loader.loadClass(GoldenRecords.class.getName()).getMethod("main");
+      assertDoesNotThrow(() -> main.invoke(null));
+    }
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.balsa.client.json;
 
-import com.google.gson.annotations.SerializedName;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -50,16 +49,21 @@ final class JavaFields {
 
   /** Returns the name under which a field is stored, and then its former names. */
   static List<String> namesOf(Field field) {
-    SerializedName given = field.getAnnotation(SerializedName.class);
-    return given == null
-        ? List.of(field.getName())
-        : Stream.concat(Stream.of(given.value()), Stream.of(given.alternate())).toList();
+    return GsonAnnotations.find(field, "SerializedName")
+        .map(
+            it ->
+                Stream.concat(
+                        Stream.of((String) JacksonNames.valueOf(it, "value")),
+                        Stream.of((String[]) JacksonNames.valueOf(it, "alternate")))
+                    .toList())
+        .orElse(List.of(field.getName()));
   }
 
   /** Refuses a field of a class that only Jackson's annotations rename. */
   static void requireClearName(Class<?> type, Field field) {
     Set<String> stems = namesOf(field).stream().map(FieldPath::stem).collect(Collectors.toSet());
-    JacksonNames.requireClear(type, field, stems, field.isAnnotationPresent(SerializedName.class));
+    JacksonNames.requireClear(
+        type, field, stems, GsonAnnotations.find(field, "SerializedName").isPresent());
   }
 
   /** Returns null if there is no owner, no such field, or no access to it. */

@@ -1,5 +1,6 @@
 package dev.balsa.client.json;
 
+import dev.balsa.api.HostLibrary;
 import dev.balsa.api.RedactedException;
 import dev.balsa.client.json.JsonTree.Fields;
 import dev.balsa.client.json.ReadCheck.Doubt;
@@ -49,6 +50,7 @@ public final class JsonCodec<V> {
    * @throws IllegalArgumentException if the class would not read back
    */
   public static <V> JsonCodec<V> of(Class<V> type) {
+    HostLibrary.GSON.require();
     return new JsonCodec<>(new RecordFormat<>(type));
   }
 

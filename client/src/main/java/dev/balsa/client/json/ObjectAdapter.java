@@ -5,7 +5,6 @@ import com.google.gson.FieldAttributes;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.TypeAdapter;
-import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.reflect.TypeToken;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
@@ -149,7 +148,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
 
   private void add(Gson gson, Field field, Method accessor, Map<Type, Type> variables) {
     try {
-      if (field.isAnnotationPresent(JsonAdapter.class)) {
+      if (GsonAnnotations.find(field, "JsonAdapter").isPresent()) {
         throw Adapters.refusal(field.getType(), "has a @JsonAdapter there");
       }
       Type declared = resolved(field.getGenericType(), variables);
@@ -198,7 +197,7 @@ final class ObjectAdapter extends TypeAdapter<Object> {
     };
   }
 
-  private static Throwable thrown(Exception e) {
+  static Throwable thrown(Exception e) {
     if (e.getCause() instanceof Error error) { // a full heap says nothing about the record
       throw error;
     }

@@ -84,7 +84,7 @@ final class RecordFormat<V> implements JsonCodec.Library<V> {
   private final TypeAdapter<Object> adapter;
 
   RecordFormat(Class<V> type) {
-    GsonBuilder gson = new GsonBuilder().disableJdkUnsafe();
+    GsonBuilder gson = new GsonBuilder();
     try {
       adapter = Adapters.of(gson.registerTypeAdapterFactory(new Adapters()).create(), type);
     } catch (UnfitException e) {

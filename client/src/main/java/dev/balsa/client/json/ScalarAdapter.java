@@ -1,6 +1,6 @@
 package dev.balsa.client.json;
 
-import com.google.gson.Gson;
+import com.google.gson.JsonParser;
 import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
@@ -44,8 +44,6 @@ final class ScalarAdapter extends TypeAdapter<Object> {
   /** Unlike {@code toString}, it writes the sign that a year of five digits needs. */
   private static final DateTimeFormatter YEAR_MONTH =
       DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT);
-
-  private static final Gson DEFAULT_GSON = new Gson();
 
   private final Class<?> type;
   private final Function<Object, String> format;
@@ -170,10 +168,13 @@ final class ScalarAdapter extends TypeAdapter<Object> {
       in.nextNull();
       return null;
     } else if (next == JsonToken.BEGIN_OBJECT && type.getPackageName().equals("java.time")) {
-      return DEFAULT_GSON.getAdapter(type).read(in); // it writes the fields of these classes
+      return GsonTimes.read(type, JsonParser.parseReader(in));
     }
-    Object value =
-        parse.apply(next == JsonToken.BOOLEAN ? String.valueOf(in.nextBoolean()) : in.nextString());
+    return parse(next == JsonToken.BOOLEAN ? String.valueOf(in.nextBoolean()) : in.nextString());
+  }
+
+  Object parse(String text) {
+    Object value = parse.apply(text);
     if (value == null) {
       throw new UnfitException("has a stored value that " + type.getName() + " does not have");
     }

@@ -218,6 +218,7 @@ class RecordFormatTest {
   void theFormatIsThatOfTheGoldenFiles() throws IOException {
     assertEquals(golden("common").utf8(), kv.map("a/", Common.class).encode("1", COMMON).utf8());
     assertEquals(COMMON, kv.map("a/", Common.class).decode("1", golden("common")));
+    assertEquals(COMMON, kv.map("a/", Common.class).decode("1", golden("common-by-gson")));
     assertEquals(golden("further").utf8(), kv.map("a/", Further.class).encode("1", FURTHER).utf8());
     assertEquals(FURTHER, kv.map("a/", Further.class).decode("1", golden("further")));
   }

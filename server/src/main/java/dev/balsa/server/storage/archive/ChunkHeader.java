@@ -198,11 +198,9 @@ public record ChunkHeader(
   private static Map<Long, Long> continues(JsonElement lines) {
     Map<Long, Long> continues = new TreeMap<>();
     if (lines != null) {
-      lines
-          .getAsJsonObject()
-          .asMap()
-          .forEach(
-              (line, index) -> continues.put(Long.parseUnsignedLong(line, 16), index.getAsLong()));
+      for (var each : lines.getAsJsonObject().entrySet()) {
+        continues.put(Long.parseUnsignedLong(each.getKey(), 16), each.getValue().getAsLong());
+      }
     }
     return continues;
   }
