@@ -34,7 +34,7 @@ jobs:
           sudo systemctl mask etcd haproxy
           sudo apt-get update
           sudo apt-get install -y --no-install-recommends etcd-server etcd-client faketime haproxy logrotate nftables strace python3-etcd3 python3-etcd3gw
-      - run: tools/dist/all-tests c6b4bd7a3
+      - run: tools/dist/all-tests 55b16dd78
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

@@ -32,7 +32,7 @@ class OutsideApplicationsTest {
   @Test
   void programsOfTheLastReleaseStillWork() throws Exception {
     assumeFalse(Depth.isShort(), "all-tests runs them as a part of their own");
-    assumeTrue(run("git", "cat-file", "-e", "c6b4bd7a3").exitCode() == 0, "needs git's history");
+    assumeTrue(run("git", "cat-file", "-e", "55b16dd78").exitCode() == 0, "needs git's history");
     assertSucceeds("../bin/older-programs");
   }
 

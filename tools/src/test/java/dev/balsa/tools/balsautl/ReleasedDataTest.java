@@ -38,11 +38,12 @@ class ReleasedDataTest extends OwnDirectory {
   private static final Pattern COMMAND = Pattern.compile("^\\$ ", Pattern.MULTILINE);
 
   /** The first format of snapshots, that of archived logs, and the latest release. */
-  private static final Pattern BACKUPS_IN_THE_GATE = Pattern.compile("238e671|468d72b|c6b4bd7a3");
+  private static final Pattern BACKUPS_IN_THE_GATE = Pattern.compile("238e671|468d72b|55b16dd78");
 
   /** The first release of each format, and the latest one. */
   private static final Pattern DATA_IN_THE_GATE =
-      Pattern.compile("238e671|468d72b|797d0fc0-|(182f6760|e90f83c6|b1e29114)-self|c6b4bd7a3");
+      Pattern.compile(
+          "238e671|468d72b|797d0fc0-|(182f6760|e90f83c6|b1e29114)-self|c6b4bd7a3-restored|55b16dd78");
 
   /** Addresses, what a restart changes, and a field that etcdctl 3.4 does not print. */
   private static final Pattern CHANGING =
@@ -120,7 +121,7 @@ class ReleasedDataTest extends OwnDirectory {
   /** A member always raises the revision, so the recorded answers about history do not apply. */
   private void assertMemberRestoresTheSame(Path release, Path backup, Path restoredByTool)
       throws IOException {
-    if (!isChosen(release, Pattern.compile("c6b4bd7a3-encrypted"))) {
+    if (!isChosen(release, Pattern.compile("55b16dd78-encrypted"))) {
       return;
     }
     SingleServer member =
