@@ -122,7 +122,11 @@
                   <!-- all-tests skips the Ant tasks that build, but needs this one. -->
                   <skip>false</skip>
                   <target>
-                    <exec executable="${project.basedir}/test/deb" osfamily="unix" failonerror="true"/>
+                    <!-- Ant keeps the value if Maven has one. -->
+                    <property name="balsa.previous" value=""/>
+                    <exec executable="${project.basedir}/test/deb" osfamily="unix" failonerror="true">
+                      <arg line="${balsa.previous}"/>
+                    </exec>
                     <exec executable="${project.basedir}/test/old-processor" osfamily="unix" failonerror="true"/>
                     <exec executable="${project.basedir}/test/resuming" osfamily="unix" failonerror="true"/>
                   </target>
