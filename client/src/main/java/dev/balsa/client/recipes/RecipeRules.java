@@ -35,7 +35,7 @@ final class RecipeRules {
   /** The refusal of an instance that stores no name, as those of an early build of 0.1.0. */
   static IllegalStateException tooOld(String recipe, long lease) {
     return new IllegalStateException(
-        "the instance of the %s with the lease %x runs a release that is too old; stop all instances and upgrade them together, or first upgrade them to the last build of 0.1.0 (fbcc292ec) and then to 0.2.0; if it has stopped, wait until its lease expires"
+        "the instance of the %s with the lease %x runs a release that is too old; stop all instances and upgrade them together, or first upgrade them to the last build of 0.1.0, to 0.2.0 and to 0.3.0; if it has stopped, wait until its lease expires"
             .formatted(recipe, lease));
   }
 }

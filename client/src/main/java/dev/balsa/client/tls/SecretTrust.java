@@ -18,12 +18,10 @@ public final class SecretTrust extends Distrust {
   public static final String OTHER_SECRET = "it has another join secret";
 
   private final List<SecretAuthority> authorities;
-  private final String mismatch;
 
   /** Trusts the holders of any of these secrets in a role. */
   public SecretTrust(SharedSecrets secrets, Role role) {
     super(OTHER_SECRET);
-    mismatch = secrets.mismatch();
     authorities = secrets.all().stream().map(secret -> new SecretAuthority(secret, role)).toList();
   }
 
@@ -55,7 +53,7 @@ public final class SecretTrust extends Distrust {
         failure = e;
       }
     }
-    CertificateException refusal = new UnknownAuthorityException(mismatch);
+    CertificateException refusal = new UnknownAuthorityException(OTHER_SECRET);
     refusal.addSuppressed(failure);
     throw refusal;
   }

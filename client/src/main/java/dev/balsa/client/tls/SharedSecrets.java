@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,9 +31,7 @@ public final class SharedSecrets {
   private static final Pattern ENCODED =
       Pattern.compile("(?=.*\\p{Alnum})([\\p{Alnum}+/]+|[\\p{Alnum}_-]+)={0,2}");
 
-  private final byte[] content;
   private final List<String> secrets;
-  private final boolean severalLines;
 
   private SharedSecrets(byte[] content, String source) {
     // A comment may be in any encoding, and other bytes fail in their line.
@@ -57,9 +54,7 @@ public final class SharedSecrets {
     if (found.isEmpty()) {
       throw refusal(source + " is empty, or has only comments");
     }
-    this.content = content;
     this.secrets = List.copyOf(found);
-    this.severalLines = lines.stream().filter(line -> !line.isEmpty()).count() > 1;
   }
 
   private static boolean isSecret(String line) {
@@ -133,22 +128,9 @@ public final class SharedSecrets {
     return secrets.stream().map(each -> each.getBytes(StandardCharsets.US_ASCII)).toList();
   }
 
-  /** Returns why a handshake with the holder of other secrets fails. */
-  public String mismatch() {
-    return severalLines
-        ? SecretTrust.OTHER_SECRET
-            + ", or it runs release 0.2.0, which reads a file with a comment or with wrapped lines as one secret"
-        : SecretTrust.OTHER_SECRET;
-  }
-
-  /** Returns the bytes of the file. */
-  public byte[] content() {
-    return content.clone();
-  }
-
   @Override
   public boolean equals(Object other) {
-    return other instanceof SharedSecrets that && Arrays.equals(content, that.content);
+    return other instanceof SharedSecrets that && secrets.equals(that.secrets);
   }
 
   @Override

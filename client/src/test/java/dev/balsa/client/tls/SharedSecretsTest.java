@@ -166,18 +166,6 @@ class SharedSecretsTest {
   }
 
   @Test
-  void aMemberOfTheLastReleaseThatJoinsWrappedLinesIsRejectedWithThatCause() {
-    String wrapped = "Zz".repeat(32) + "\n" + "Yy".repeat(16);
-    SecretTrust members = new SecretTrust(SharedSecrets.of(wrapped), Role.MEMBER);
-    String message =
-        assertThrows(
-                CertificateException.class,
-                () -> members.checkServerTrusted(chain(wrapped, Role.MEMBER), "EC"))
-            .getMessage();
-    assertTrue(message.contains("wrapped lines"), message);
-  }
-
-  @Test
   void certificatesBeginInAYearThatRustlsAccepts() {
     for (X509Certificate each :
         List.of(authority(OLD, Role.MEMBER).certificate(), chain(OLD, Role.CLIENT)[0])) {

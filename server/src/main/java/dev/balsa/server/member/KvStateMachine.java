@@ -199,10 +199,6 @@ final class KvStateMachine
       watchers.restored();
       LOG.info("raised the revision, and compacted the history", "revision", store.revision());
     }
-    if (!state.cluster().lastRaise().equals(raise)) {
-      store.writeBatch();
-      store.flush(); // so that a rollback to 0.2.0 after a crash does not meet the entry
-    }
     long nowNanos = clock.nanoTime();
     for (int i = 0; i < commands.size(); i++) {
       AppliedEntry applied = commands.get(i);
@@ -334,7 +330,7 @@ final class KvStateMachine
 
   /**
    * Once a move from etcd is finished, new members know nothing of it, and would apply etcd's
-   * entries by Balsa's rules. And neither etcd nor 0.2.0 can apply a jump of the revision.
+   * entries by Balsa's rules. And etcd cannot apply a jump of the revision.
    */
   @Override
   public long lastWithheldIndex() {

@@ -285,7 +285,6 @@ public final class Member implements AutoCloseable {
         .setSupportedFormat(ClusterFormat.LATEST)
         .setName(Build.CURRENT.label())
         .setFoundingFormat(founding.wanted())
-        .setRaisesRevision(true)
         .build();
   }
 

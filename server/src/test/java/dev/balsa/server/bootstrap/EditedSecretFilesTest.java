@@ -1,6 +1,5 @@
 package dev.balsa.server.bootstrap;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -113,9 +112,6 @@ class EditedSecretFilesTest {
     assertEquals(Proof.VALID, plain.check("join", MESSAGE, edited.prove("join", MESSAGE)));
     assertEquals(Proof.VALID, edited.check("join", MESSAGE, plain.prove("join", MESSAGE)));
 
-    JoinSecret earlierRelease =
-        JoinSecret.of(Files.readString(file, ISO_8859_1).strip().getBytes(ISO_8859_1));
-    assertEquals(Proof.VALID, plain.check("join", MESSAGE, earlierRelease.prove("join", MESSAGE)));
     JoinSecret commented = joinSecret(saved("# orders\n" + SECRET, encoding));
     assertArrayEquals(plain.prove("join", MESSAGE), commented.prove("join", MESSAGE));
 

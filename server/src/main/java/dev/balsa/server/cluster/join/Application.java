@@ -194,7 +194,6 @@ final class Application {
         Stored.newBuilder()
             .setForceUsed(context.file().content().getForceUsed())
             .setRequiresProof(report.getRequiresProof() && answer.proof() == Proof.VALID)
-            .setRequiresTls(report.getRequiresProof() && answer.proof() == Proof.VALID)
             .addAllRecoveries(report.getRecoveriesList());
     context.file().write(report.hasRestore() ? stored.setRestore(report.getRestore()) : stored);
     LOG.info(

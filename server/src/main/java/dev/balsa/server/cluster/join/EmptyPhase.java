@@ -251,8 +251,7 @@ final class EmptyPhase implements Phase {
             .setDecided(true)
             .clearRecoveries() // of an admission that ended before the log was created
             .clearRestore()
-            .setRequiresProof(context.config().secret().isSet())
-            .setRequiresTls(context.config().secret().isSet()));
+            .setRequiresProof(context.config().secret().isSet()));
     LOG.info(
         "founding a cluster: all members were empty and accepted the same founders",
         "cluster-id",

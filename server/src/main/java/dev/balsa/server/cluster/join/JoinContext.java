@@ -109,8 +109,7 @@ record JoinContext(
                 .setZone(config.zone())
                 .setMayFound(config.mayFound())
                 .setEphemeral(config.ephemeral())
-                .setRaisesRevision(true)
-                .setSpeaksTls(config.secret().isSet()));
+                .setRaisesRevision(true));
   }
 
   /** Whether the state of this member may depend on a message with this proof. */

@@ -4,9 +4,7 @@ import dev.balsa.client.tls.SharedSecrets;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -49,45 +47,8 @@ public final class JoinSecret {
 
   /** Returns a secret that changes with its source. */
   public static JoinSecret following(Supplier<SharedSecrets> source) {
-    AtomicReference<Keys> last = new AtomicReference<>(Keys.of(source.get()));
     return new JoinSecret(
-        () -> {
-          SharedSecrets now = source.get();
-          return last.updateAndGet(old -> old.source().equals(now) ? old : Keys.of(now)).all();
-        });
-  }
-
-  private record Keys(SharedSecrets source, List<SecretKeySpec> all) {
-
-    static Keys of(SharedSecrets source) {
-      List<byte[]> secrets = new ArrayList<>(source.all());
-      for (byte[] secret : source.all()) {
-        secrets.addAll(encodings(new String(secret, StandardCharsets.US_ASCII)));
-      }
-      secrets.add(stripped(source.content()));
-      return new Keys(
-          source, secrets.stream().map(bytes -> new SecretKeySpec(bytes, ALGORITHM)).toList());
-    }
-  }
-
-  /**
-   * The keys of members of release 0.2.0 whose files show this text. They prove with the bytes of
-   * their file, byte order mark included, and accept the text, too.
-   */
-  private static List<byte[]> encodings(String text) {
-    List<byte[]> all = new ArrayList<>();
-    all.add(("\ufeff" + text).getBytes(StandardCharsets.UTF_8));
-    for (String lineEnd : List.of("", "\n", "\r\n")) {
-      all.add(stripped(("\ufeff" + text + lineEnd).getBytes(StandardCharsets.UTF_16LE)));
-      all.add(stripped(("\ufeff" + text + lineEnd).getBytes(StandardCharsets.UTF_16BE)));
-    }
-    return all;
-  }
-
-  private static byte[] stripped(byte[] bytes) {
-    return new String(bytes, StandardCharsets.ISO_8859_1)
-        .strip()
-        .getBytes(StandardCharsets.ISO_8859_1);
+        () -> source.get().all().stream().map(key -> new SecretKeySpec(key, ALGORITHM)).toList());
   }
 
   /** Whether there is a secret. */

@@ -209,8 +209,7 @@ public final class Joiner implements AutoCloseable {
                 .setMemberId(cluster.memberId())
                 .clearUrls()
                 .addAllUrls(context.config().peerUrls())
-                .setRequiresProof(stored.getRequiresProof() && hasSecret)
-                .setRequiresTls(stored.getRequiresProof() && hasSecret));
+                .setRequiresProof(stored.getRequiresProof() && hasSecret));
   }
 
   private void noteRemoval() throws IOException {

@@ -84,7 +84,6 @@ final class RunningPhase implements Phase {
             .setClusterId(cluster.clusterId())
             .setRevision(member.api().reads().view().revision())
             .setRequiresProof(stored.getRequiresProof())
-            .setRequiresTls(stored.getRequiresProof())
             .setCommittedIndex(cluster.status().committedIndex())
             .setDamage(damaged.own(cluster.memberId()))
             .setTie(cluster.alarms().contains(DamagePolicy.TIE))
@@ -331,7 +330,7 @@ final class RunningPhase implements Phase {
         && cluster.members().stream()
             .filter(each -> !each.learner() && each.id() != cluster.memberId())
             .allMatch(each -> proven.contains(each.id()))) {
-      context.file().write(stored.toBuilder().setRequiresProof(true).setRequiresTls(true));
+      context.file().write(stored.toBuilder().setRequiresProof(true));
       LOG.info("requiring the join secret from all members: every voter has it");
     }
   }

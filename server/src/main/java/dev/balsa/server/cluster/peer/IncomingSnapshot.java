@@ -23,8 +23,8 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   /** Parts that may be in memory at once. */
   static final int MAX_PARTS = 4;
 
-  /** The response header that promises a {@link Pong#TAKEN} for each part but the last. */
-  static final Metadata.Key<String> CONFIRMS =
+  /** The response header without which a sender of 0.3.0 ignores each {@link Pong#TAKEN}. */
+  private static final Metadata.Key<String> CONFIRMS =
       Metadata.Key.of("balsa-confirms", Metadata.ASCII_STRING_MARSHALLER);
 
   /** Interval of keep-alives to the sender while this side processes what it has received. */

@@ -2,6 +2,7 @@ package dev.balsa.server.cluster.peer;
 
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
+import dev.balsa.client.tls.SecretTrust;
 import dev.balsa.server.cluster.join.JoinNetwork;
 import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.dns.ReverseNames;
@@ -299,7 +300,7 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
     if (UrlList.isSecure(own)) {
       return reason;
     } else if (hasSecret && HandshakeErrors.isRejection(status.asException())) {
-      return transport.tls().secret().orElseThrow().mismatch();
+      return SecretTrust.OTHER_SECRET;
     }
     String remedy =
         hasSecret

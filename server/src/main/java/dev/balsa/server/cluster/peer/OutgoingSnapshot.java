@@ -232,9 +232,6 @@ final class OutgoingSnapshot {
 
     @Override
     public void onHeaders(Metadata headers) {
-      if (!headers.containsKey(IncomingSnapshot.CONFIRMS)) {
-        window.removeLimit();
-      }
       onReady();
     }
 

@@ -1,6 +1,5 @@
 package dev.balsa.server.cluster.peer;
 
-import dev.balsa.client.tls.SharedSecrets;
 import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.platform.tls.TlsServer;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
@@ -42,11 +41,6 @@ public final class PeerEncryption {
     this.tls = tls;
     server = tls.forPeers();
     calls = tls.forCalls();
-  }
-
-  /** See {@link SharedSecrets#mismatch}. */
-  String mismatch() {
-    return tls.secrets().mismatch();
   }
 
   TlsServer server() {

@@ -263,7 +263,7 @@ record PeerHandshake(
       String rejection =
           handshake == null ? "it sent no handshake" : handshake.rejectionReason(host);
       if (rejection == null && !handshake.hasOtherHistory(host)) {
-        rejection = OutdatedPeers.reason(headers, host.cluster());
+        rejection = transport.outdated().reason(handshake, headers, host.cluster());
         if (rejection != null) {
           transport.outdated().refused(host, handshake.from(), rejection);
         }
@@ -310,7 +310,7 @@ record PeerHandshake(
     }
 
     /** Rewords a reason for the caller's log, where "it" would read as the refusing member. */
-    private static String forCaller(String reason) {
+    static String forCaller(String reason) {
       return reason.replaceFirst("^it ", "this member ").replaceFirst("^its ", "this member's ");
     }
 

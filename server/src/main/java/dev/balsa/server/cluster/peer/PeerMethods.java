@@ -37,7 +37,7 @@ final class PeerMethods {
   enum Pong {
     /** Acknowledges a ping, or data that are arriving. */
     PONG,
-    /** Confirms a part of a snapshot. Release 0.2.0 takes it for a {@link #PONG}. */
+    /** Confirms a part of a snapshot. */
     TAKEN
   }
 

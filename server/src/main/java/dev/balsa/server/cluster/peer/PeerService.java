@@ -207,6 +207,7 @@ final class PeerService {
   private static final class Receiver extends ServerCall.Listener<Message> {
     private final ServerCall<Message, Pong> call;
     private final PeerHandshake caller;
+    private final PeerTransport transport;
     private final PeerHost host;
     private final Counter.Child receivedBytes;
     private final Counter.Child failures;
@@ -218,6 +219,8 @@ final class PeerService {
     private final Clock clock;
     private final long timeoutNanos;
     private long lastReceivedNanos;
+    private boolean releaseKnown;
+    private long askAgainNanos;
 
     /** The process that was last logged as a duplicate of the caller. */
     private String loggedDuplicate = "";
@@ -238,6 +241,8 @@ final class PeerService {
       this.clock = transport.environment().clock();
       this.timeoutNanos = transport.timeoutNanos();
       this.lastReceivedNanos = clock.nanoTime();
+      this.askAgainNanos = lastReceivedNanos;
+      this.transport = transport;
       this.dialled =
           !(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof LocalAddress);
       streams.opened(caller.from(), dialled);
@@ -318,6 +323,12 @@ final class PeerService {
         call.close(rejection, PeerHandshake.removedTrailers());
         return;
       }
+      if (transport.outdated().hasNamedOldRelease(caller)) {
+        String reason = PeerHandshake.PeerAuthInterceptor.forCaller(OutdatedPeers.TOO_OLD);
+        end(Status.FAILED_PRECONDITION.withDescription(reason));
+        return;
+      }
+      askForRelease();
       if (PeerMethods.isPing(message)) {
         sendPong();
         call.request(1);
@@ -328,6 +339,23 @@ final class PeerService {
         failures.inc();
       }
       call.request(1);
+    }
+
+    /** Messages do not wait for the answer, so that a current member loses no time. */
+    private void askForRelease() {
+      if (!releaseKnown
+          && lastReceivedNanos - askAgainNanos >= 0
+          && transport.isConnected(caller.from())) {
+        askAgainNanos = lastReceivedNanos + timeoutNanos;
+        transport.queriesTo(caller.from()).status(this::checkRelease);
+      }
+    }
+
+    private synchronized void checkRelease(StatusResponse status) {
+      if (status != null && !ended) {
+        releaseKnown = true;
+        transport.outdated().check(host, caller, status);
+      }
     }
 
     /**

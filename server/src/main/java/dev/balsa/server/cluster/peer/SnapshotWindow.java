@@ -26,11 +26,6 @@ final class SnapshotWindow {
   /** 0 until the receiver has accepted the snapshot, so that a refused one costs nothing. */
   private long windowBytes;
 
-  /** For a receiver that confirms nothing, as in release 0.2.0. */
-  synchronized void removeLimit() {
-    windowBytes = Long.MAX_VALUE;
-  }
-
   /** The size of the part that may be sent now; 0 for none. */
   synchronized int nextBytes() {
     return unconfirmedBytes < windowBytes

@@ -64,13 +64,7 @@ final class TlsSniffer extends ByteToMessageDecoder {
       ctx.pipeline().remove(this);
     } else {
       in.skipBytes(in.readableBytes());
-      encryption
-          .server()
-          .rejected()
-          .log(
-              ctx,
-              "it has no join secret, or runs release 0.1.0 (then upgrade the cluster to 0.2.0 first)"
-                  + PeerHandshake.WHILE_ADDING);
+      encryption.server().rejected().log(ctx, "it has no join secret" + PeerHandshake.WHILE_ADDING);
       if (first == 'G') {
         // A founder without the secret asks by GET. After silence it would write a log.
         ctx.pipeline().addBefore(ctx.name(), null, new HttpResponseEncoder());

@@ -7,7 +7,7 @@ package dev.balsa.server.member.damage;
 public enum Remedy {
   BRING_BACK("bring back %s"),
   RESUME("run balsactl cluster resume"),
-  UPGRADE("stop all members and upgrade them together, or first upgrade them to 0.2.0"),
+  UPGRADE("stop all members and upgrade them together, or first upgrade them to 0.3.0"),
   START_MEMBER(
       "start one more member with an empty data directory; if it cannot catch up, restore a"
           + " backup"),

@@ -14,11 +14,10 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>A single member is restored at the revision that {@link RevisionClock} gives. Members that are
  * restored separately have no common time, and the survivor of {@code --force-new-cluster} still
- * has to apply its log: in both cases, a command in the log carries the revision. Release 0.2.0
- * stops at that command and etcd skips it, so a member that lacks it gets a snapshot instead.
+ * has to apply its log: in both cases, a command in the log carries the revision. etcd skips that
+ * command, so a member that lacks it gets a snapshot instead.
  *
- * @param index of the last such command, even one without effect, which stops 0.2.0, too; 0 for
- *     none
+ * @param index of the last such command, even one without effect; 0 for none
  * @param from the last revision before the jump
  */
 public record RevisionRaise(long index, long from) {

@@ -6,7 +6,6 @@ import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.ArchiveMetrics;
-import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.WalMetadata;
 import java.io.IOException;
@@ -398,9 +397,6 @@ public final class ArchiveAgent implements Agent {
     wroteLast = true;
     marks.forget(last);
     coordination.known(backups);
-    if (entries.stream().anyMatch(entry -> RevisionRaise.isCommand(entry.data()))) {
-      coordination.wantBackup(); // after a rollback, 0.2.0 could not replay that entry
-    }
     metrics.segments.inc();
     metrics.bytes.inc((double) size);
     metrics.newestTimestampSeconds.set((double) newest.getEpochSecond());

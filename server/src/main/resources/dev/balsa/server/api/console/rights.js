@@ -37,7 +37,7 @@ export async function readAbout(signal) {
   const about = await call('/balsa/about', {}, { signal, quiet: true });
   if (turn > answered) { // an answer from before a login may arrive after it
     answered = turn;
-    caller = about.caller || { user: '', root: true, permissions: [] }; // a member of 0.2.0 does not tell
+    caller = about.caller;
     readable = granted('WRITE');
     writable = granted('READ');
     document.documentElement.toggleAttribute('data-root', caller.root);

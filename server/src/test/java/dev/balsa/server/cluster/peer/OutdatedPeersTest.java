@@ -5,8 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Eventually;
+import dev.balsa.raft.Members;
+import dev.balsa.raft.node.CloseSteps;
+import dev.balsa.server.member.ReleaseReport;
 import dev.balsa.server.member.health.ClusterHealth;
 import dev.balsa.server.member.health.Condition;
+import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -15,17 +20,20 @@ import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.Downgrade;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.command.FormatProto.Release;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
@@ -38,6 +46,7 @@ class OutdatedPeersTest {
   private static final long CLUSTER = 1;
   private static final long CALLER = 2;
   private static final long HOST = 3;
+  private static final String REMEDY = "upgrade them together, or first upgrade them to 0.3.0";
 
   /**
    * @param format the newest that the caller supports; null for a build that states none
@@ -51,20 +60,32 @@ class OutdatedPeersTest {
     return headers;
   }
 
-  private static ClusterSnapshot cluster(int format) {
-    return new ClusterSnapshot(
-        List.of(), List.of(), List.of(), null, Downgrade.NONE, false, AutopilotState.OFF, format);
+  /** Why a cluster of that format refuses a caller that supports format 4. */
+  private static String reason(int format) {
+    var cluster =
+        new ClusterSnapshot(
+            List.of(),
+            List.of(),
+            List.of(),
+            null,
+            Downgrade.NONE,
+            false,
+            AutopilotState.OFF,
+            format);
+    Metadata headers = handshake("4");
+    return new OutdatedPeers(new InboundStreams())
+        .reason(PeerHandshake.of(headers), headers, cluster);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
   void thePreviousReleaseIsAcceptedInEveryFormatThatItSupports(int format) {
-    assertNull(OutdatedPeers.reason(handshake("4"), cluster(format)));
+    assertNull(reason(format));
   }
 
   @Test
   void thePreviousReleaseIsRefusedOnceTheClusterHasANewerFormat() {
-    String reason = OutdatedPeers.reason(handshake("4"), cluster(5));
+    String reason = reason(5);
     assertTrue(reason.contains("supports cluster format 4, and the cluster uses 5"), reason);
   }
 
@@ -78,24 +99,87 @@ class OutdatedPeersTest {
     assertEquals(ClusterFormat.FIRST, host.cluster().format());
     Status end = openStream(host, handshake(format));
     assertEquals(Status.Code.FAILED_PRECONDITION, end.getCode());
-    String remedy = "upgrade them together, or first upgrade them to 0.2.0";
-    assertTrue(end.getDescription().contains(remedy), end::toString);
+    assertTrue(end.getDescription().contains(REMEDY), end::toString);
+    assertReportedAsTooOld(host);
+  }
+
+  private static void assertReportedAsTooOld(StubHost host) {
     var health = ClusterHealth.foundIn(host.health().toReport(any -> true).build(), CALLER);
     assertEquals(Condition.TOO_OLD, health.condition());
-    assertTrue(health.detail().contains(remedy), health::toString);
+    assertTrue(health.detail().contains(REMEDY), health::toString);
+  }
+
+  @Test
+  void release020IsRefusedByItsStatusUntilItComesBackAs030() throws Exception {
+    StubHost host = new StubHost(HOST, CLUSTER);
+    try (Running current = new Running(host, "0.4.0")) {
+      try (Running old = new Running(new StubHost(CALLER, CLUSTER), "0.2.0")) {
+        old.meet(current, () -> old.transport.refusal(HOST).contains(REMEDY));
+        assertReportedAsTooOld(host);
+        assertFalse(current.transport.isConnected(CALLER));
+      }
+      try (Running upgraded = new Running(new StubHost(CALLER, CLUSTER), "0.3.0")) {
+        upgraded.meet(
+            current,
+            () -> {
+              assertEquals("", upgraded.transport.refusal(HOST));
+              return upgraded.host.statusCalls.get() > 0 && current.transport.isConnected(CALLER);
+            });
+        assertEquals(List.of(), host.health().toReport(any -> true).getFindingsList());
+      }
+    }
+  }
+
+  /** A member's transport with its peer port. */
+  private static final class Running implements AutoCloseable {
+    final Environment environment = new SystemEnvironment("test");
+    final PeerTransport transport =
+        new PeerTransport(new Metrics().network, environment, TIMING, done -> done.accept(true));
+    final StubHost host;
+    final PeerPort port;
+    final URI url;
+
+    Running(StubHost host, String version) throws IOException {
+      this.host = host;
+      Release release =
+          Release.newBuilder().setName(new Build(version, "1a2b", "").label()).build();
+      host.status = ReleaseReport.add(host.status, release);
+      transport.join(host);
+      var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+      port = PeerPort.open(List.of(address), List.of(), transport);
+      url = URI.create("http://127.0.0.1:" + port.addresses().get(0).getPort());
+    }
+
+    /** Lets the two call each other until the condition holds. */
+    void meet(Running other, BooleanSupplier condition) {
+      List<Running> both = List.of(this, other);
+      for (Running each : both) {
+        each.host.members = List.of(info(), other.info());
+        each.transport.setMembers(Members.ofVoters(CALLER, HOST));
+      }
+      Eventually.until(
+          "the members",
+          () -> {
+            both.forEach(each -> each.transport.tick());
+            return condition.getAsBoolean();
+          });
+    }
+
+    private MemberInfo info() {
+      return new MemberInfo(host.memberId(), "m", List.of(url.toString()), List.of(), false);
+    }
+
+    @Override
+    public void close() {
+      CloseSteps.runAll(port::close, transport::close, environment::close);
+    }
   }
 
   /** Opens and ends a stream of messages on the host's peer port, and returns its status. */
   private static Status openStream(StubHost host, Metadata headers) throws Exception {
-    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (Environment environment = new SystemEnvironment("test");
-        PeerTransport transport =
-            new PeerTransport(
-                new Metrics().network, environment, TIMING, whenDone -> whenDone.accept(true));
-        PeerPort port = PeerPort.open(List.of(address), List.of(), transport)) {
-      transport.join(host);
-      URI url = URI.create("http://127.0.0.1:" + port.addresses().get(0).getPort());
-      ManagedChannel channel = transport.loops().open(url, transport.loops().copies(), 10_000);
+    try (Running called = new Running(host, "0.4.0")) {
+      PeerEventLoops loops = called.transport.loops();
+      ManagedChannel channel = loops.open(called.url, loops.copies(), 10_000);
       try {
         return end(channel.newCall(PeerMethods.MESSAGES, CallOptions.DEFAULT), headers);
       } finally {

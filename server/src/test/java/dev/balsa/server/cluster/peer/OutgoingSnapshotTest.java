@@ -79,9 +79,10 @@ class OutgoingSnapshotTest {
     public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
       return new ClientCall<>() {
         @Override
+        @SuppressWarnings("unchecked") // the call is that of a snapshot
         public void start(Listener<A> listener, Metadata headers) {
           done.add("start");
-          listener.onHeaders(new Metadata()); // like release 0.2.0, which confirms no parts
+          listener.onMessage((A) PeerMethods.Pong.TAKEN); // accepts the snapshot
         }
 
         @Override

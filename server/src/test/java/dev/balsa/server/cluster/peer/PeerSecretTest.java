@@ -3,7 +3,6 @@ package dev.balsa.server.cluster.peer;
 import static dev.balsa.server.cluster.peer.PeerTransportTest.A;
 import static dev.balsa.server.cluster.peer.PeerTransportTest.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,7 +17,6 @@ import dev.balsa.raft.MessageType;
 import dev.balsa.server.cluster.join.JoinSecret;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.SystemEnvironment;
-import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -208,17 +206,6 @@ class PeerSecretTest {
     message.setRequestMethod("POST");
 
     assertEquals(HttpURLConnection.HTTP_UNAUTHORIZED, message.getResponseCode());
-  }
-
-  @Test
-  void aMemberOfRelease010WithTheSecretIsRefusedWithTheWayThrough020() throws Exception {
-    End old = end(a, false, OLD);
-    try (LogTap log = new LogTap("dev.balsa")) {
-      listen(end(b, true, OLD));
-      tickUntil(
-          old.transport(), "a refusal", () -> log.lines.toString().contains("to 0.2.0 first"));
-    }
-    assertFalse(old.transport().isConnected(B));
   }
 
   /** A port with an unchecked certificate of its own lacks the secret's TLS, too. */

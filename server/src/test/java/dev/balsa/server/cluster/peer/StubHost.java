@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** A member for tests of the transport: it only records what it receives. */
@@ -37,6 +38,8 @@ public class StubHost implements PeerHost {
   public final BlockingQueue<Message> undelivered = new LinkedBlockingQueue<>();
   public volatile List<MemberInfo> members = List.of();
   public volatile boolean removed;
+  final AtomicInteger statusCalls = new AtomicInteger();
+  volatile StatusResponse status = StatusResponse.getDefaultInstance();
   volatile int format = ClusterFormat.FIRST;
 
   /** A member of the given cluster. */
@@ -77,7 +80,8 @@ public class StubHost implements PeerHost {
 
   @Override
   public StatusResponse status() {
-    return StatusResponse.getDefaultInstance();
+    statusCalls.incrementAndGet();
+    return status;
   }
 
   @Override
