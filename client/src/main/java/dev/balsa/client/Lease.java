@@ -366,13 +366,13 @@ public final class Lease implements AutoCloseable {
       if (reason == null) {
         each.leaseEnded(null);
       } else { // one holder's callback may block
-        renewer.executeUrgently(each.lost(), () -> each.leaseEnded(reason));
+        renewer.execute(each.lost(), () -> each.leaseEnded(reason));
       }
     }
     if (reason == null) {
       boolean ignored = lost.cancel(false);
     } else {
-      renewer.executeUrgently(lost, () -> lost.complete(reason));
+      renewer.execute(lost, () -> lost.complete(reason));
     }
   }
 
@@ -380,11 +380,6 @@ public final class Lease implements AutoCloseable {
 
   /** The lease itself would have to make these methods public. */
   private final class Expiry implements LeaseWatchdog.Watched {
-    @Override
-    public long ttlNanos() {
-      return TimeUnit.SECONDS.toNanos(ttlSeconds);
-    }
-
     @Override
     public long nanosUntilExpiry() {
       return Lease.this.nanosUntilExpiry();

@@ -158,9 +158,6 @@ public final class MapFeed<V> implements AutoCloseable {
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** After so many calls, a listener that is never idle lets others have its carrier thread. */
-  private static final int CALLS_IN_A_ROW = 16;
-
   private final Store<V> map;
   private final ClientContext context;
   private final Listener<V> listener;
@@ -280,12 +277,7 @@ public final class MapFeed<V> implements AutoCloseable {
 
     private void follow() {
       skipTo(quietUntil);
-      boolean takesTurns = context.settings().executor().isEmpty();
-      for (int calls = 0; continues(); calls++) {
-        if (takesTurns && calls == CALLS_IN_A_ROW) {
-          dispatch(follow);
-          return;
-        }
+      while (continues()) {
         switch (cache.changes().next(reader, epoch, exists, this)) {
           case SharedChanges.Revision<Change<V>>(long number, var changes, long _) ->
               tell(number, () -> changed(number, changes));

@@ -437,7 +437,7 @@ final class QueueTicket implements QueueWatches.Monitored {
   private void keyLost(LeaseLostException reason) {
     loss = reason;
     over = true;
-    engine.executeUrgently(lost, () -> lost.complete(reason));
+    engine.execute(lost, () -> lost.complete(reason));
     leaveQuietly(); // an owner that has lost its lock may never release it
   }
 

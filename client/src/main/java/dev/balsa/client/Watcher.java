@@ -41,9 +41,6 @@ public final class Watcher implements AutoCloseable {
   /** The estimated size of the objects around a key and its value, or around a batch. */
   private static final int OBJECT_BYTES = 200;
 
-  /** After so many calls, a listener that is never idle lets others have its carrier thread. */
-  private static final int CALLS_IN_A_ROW = 16;
-
   final WatchBuffer signals;
 
   private final WatchStreamPool streams;
@@ -471,14 +468,8 @@ public final class Watcher implements AutoCloseable {
   }
 
   private void deliverAll() {
-    boolean takesTurns = !inline && streams.engine.settings().executor().isEmpty();
-    for (int calls = 0; !takesTurns || calls < CALLS_IN_A_ROW; calls++) {
-      Signal next = signals.take();
-      if (next == null) {
-        return;
-      }
+    for (Signal next = signals.take(); next != null; next = signals.take()) {
       Recovery.guard(Runnable::run, next.delivery(), LISTENER_FAILED);
     }
-    Recovery.guard(Watcher::dispatch, this, dispatchAgain);
   }
 }

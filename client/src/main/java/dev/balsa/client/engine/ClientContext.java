@@ -29,9 +29,6 @@ public interface ClientContext {
    */
   void execute(CompletableFuture<?> reply, Runnable callback);
 
-  /** Like {@link #execute}, for the report of a loss, which must not wait for a carrier thread. */
-  void executeUrgently(CompletableFuture<?> reply, Runnable callback);
-
   /**
    * Runs the application's code on the callback executor, but never on this thread while the client
    * is open.

@@ -140,11 +140,6 @@ public final class Engine implements ClientContext, AutoCloseable {
   }
 
   @Override
-  public void executeUrgently(CompletableFuture<?> reply, Runnable callback) {
-    callbacks.executeUrgently(reply, callback);
-  }
-
-  @Override
   public void executeOutside(Runnable task) {
     callbacks.executeOutside(task);
   }

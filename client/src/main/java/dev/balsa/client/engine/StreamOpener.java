@@ -96,11 +96,6 @@ public abstract class StreamOpener implements WaitingWork {
     engine.execute(reply, outsideMonitor(reply, callback));
   }
 
-  /** The same for {@link ClientContext#executeUrgently}. */
-  public final void executeUrgently(CompletableFuture<?> reply, Runnable callback) {
-    engine.executeUrgently(reply, outsideMonitor(reply, callback));
-  }
-
   private Runnable outsideMonitor(CompletableFuture<?> reply, Runnable callback) {
     if (!Thread.holdsLock(this)) {
       return callback;

@@ -80,11 +80,6 @@ public interface ClientEnvironment {
   /** Returns a scheduler with a thread of its own, which the caller closes. */
   Scheduler newScheduler();
 
-  /** Returns the carriers of virtual threads. A simulation has none. */
-  default Carriers carriers() {
-    return () -> false;
-  }
-
   /** Runs a short task after a delay, even if the client is closed by then. */
   void runLater(long nanos, Runnable task);
 

@@ -83,13 +83,11 @@ public final class Recovery {
   }
 
   /**
-   * Compares two records, and creates a virtual thread. The first time, each initializes classes of
-   * the JDK, and if a full heap interrupts that, every later attempt throws.
+   * Compares two records. The first time, that initializes classes of the JDK, and if a full heap interrupts that, every later attempt throws.
    */
   static void rehearseJdk() {
     record Sample(Object object, long number) {}
     boolean unused = new Sample("", 0).equals(new Sample("", 1));
-    Thread unusedThread = Thread.ofVirtual().unstarted(() -> {});
   }
 
   /** One lambda for all callers, so that the rehearsal links it. */

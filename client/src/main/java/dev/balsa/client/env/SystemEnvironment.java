@@ -88,11 +88,6 @@ public class SystemEnvironment implements ClientEnvironment {
   }
 
   @Override
-  public Carriers carriers() {
-    return new JdkCarriers(this);
-  }
-
-  @Override
   public void runLater(long nanos, Runnable task) {
     Runnable ignored = later.after(nanos, task);
   }

@@ -69,7 +69,7 @@ class OccupiedCarriersTest {
 
     public static void main(String[] arguments) {
       int members = Integer.parseInt(arguments[1]);
-      Duration ttl = Duration.ofSeconds(members == 1 ? 3 : 15);
+      Duration ttl = Duration.ofSeconds(15);
       occupy(arguments[0]);
       Thread starved = Thread.startVirtualThread(() -> {});
       try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(members).breakable().start()) {
@@ -83,7 +83,7 @@ class OccupiedCarriersTest {
         Stock.of(client).put("bolt", 1).await();
         Eventually.equal(Optional.of(1), () -> cache.get("bolt"));
 
-        long end = System.nanoTime() + ttl.toNanos();
+        long end = System.nanoTime() + lease.remaining().plusSeconds(1).toNanos();
         Eventually.until("a renewal", () -> System.nanoTime() + lease.remaining().toNanos() > end);
         assertTrue(lock.isHeld());
         var lostOn = lock.lost().thenApply(_ -> Thread.currentThread());

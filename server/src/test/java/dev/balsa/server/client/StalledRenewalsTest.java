@@ -9,7 +9,6 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Reply;
-import dev.balsa.client.Watch;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Eventually;
@@ -21,9 +20,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -81,87 +78,15 @@ class StalledRenewalsTest {
   }
 
   @Test
-  void aLeaseOutlastsAMonitorThatGoesToAVirtualThreadWithoutACarrier() throws Exception {
+  @Tag("extended")
+  void aLossIsReportedIfAMonitorGoesToAVirtualThreadWithoutACarrier() throws Exception {
     run(Application.class, "monitor");
   }
 
   @Test
   @Tag("extended")
-  void aLeaseOutlastsAReentrantLockThatGoesToAVirtualThreadWithoutACarrier() throws Exception {
+  void aLossIsReportedIfAReentrantLockGoesToAVirtualThreadWithoutACarrier() throws Exception {
     run(Application.class, "reentrant");
-  }
-
-  @Test
-  @Tag("extended")
-  void blockedListenersNeitherHideALossNorGetSpareCarriers() throws Exception {
-    run(WithBlockedListeners.class);
-  }
-
-  @Test
-  @Tag("extended")
-  void moreLossesThanThreadsAreAllReported() throws Exception {
-    run(WithManyLeases.class);
-  }
-
-  static final class WithManyLeases {
-    private WithManyLeases() {}
-
-    public static void main(String[] arguments) {
-      Renewals renewals = new Renewals();
-      BalsaClient client = EmbeddedBalsa.start().clientBuilder().interceptors(renewals).build();
-      List<Lease> leases =
-          Stream.generate(() -> client.leases().grant(Duration.ofSeconds(9)))
-              .limit(300)
-              .toList()
-              .stream()
-              .map(Reply::await)
-              .toList();
-      CompletableFuture<Void> released = new CompletableFuture<>();
-      List<?> unused = leases.stream().map(each -> each.lost().thenRun(released::join)).toList();
-      renewals.before = new CompletableFuture<Void>()::join;
-      OccupiedCarriersTest.Application.occupy("pinned");
-      Eventually.until("the expiry", () -> leases.stream().noneMatch(Lease::isAlive));
-      Callable<Long> reported = () -> leases.stream().filter(it -> it.lost().isDone()).count();
-      Eventually.until("a loss on each thread", () -> reported.call() >= 256);
-      released.complete(null);
-      Eventually.equal((long) leases.size(), reported);
-      System.exit(0);
-    }
-  }
-
-  static final class WithBlockedListeners {
-    /** More than there are platform threads to stand in. */
-    private static final int LISTENERS = 260;
-
-    private WithBlockedListeners() {}
-
-    public static void main(String[] arguments) {
-      OccupiedCarriersTest.Application.occupy("pinned");
-      Thread starved = Thread.startVirtualThread(() -> {});
-      Renewals renewals = new Renewals();
-      BalsaClient client = EmbeddedBalsa.start().clientBuilder().interceptors(renewals).build();
-      Lease lease = client.leases().grant(Duration.ofSeconds(6)).await();
-      Object monitor = new Object();
-      AtomicInteger called = new AtomicInteger();
-      synchronized (monitor) {
-        for (int i = 0; i < LISTENERS; i++) {
-          client.watches().listen(Watch.key("key").fromRevision(1), _ -> enter(monitor, called));
-        }
-        client.kv().put("key", "value").await();
-        Eventually.equal(LISTENERS, called::get);
-        renewals.before = new CompletableFuture<Void>()::join;
-        Eventually.until("the loss", lease.lost()::isDone);
-        assertTrue(starved.isAlive(), "a carrier was added");
-        System.exit(0); // a stalled client cannot be closed
-      }
-    }
-
-    private static void enter(Object monitor, AtomicInteger called) {
-      called.incrementAndGet();
-      synchronized (monitor) {
-        called.decrementAndGet();
-      }
-    }
   }
 
   static final class Application {
@@ -208,21 +133,20 @@ class StalledRenewalsTest {
     public static void main(String[] arguments) {
       Consumer<Runnable> locked = arguments[0].equals("monitor") ? monitor() : reentrant();
       Renewals renewals = new Renewals();
-      Duration ttl = Duration.ofSeconds(6);
-      try (EmbeddedBalsa balsa = EmbeddedBalsa.start();
-          BalsaClient client = balsa.clientBuilder().interceptors(renewals).build()) {
-        Lease lease = client.leases().grant(ttl).await();
-        locked.accept(() -> stall(locked, renewals));
+      BalsaClient client = EmbeddedBalsa.start().clientBuilder().interceptors(renewals).build();
+      List<Lease> leases =
+          Stream.generate(() -> client.leases().grant(Duration.ofSeconds(9)))
+              .limit(300)
+              .toList()
+              .stream()
+              .map(Reply::await)
+              .toList();
+      CompletableFuture<Void> never = new CompletableFuture<>();
+      List<?> unused = leases.stream().map(each -> each.lost().thenRun(never::join)).toList();
+      locked.accept(() -> stall(locked, renewals));
 
-        long end = System.nanoTime() + ttl.toNanos(); // only a later renewal reaches beyond it
-        Eventually.until(
-            "a renewal",
-            () -> !lease.isAlive() || System.nanoTime() + lease.remaining().toNanos() > end);
-        if (!lease.isAlive()) {
-          System.out.println("the lease was lost");
-          System.exit(1); // a stalled client cannot be closed
-        }
-      }
+      Eventually.until("all losses", () -> leases.stream().allMatch(it -> it.lost().isDone()));
+      System.exit(0); // a stalled client cannot be closed
     }
   }
 }

@@ -50,7 +50,7 @@ final class ErrorBoundaries implements Rule {
           // They tell the member, or the other end of a connection.
           "SupervisedEnvironment CheckpointFlow SerialBackgroundWork ConnectionTasks FastCall FrameAllocator",
           // They give up a lock, a lease or a watch, or their turn.
-          "FencedLock HeldLock Leadership Lease WatchSubscription CallbackExecutor");
+          "FencedLock HeldLock Leadership Lease WatchSubscription");
 
   private static Set<String> names(String... lines) {
     return Stream.of(lines)

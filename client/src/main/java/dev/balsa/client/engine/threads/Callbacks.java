@@ -16,7 +16,6 @@ public final class Callbacks implements AutoCloseable {
   private final ClientTimer timer;
   private final Set<Pause> pauses;
   private final Executor executor;
-  private final Executor urgent;
 
   /**
    * The client's own threads, which start only when there is a task. They are the default executor,
@@ -39,7 +38,6 @@ public final class Callbacks implements AutoCloseable {
         CommonPool.is(given)
             ? new CommonPoolExecutor(given, settings.environment(), timer, own)
             : given;
-    urgent = settings.executor().isPresent() ? executor : own::executeUrgently;
   }
 
   /** Whether callbacks may depend on a fork-join pool whose workers all wait for them. */
@@ -83,12 +81,7 @@ public final class Callbacks implements AutoCloseable {
 
   /** Runs a callback on the executor; see {@link Callback}. */
   public void execute(CompletableFuture<?> reply, Runnable callback) {
-    submit(executor, new Callback(callback, reply));
-  }
-
-  /** Like {@link #execute}, but the client's own executor does not wait for a carrier thread. */
-  public void executeUrgently(CompletableFuture<?> reply, Runnable callback) {
-    submit(urgent, new Callback(callback, reply));
+    submit(new Callback(callback, reply));
   }
 
   /** Like {@link #execute}, but not on this thread until this is closed. */
@@ -113,9 +106,9 @@ public final class Callbacks implements AutoCloseable {
     }
   }
 
-  private void submit(Executor target, Runnable delivery) {
+  private void submit(Runnable delivery) {
     try {
-      target.execute(delivery);
+      executor.execute(delivery);
     } catch (RejectedExecutionException shutDown) {
       // The caller still needs the result.
       delivery.run();
@@ -127,7 +120,7 @@ public final class Callbacks implements AutoCloseable {
           executorFailureLogged =
               Recovery.log(Callbacks.class, "the callback executor failed; will retry", e);
         }
-        pause(Recovery.PAUSE_NANOS, () -> submit(target, delivery));
+        pause(Recovery.PAUSE_NANOS, () -> submit(delivery));
       }
     }
   }

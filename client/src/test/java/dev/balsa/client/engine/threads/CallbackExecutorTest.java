@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.env.ClientEnvironment;
-import dev.balsa.programs.Eventually;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -53,20 +54,23 @@ class CallbackExecutorTest {
   }
 
   @Test
-  void tenThousandBlockedCallbacksDelayNoOther() throws InterruptedException {
-    block(callbacks, 10_000);
+  void aThousandBlockedCallbacksDelayNoOther() throws InterruptedException {
+    block(callbacks, 1_000);
     Thread thread = threadOf(callbacks);
     assertTrue(thread.getName().matches("balsa-client-\\d+"), thread.getName());
-    // On a very busy machine, a platform thread may stand in.
-    Eventually.until("a virtual thread", () -> threadOf(callbacks).isVirtual());
   }
 
   @Test
-  void anUrgentCallbackGetsAPlatformThreadAndStillRunsIfNoneIsLeft() throws InterruptedException {
-    Thread thread = threadOf(callbacks::executeUrgently);
+  void aCallbackTakesNoCarrierFromTheApplicationAndDoesNotKeepTheJvmAlive() {
+    Thread thread = threadOf(callbacks);
     assertFalse(thread.isVirtual());
     assertTrue(thread.isDaemon());
-    block(callbacks::executeUrgently, 300);
+  }
+
+  @Test
+  @Tag("extended")
+  void anIdleThreadEnds() throws InterruptedException {
+    assertTrue(threadOf(callbacks).join(Duration.ofSeconds(50)));
   }
 
   @Test
