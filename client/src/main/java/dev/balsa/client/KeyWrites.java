@@ -42,6 +42,7 @@ final class KeyWrites {
   final ClientContext context;
   final Kv kv;
   final WriteTimeouts timeouts;
+  final FunctionMonitor functions;
   final WinStreaks<Bytes> streaks = new WinStreaks<>();
   final CounterRound.LastCells lastCells = new CounterRound.LastCells();
 
@@ -65,6 +66,7 @@ final class KeyWrites {
     context = calls.context();
     computing = context.environment().newConcurrentSet();
     timeouts = new WriteTimeouts(context);
+    functions = new FunctionMonitor(context);
   }
 
   private Turn<?> newTurn(QueuedWrite<?> first, Turn<?> last) {

@@ -64,8 +64,12 @@ public final class MapCache<V> implements AutoCloseable {
   private final RangeContent<CacheEntry<V>> content;
   private final SharedChanges<MapFeed.Change<V>> changes;
 
-  MapCache(SharedMap<V> map) {
+  /** The call that waits for the first load; null afterwards. */
+  private volatile FunctionMonitor.Call loading;
+
+  MapCache(SharedMap<V> map, FunctionMonitor.Call loading) {
     this.map = map;
+    this.loading = loading;
     context = map.calls.context();
     ownWrites = map.writes.ownWrites;
     skipsUnreadable = false;
@@ -96,6 +100,7 @@ public final class MapCache<V> implements AutoCloseable {
     // The load may fail, or the caller may give up, as with orTimeout.
     Recovery.whenDone(
         loaded, (self, failure) -> Optional.ofNullable(failure).ifPresent(giveUp), giveUp);
+    Recovery.whenDone(follower.firstRevision(), (_, _) -> loading = null, giveUp);
     ownWrites.add(map.prefix());
     var unused = follower.ended().whenComplete((none, reason) -> ownWrites.remove(map.prefix()));
     follower.start();
@@ -248,7 +253,8 @@ public final class MapCache<V> implements AutoCloseable {
 
   private CacheEntry<V> decoded(byte[] id, KeyValue stored) {
     try {
-      V value = map.entry(stored).value();
+      FunctionMonitor.Call call = loading;
+      V value = (call == null ? map.entry(stored) : map.entry(stored, call)).value();
       return new CacheEntry<>(id, stored, value, EXPANSION * stored.value().size());
     } catch (InvalidRequestException unreadable) {
       SharedMap.warn("a cache has an unreadable record: " + KeyRedaction.messageOf(unreadable));

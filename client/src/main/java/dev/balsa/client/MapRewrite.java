@@ -20,13 +20,15 @@ final class MapRewrite<V> {
 
   private final SharedMap<V> map;
   private final BiFunction<? super String, ? super V, ? extends V> function;
+  private final FunctionMonitor.Call call;
   private final ReplyChain<Long> chain = new ReplyChain<>();
 
   /** The steps follow each other, so only one thread uses it at a time. */
   private long changed;
 
-  MapRewrite(SharedMap<V> map, BiFunction<? super String, ? super V, ? extends V> function) {
+  MapRewrite(SharedMap<V> map, BiFunction<? super String, ? super V, ? extends V> function, FunctionMonitor.Call call) {
     this.map = map;
+    this.call = call;
     this.function = function;
   }
 
@@ -73,7 +75,7 @@ final class MapRewrite<V> {
   private void rewrite(List<KeyValue> page, Page next) {
     List<Batch> batches = new ArrayList<>();
     for (KeyValue each : page) {
-      Bytes value = rewritten(each.key(), each.value());
+      Bytes value = call.run(each.key(), () -> rewritten(each.key(), each.value()));
       if (!value.equals(each.value())) {
         if (batches.isEmpty() || !batches.getLast().hasRoomFor(value)) {
           batches.add(new Batch());
@@ -119,7 +121,7 @@ final class MapRewrite<V> {
         (stored, _) -> {
           Bytes value = stored == null ? null : rewritten(key, stored);
           return new Change<>(value, 0, value != null && !value.equals(stored));
-        });
+        }, null);
   }
 
   private void updateEach(List<Bytes> keys, Page next) {

@@ -3,6 +3,7 @@ package dev.balsa.client;
 import dev.balsa.api.ServerError;
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.QueuedWrite.Change;
+import dev.balsa.client.QueuedWrite.Update;
 import dev.balsa.client.QueuedWrite.Updater;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -56,7 +57,11 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
 
   @Override
   public @Nullable V get(Object key) {
-    return key instanceof String id && isId(id) ? map.get(id).await().orElse(null) : null;
+    if (!(key instanceof String id) || !isId(id)) {
+      return null;
+    }
+    Optional<KeyValue> found = map.reader().get(map.key(id)).await();
+    return found.map(stored -> map.decode(id, stored.value())).orElse(null);
   }
 
   @Override
@@ -154,13 +159,18 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
               ? map.change(next == null ? null : map.merge(id, stored, next), old)
               : new Change<>(stored, 0, old);
         };
-    return map.update(map.key(id), function).await();
+    return update(id, function);
+  }
+
+  private @Nullable V update(String id, Updater<V> function) {
+    WaitingCaller caller = new WaitingCaller(map.calls.context());
+    return caller.await(map.writes.submit(new Update<>(map.calls, map.key(id), function, caller)));
   }
 
   @Override
   public @Nullable V compute(
       String id, BiFunction<? super String, ? super V, ? extends V> function) {
-    return map.compute(id, function).await();
+    return update(id, map.computing(id, function));
   }
 
   @Override

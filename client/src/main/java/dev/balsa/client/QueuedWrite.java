@@ -67,9 +67,22 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCo
     /** Whether it shares no write, because the server has refused one that it was part of. */
     volatile boolean alone;
 
-    Update(Calls calls, Bytes key, Updater<T> function) {
+    /** The thread that runs the function; null for the client's executor. */
+    final @Nullable WaitingCaller caller;
+
+    Update(Calls calls, Bytes key, Updater<T> function, @Nullable WaitingCaller caller) {
       super(calls, key, key.size());
       this.function = function;
+      this.caller = caller;
+    }
+
+    @Override
+    void handOver(Runnable outcome) {
+      if (caller == null) {
+        super.handOver(outcome);
+      } else {
+        caller.execute(outcome);
+      }
     }
   }
 
@@ -131,7 +144,11 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCo
   final void deliver() {
     Runnable outcome = completion;
     if (outcome != null) {
-      reply.handOver(outcome, calls.context());
+      handOver(outcome);
     }
+  }
+
+  void handOver(Runnable outcome) {
+    reply.handOver(outcome, calls.context());
   }
 }

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * blocks while about 8,000 writes or 16 MiB are pending; it fails with {@link RetryLaterException}
  * if none of them ends for two request timeouts, or if the client refuses requests when it is busy.
  *
+ * <p>If a function or the codec has not returned within the client's request timeout, its call fails
+ * with a {@link RetryLaterException} that says where it waits, and its result is never stored.
+ *
  * <p>Inside the function of an {@code Stm} of the same client, a map's own reads and writes would
  * bypass the transaction, so they throw {@link IllegalStateException}.
  *
@@ -137,12 +140,17 @@ public final class SharedMap<V> {
 
   /** Returns the value of a record; empty if there is none. */
   public Reply<Optional<V>> get(String id) {
-    return reader().read(Get.key(key(id)), found -> found.first().map(this::value));
+    return read(Get.key(key(id)), (found, decode) -> found.first().map(decode).map(Entry::value));
   }
 
   /** Returns a record with its revision; empty if there is none. */
   public Reply<Optional<Entry<V>>> getEntry(String id) {
-    return reader().read(Get.key(key(id)), found -> found.first().map(this::entry));
+    return read(Get.key(key(id)), (found, decode) -> found.first().map(decode));
+  }
+
+  private <T> Reply<T> read(Get get, BiFunction<GetResult, Function<KeyValue, Entry<V>>, T> result) {
+    return writes.functions.call(
+        call -> reader().read(get, found -> result.apply(found, stored -> entry(stored, call))));
   }
 
   /**
@@ -150,6 +158,10 @@ public final class SharedMap<V> {
    * without a record are left out.
    */
   public Reply<Map<String, V>> getAll(Collection<String> ids) {
+    return writes.functions.call(call -> getAll(ids, call));
+  }
+
+  private Reply<Map<String, V>> getAll(Collection<String> ids, FunctionMonitor.Call call) {
     Kv reader = reader();
     return MultiGet.read(
         calls,
@@ -162,7 +174,7 @@ public final class SharedMap<V> {
         ids.stream().distinct().map(this::key).toList(),
         found -> {
           Map<String, V> values = new LinkedHashMap<>();
-          found.forEach(each -> values.put(id(each.key()), value(each)));
+          found.forEach(each -> values.put(id(each.key()), entry(each, call).value()));
           return Collections.unmodifiableMap(values);
         });
   }
@@ -184,12 +196,11 @@ public final class SharedMap<V> {
       throw new IllegalArgumentException("the limit of a page must be at least 1: " + limit);
     }
     Get get = Get.range(cursor == null ? range() : rangeFrom(cursor)).limit(limit);
-    return reader()
-        .read(
+    return read(
             get,
-            found ->
+            (found, decode) ->
                 new Page<>(
-                    found.kvs().stream().map(this::entry).toList(),
+                    found.kvs().stream().map(decode).toList(),
                     found.more() ? cursorAfter(found.kvs().get(found.kvs().size() - 1)) : null));
   }
 
@@ -288,7 +299,7 @@ public final class SharedMap<V> {
 
   /** Loads all records into a cache that stays up to date until it is closed. */
   public Reply<MapCache<V>> cache() {
-    return new MapCache<>(this).start();
+    return writes.functions.call(call -> new MapCache<>(this, call).start());
   }
 
   /**
@@ -296,9 +307,8 @@ public final class SharedMap<V> {
    * throw the exceptions of {@link Reply#await}, and it holds no nulls.
    *
    * <p>It compares values with {@code equals}. Iterators read page by page, and are weakly
-   * consistent. The functions of {@code compute}, {@code computeIfPresent}, {@code merge} and
-   * {@code replaceAll} run as those of {@link #compute}, and that of {@code computeIfAbsent} on the
-   * calling thread. Like {@code replace}, these methods keep a time to live, while {@code put}
+   * consistent. All functions run on the calling thread, and so does the codec. Those of {@code compute}, {@code computeIfPresent}, {@code merge} and
+   * {@code replaceAll} otherwise follow the rules of {@link #compute}, so they may run several times. Like {@code replace}, these methods keep a time to live, while {@code put}
    * removes it. If the codec cannot read the value that {@code put} or {@code remove} has replaced,
    * they log that and return null. {@code clear} does not wait for earlier writes. It is one delete
    * of the prefix, or several if that is too large for a member's heap.
@@ -403,8 +413,8 @@ public final class SharedMap<V> {
    * which the reply then fails. It runs on the client's executor; if that rejects it or runs tasks
    * directly, on a thread of the client's own. So <b>it never sees the caller's {@code
    * ScopedValue}s or {@code ThreadLocal}s</b>, such as a Spring transaction: read them before the
-   * call. It must not need a lock that the caller holds. Other writes of the key wait for it,
-   * however long it takes, and may then time out. So it should be quick, wait for no request, and
+   * call. If it needs a lock that the caller holds, or a class that the caller is initializing, use {@link #asMap} instead. Other writes of the key wait for it,
+   * and may then time out. So it should be quick, wait for no request, and
    * have no side effects. Writing a record through a map of this client fails there with {@link
    * IllegalStateException}.
    *
@@ -417,18 +427,21 @@ public final class SharedMap<V> {
    */
   public Reply<@Nullable V> compute(
       String id, BiFunction<? super String, ? super @Nullable V, ? extends @Nullable V> function) {
+    return update(key(id), computing(id, function));
+  }
+
+  Updater<@Nullable V> computing(
+      String id, BiFunction<? super String, ? super @Nullable V, ? extends @Nullable V> function) {
     Objects.requireNonNull(function, "function");
     Bytes key = key(id);
-    return update(
-        key,
-        (stored, revision) -> {
+    return (stored, revision) -> {
           V old = stored == null ? null : codec.decode(key, stored);
           // Before the function, which may change the object.
           Bytes toKeep = old == null || codec.isPlain(stored, old) ? null : stored;
           V next = function.apply(id, old);
           return change(
               next == null ? null : codec.merge(key, toKeep, codec.encode(key, next)), next);
-        });
+        };
   }
 
   /**
@@ -449,7 +462,8 @@ public final class SharedMap<V> {
    */
   public Reply<Long> rewriteAll(BiFunction<? super String, ? super V, ? extends V> function) {
     writes.stm.requireOutside("tx.put(map, id, value)");
-    return new MapRewrite<>(this, Objects.requireNonNull(function, "function")).start();
+    Objects.requireNonNull(function, "function");
+    return writes.functions.call(call -> new MapRewrite<>(this, function, call).start());
   }
 
   /** Returns the change that stores these bytes, or removes the record for null. */
@@ -467,8 +481,8 @@ public final class SharedMap<V> {
         new Plain<>(calls, key, valueBytes, op, (outcome, revision) -> result.apply(outcome)));
   }
 
-  <T extends @Nullable Object> Reply<T> update(Bytes key, Updater<T> function) {
-    return writes.submit(new Update<>(calls, key, function));
+  private <T extends @Nullable Object> Reply<T> update(Bytes key, Updater<T> function) {
+    return writes.submit(new Update<>(calls, key, function, null));
   }
 
   // --- Parts of transactions. ---
@@ -561,11 +575,11 @@ public final class SharedMap<V> {
     return id.utf8();
   }
 
-  private V value(KeyValue stored) {
-    return codec.decode(stored.key(), stored.value());
+  Entry<V> entry(KeyValue stored, FunctionMonitor.Call call) {
+    return call.run(stored.key(), () -> entry(stored));
   }
 
   Entry<V> entry(KeyValue stored) {
-    return new Entry<>(id(stored.key()), value(stored), stored.modRevision());
+    return new Entry<>(id(stored.key()), codec.decode(stored.key(), stored.value()), stored.modRevision());
   }
 }

@@ -93,6 +93,10 @@ abstract class Turn<W extends QueuedWrite<?>>
     Recovery.guard(Turn::begin, this, succession.known, this);
   }
 
+  final boolean hasEnded() {
+    return ended.get();
+  }
+
   /** Returns the write whose timeout applies. */
   final W last() {
     return applied.isEmpty() ? first : applied.get(applied.size() - 1);

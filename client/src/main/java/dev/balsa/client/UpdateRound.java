@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * the exception of its function, until the cluster has confirmed that state: by the comparison, or
  * by a linearizable read if there is nothing to write. Otherwise the updates stay in their queue,
  * and the next round starts from the state that the cluster has returned.
+ *
+ * <p>The round moves from thread to thread, so that each function runs where its update wants it: on
+ * a {@link WaitingCaller}, or on the executor. No thread waits for another meanwhile.
  */
 final class UpdateRound extends Turn<Update<?>> {
 
@@ -41,6 +44,11 @@ final class UpdateRound extends Turn<Update<?>> {
 
   /** For each update that is applied, what ends it once the state is confirmed. */
   private final List<Runnable> outcomes = new ArrayList<>();
+
+  /** The updates that may join, and the index of the next one. */
+  private final List<Update<?>> waiting = new ArrayList<>();
+
+  private int next;
 
   private State base;
   private Bytes value;
@@ -96,33 +104,76 @@ final class UpdateRound extends Turn<Update<?>> {
         found -> applyWaiting(State.of(found)));
   }
 
-  /** Never on the caller's thread, where a function would see its context, but only at times. */
   private void applyWaiting(State state) {
-    outsideEngine(() -> apply(state));
+    base = state;
+    value = state.value();
+    leased = state.leased();
+    for (Update<?> each : host.leading(key, Update.class, policy.limit())) {
+      waiting.add(each);
+    }
+    if (waiting.isEmpty()) {
+      end(state);
+    } else {
+      moveTo(waiting.getFirst());
+    }
   }
 
-  private void apply(State state) {
+  /** Without a waiting caller, never to this thread, whose context a function would see at times. */
+  private void moveTo(Update<?> update) {
+    FunctionMonitor.Run move = monitor(update, null);
+    schedule(
+        update.caller == null ? context::executeOutside : update.caller::execute,
+        () -> {
+          if (move.finish()) {
+            applyOn(update.caller);
+          }
+        });
+  }
+
+  /** After a timeout, the other updates stay in their queue, and the late thread touches nothing. */
+  private FunctionMonitor.Run monitor(Update<?> update, @Nullable Thread thread) {
+    return host.functions.start(
+        key,
+        thread,
+        failure -> {
+          if (!hasEnded()) {
+            applied.clear();
+            applied.add(update);
+            fail(failure);
+          }
+        });
+  }
+
+  /**
+   * @param here null on the executor
+   */
+  @SuppressWarnings("ReferenceEquality")
+  private void applyOn(@Nullable WaitingCaller here) {
     if (context.isClosed()) { // the executors have ended, so this may be any thread
       fail(new ClientClosedException("the client was closed", null));
       return;
     }
-    appliedNanos = context.nanoTime();
-    base = state;
-    value = state.value();
-    leased = state.leased();
-    host.computing.add(Thread.currentThread());
-    try {
-      for (Update<?> each : host.leading(key, Update.class, policy.limit())) {
-        if (!each.hasEnded() && !(mayJoin(each) && apply(each))) {
-          break;
-        }
+    appliedNanos = next == 0 ? context.nanoTime() : appliedNanos;
+    for (; next < waiting.size(); next++) {
+      Update<?> each = waiting.get(next);
+      if (each.hasEnded()) {
+        continue;
+      } else if (!mayJoin(each)) {
+        break;
+      } else if (each.caller != here) {
+        moveTo(each);
+        return;
       }
-    } finally {
-      host.computing.remove(Thread.currentThread());
+      Application application = apply(each);
+      if (application == Application.TIMED_OUT) {
+        return;
+      } else if (application == Application.NEXT_ROUND) {
+        break;
+      }
     }
     sentNanos = context.nanoTime();
     if (applied.isEmpty()) {
-      end(state);
+      end(base);
     } else if (isUnchanged()) {
       confirm(() -> succeed(base));
     } else {
@@ -143,25 +194,60 @@ final class UpdateRound extends Turn<Update<?>> {
             && host.timeouts.mayShare(applied.get(0).sinceNanos, update.sinceNanos));
   }
 
-  /** Returns false if the update has to wait for the next round. */
-  private <T extends @Nullable Object> boolean apply(Update<T> update) {
-    int before = outcomes.size();
-    Recovery.guard(
-        (Update<T> it) -> {
-          Change<T> change = it.function.apply(value, isUnchanged() ? base.revision() : 0);
-          if (applied.isEmpty() || mayShareWrite(change.value())) {
-            outcomes.add(() -> it.succeed(change.result()));
-            value = change.value();
-            if (value == null || change.ttlSeconds() > 0) {
-              // A key that is created again does not get its old time to live.
-              ttlSeconds = value == null ? 0 : change.ttlSeconds();
-              leased = ttlSeconds > 0;
-            }
-          }
-        },
-        update,
-        thrown -> outcomes.add(() -> update.fail(thrown)));
-    return outcomes.size() > before && applied.add(update);
+  private enum Application {
+    DONE,
+    /** The update has to wait for the next round. */
+    NEXT_ROUND,
+    /** The monitor has ended this round. */
+    TIMED_OUT
+  }
+
+  /** One call of an update's function, and the handler for what it throws. */
+  private final class FunctionCall<T extends @Nullable Object> implements Consumer<Throwable> {
+    private final Update<T> update;
+    private Change<T> change;
+    private Throwable thrown;
+
+    private FunctionCall(Update<T> update) {
+      this.update = update;
+    }
+
+    private void run() {
+      host.computing.add(Thread.currentThread());
+      try {
+        change = update.function.apply(value, isUnchanged() ? base.revision() : 0);
+      } finally {
+        host.computing.remove(Thread.currentThread());
+      }
+    }
+
+    @Override
+    public void accept(Throwable failure) {
+      thrown = failure;
+    }
+  }
+
+  private <T extends @Nullable Object> Application apply(Update<T> update) {
+    FunctionCall<T> call = new FunctionCall<>(update);
+    FunctionMonitor.Run run = monitor(update, Thread.currentThread());
+    Recovery.guard(FunctionCall::run, call, call);
+    if (!run.finish()) {
+      return Application.TIMED_OUT;
+    } else if (call.thrown != null) {
+      outcomes.add(() -> update.fail(call.thrown));
+    } else if (applied.isEmpty() || mayShareWrite(call.change.value())) {
+      outcomes.add(() -> update.succeed(call.change.result()));
+      value = call.change.value();
+      if (value == null || call.change.ttlSeconds() > 0) {
+        // A key that is created again does not get its old time to live.
+        ttlSeconds = value == null ? 0 : call.change.ttlSeconds();
+        leased = ttlSeconds > 0;
+      }
+    } else {
+      return Application.NEXT_ROUND;
+    }
+    applied.add(update);
+    return Application.DONE;
   }
 
   /**
