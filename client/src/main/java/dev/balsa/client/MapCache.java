@@ -188,7 +188,7 @@ public final class MapCache<V> implements AutoCloseable {
    */
   public MapFeed<V> feed(long after, MapFeed.Listener<V> listener) {
     follower.requireRunning();
-    var source = new MapFeed.Source<>(content, changes, skipsUnreadable);
+    var source = new MapFeed.Source<>(follower, changes, skipsUnreadable);
     return map.feed(after, listener, source);
   }
 

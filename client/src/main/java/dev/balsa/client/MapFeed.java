@@ -49,7 +49,7 @@ public final class MapFeed<V> implements AutoCloseable {
     /**
      * Called if the feed was started afresh, if the changes that it needs next are compacted or
      * unreadable, or if the cluster was restored. Forget what you know, and read the records again.
-     * All changes after this revision follow, so your read may already show the first of them.
+     * Except after a restore, this revision is not below any that the listener has got. All changes after it follow, so your read may already show the first of them.
      */
     void reset(long revision) throws IOException;
 
@@ -142,7 +142,7 @@ public final class MapFeed<V> implements AutoCloseable {
 
   /** What a feed needs of its cache. */
   record Source<V>(
-      RangeContent<?> content, SharedChanges<Change<V>> changes, boolean skipsUnreadable) {}
+      RangeFollower<?> follower, SharedChanges<Change<V>> changes, boolean skipsUnreadable) {}
 
   private interface Call {
     void run() throws IOException;
@@ -173,6 +173,9 @@ public final class MapFeed<V> implements AutoCloseable {
   /** The listener has got all changes up to this revision; 0 if it has to start afresh. */
   private volatile long position;
 
+  /** Whether the listener has got a revision, here or elsewhere, which the cache may still lack. */
+  private volatile boolean hasBegun;
+
   private final LongSupplier reader = this::position;
   private volatile Pass current;
 
@@ -185,6 +188,7 @@ public final class MapFeed<V> implements AutoCloseable {
 
   MapFeed<V> start(long after) {
     position = Math.max(after, 0);
+    hasBegun = after > 0;
     Pass first = new Pass();
     current = first;
     Recovery.whenDone(ended, (none, reason) -> current.stop(), first);
@@ -192,7 +196,7 @@ public final class MapFeed<V> implements AutoCloseable {
       Recovery.whenDone(ended, (none, reason) -> cache.changes().leave(reader), first);
       cache.changes().join(reader);
       // A wait that only the cache's end completes, and that can be withdrawn.
-      Reply<Void> never = cache.content().await(Long.MAX_VALUE, 0, false);
+      Reply<Void> never = cache.follower().content().await(Long.MAX_VALUE, 0, false);
       Recovery.whenDone(never, (none, reason) -> end(Failures.toException(reason)), first);
       var unused = ended.whenComplete((none, reason) -> never.cancel(false));
     }
@@ -282,8 +286,12 @@ public final class MapFeed<V> implements AutoCloseable {
           case SharedChanges.Revision<Change<V>>(long number, var changes, long _) ->
               tell(number, () -> changed(number, changes));
           case SharedChanges.Afresh<Change<V>>(long head) -> {
+            if (hasBegun) { // only the store knows a revision that is not behind the listener
+              probe();
+              return;
+            }
             exists = true;
-            reset(Math.max(head, cache.content().revision()));
+            reset(Math.max(head, cache.follower().revision()));
           }
           case SharedChanges.Elsewhere<Change<V>>() -> {
             probe();
@@ -304,20 +312,26 @@ public final class MapFeed<V> implements AutoCloseable {
             exists = failure == null;
             if (failure != null) {
               onEnd(Failures.toException(failure));
-            } else if (cacheHasTheRest()) {
-              dispatch(follow);
-            } else if (position > 0) {
-              watch();
-            } else {
+            } else if (position == 0) {
               whenCached(
-                  latest,
+                  it -> it.awaitRevision(epoch, latest), // which may have changed no record
                   () -> {
                     reset(latest);
-                    watch();
+                    resume();
                   });
+            } else {
+              resume();
             }
           },
           this);
+    }
+
+    private void resume() {
+      if (cacheHasTheRest()) {
+        dispatch(follow);
+      } else {
+        watch();
+      }
     }
 
     private boolean cacheHasTheRest() {
@@ -325,6 +339,7 @@ public final class MapFeed<V> implements AutoCloseable {
     }
 
     private void reset(long revision) {
+      hasBegun = true;
       tell(revision, () -> listener.reset(revision));
     }
 
@@ -341,7 +356,7 @@ public final class MapFeed<V> implements AutoCloseable {
     @Override
     void report(WatchBatch batch) {
       hasBatch = true;
-      whenCached(batch.revision(), () -> deliver(batch.events()));
+      whenCached(it -> it.content().await(epoch, batch.revision(), false), () -> deliver(batch.events()));
     }
 
     @Override
@@ -407,12 +422,12 @@ public final class MapFeed<V> implements AutoCloseable {
       context.execute(null, () -> Recovery.guard(Runnable::run, step, this));
     }
 
-    private void whenCached(long revision, Runnable step) {
+    private void whenCached(Function<RangeFollower<?>, Reply<Void>> wait, Runnable step) {
       if (cache == null) {
         dispatch(step);
       } else { // if the wait fails, the cache has ended, and the feed with it
         Recovery.whenDone(
-            cache.content().await(epoch, revision, false),
+            wait.apply(cache.follower()),
             (none, failure) -> {
               if (failure == null) {
                 dispatch(step);

@@ -137,6 +137,13 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
     return catchUp(revision, Thread.holdsLock(order), false);
   }
 
+  /** Like {@link #awaitRevision(long)}, but a later restore ends the wait, too. */
+  Reply<@Nullable Void> awaitRevision(long epoch, long revision) {
+    Reply<Void> reply = content.await(epoch, revision, false);
+    prompt(reply, revision, false, FIRST_PROMPT_NANOS);
+    return reply;
+  }
+
   /** Waits for a revision that has changed the range, which needs no request. */
   Reply<@Nullable Void> awaitChange(long epoch, long revision) {
     return content.await(epoch, revision, Thread.holdsLock(order));
