@@ -13,6 +13,7 @@ import dev.balsa.client.env.EnvironmentHolder;
 import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.OpenEndpoints;
 import dev.balsa.client.env.RangeCopy;
+import dev.balsa.client.env.RequestTimeout;
 import dev.balsa.client.env.StmScope;
 import io.grpc.ClientInterceptor;
 import java.time.Duration;
@@ -85,6 +86,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     var unusedAsWell = ClientEnvironment.shared(this, EndpointConflict.class, () -> conflict);
     var unusedEndpoints =
         ClientEnvironment.shared(this, OpenEndpoints.class, () -> new EngineEndpoints(engine));
+    RequestTimeout timeout = new RequestTimeout(settings.requestTimeout().toNanos());
+    var unusedTimeout = ClientEnvironment.shared(this, RequestTimeout.class, () -> timeout);
     leases = new Leases(calls, keys, kv, leaseRenewer);
     sessions = new SessionPool(engine, leases);
     queues = new QueueWatches(engine, kv, watches);

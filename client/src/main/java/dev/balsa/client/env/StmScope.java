@@ -24,9 +24,14 @@ public final class StmScope {
     }
   }
 
+  /** Whether this thread is in such a function. */
+  public boolean isInside() {
+    return threads.contains(Thread.currentThread());
+  }
+
   /** Throws if this thread is in such a function, and names the call to use there. */
   public void requireOutside(String replacement) {
-    if (threads.contains(Thread.currentThread())) {
+    if (isInside()) {
       throw new IllegalStateException(
           "a map's own call inside an Stm function is not part of the transaction: use "
               + replacement

@@ -11,12 +11,10 @@ import dev.balsa.client.Op;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
-import dev.balsa.client.recipes.StmQueues.Access;
 import dev.balsa.client.recipes.StmSnapshot.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,10 +32,9 @@ abstract class Attempt {
   private final Map<Bytes, Optional<Version>> reads = new LinkedHashMap<>();
   private final Map<Bytes, Write> writes = new LinkedHashMap<>();
   private final List<Compare> required = new ArrayList<>();
-  private final StmQueues.Ticket ticket;
 
   /** Keys that need no request, from a failed commit or from the transaction before this one. */
-  private StmSnapshot earlier;
+  private final StmSnapshot earlier;
 
   /** The revision of the first read, which all later reads use. */
   private long snapshot;
@@ -46,8 +43,7 @@ abstract class Attempt {
   private record Write(
       Optional<Bytes> value, long lease, boolean keepsLease, Optional<Duration> ttl, Op op) {}
 
-  Attempt(Kv kv, Rules rules, StmQueues.Ticket ticket, StmSnapshot earlier) {
-    this.ticket = ticket;
+  Attempt(Kv kv, Rules rules, StmSnapshot earlier) {
     this.kv = kv;
     this.earlier = earlier;
     this.rules = rules;
@@ -65,9 +61,6 @@ abstract class Attempt {
 
   Optional<Version> read(Bytes key) {
     Optional<Version> known = reads.get(key);
-    if (known == null && rules.checksReads()) {
-      ticket.beforeRead(key).ifPresent(handed -> catchUp(handed, key));
-    }
     if (known == null
         && earlier.keys().containsKey(key)
         && (snapshot == 0 || snapshot == earlier.revision())) {
@@ -83,26 +76,6 @@ abstract class Attempt {
       reads.put(key, known);
     }
     return known;
-  }
-
-  /**
-   * Goes on after a wait for a key, which has changed meanwhile. If nothing that was read before
-   * has changed, those reads are just as much from the newer revision.
-   */
-  private void catchUp(StmSnapshot handed, Bytes key) {
-    earlier = handed;
-    if (snapshot == 0) {
-      return;
-    }
-    if (!handed.keys().keySet().containsAll(reads.keySet())) {
-      Set<Bytes> keys = new LinkedHashSet<>(reads.keySet());
-      keys.add(key);
-      Txn all = Txn.of(keys.stream().map(Get::key).toArray(Op[]::new));
-      earlier = StmSnapshot.of(keys, kv.commit(all).await());
-    }
-    if (!isOutdatedBy(earlier)) {
-      snapshot = earlier.revision();
-    }
   }
 
   public void putBytes(Bytes key, Bytes value, long lease) {
@@ -198,46 +171,45 @@ abstract class Attempt {
 
   /** Whether a later snapshot shows a change of a key that the commit would compare. */
   boolean isOutdatedBy(StmSnapshot later) {
-    return comparedReads().entrySet().stream()
-        .anyMatch(
-            read ->
-                !read.getValue().equals(later.keys().getOrDefault(read.getKey(), read.getValue())));
+    return !later.keys().isEmpty() && changedReads(later).stream().anyMatch(later.keys()::containsKey);
+  }
+
+  /** Returns the keys that the commit compares, except those that a later snapshot shows unchanged. */
+  List<Bytes> changedReads(StmSnapshot later) {
+    return comparedReads().keySet().stream()
+        .filter(key -> !reads.get(key).equals(later.keys().get(key)))
+        .toList();
   }
 
   private Map<Bytes, Optional<Version>> comparedReads() {
     return rules.checksReads() ? reads : Map.of();
   }
 
-  /** Waits until the commit overtakes no other transaction; see {@link StmQueues.Ticket#claim}. */
-  Optional<StmSnapshot> awaitTurnToCommit() {
-    return ticket.beforeCommit(writes.keySet(), this::accesses);
+  Set<Bytes> written() {
+    return writes.keySet();
   }
 
-  /** Returns the keys on which the transaction can conflict with another. */
-  Map<Bytes, Access> accesses() {
-    Map<Bytes, Access> all = new LinkedHashMap<>();
-    comparedReads().keySet().forEach(key -> all.put(key, Access.READ));
-    writes.keySet().forEach(key -> all.put(key, Access.WRITE));
-    return all;
-  }
-
-  /** Leaves the keys as they are after a successful commit to the next transaction in line. */
-  void handOver(long revision) {
-    if (!ticket.competes() || writes.isEmpty()) { // then a member that lags may have answered
-      return;
+  /** Returns the keys as they are after a successful commit. */
+  StmSnapshot after(long revision) {
+    if (writes.isEmpty()) { // then a member that lags may have answered
+      return StmSnapshot.NONE;
     }
     Map<Bytes, Optional<Version>> after = new LinkedHashMap<>(comparedReads());
-    Map<Bytes, Long> replaced = new LinkedHashMap<>();
     writes.forEach(
         (key, write) -> {
-          Optional<Version> before = after.remove(key);
+          after.remove(key);
           if (write.ttl().isEmpty()) { // otherwise its lease is unknown
             after.put(key, write.value().map(value -> new Version(value, revision, write.lease())));
           }
-          if (before != null) {
-            replaced.put(key, before.map(Version::modRevision).orElse(0L));
-          }
         });
-    ticket.committed(new StmSnapshot(after, revision), replaced);
+    return new StmSnapshot(after, revision);
+  }
+
+  /** Returns the previous revisions of the keys that the commit compares and writes. */
+  Map<Bytes, Long> replaced() {
+    Map<Bytes, Long> replaced = new LinkedHashMap<>();
+    comparedReads().forEach((key, read) -> replaced.put(key, read.map(Version::modRevision).orElse(0L)));
+    replaced.keySet().retainAll(writes.keySet());
+    return replaced;
   }
 }

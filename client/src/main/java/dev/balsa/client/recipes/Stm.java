@@ -10,12 +10,10 @@ import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.TxnResult;
-import dev.balsa.client.UnavailableException;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.StmScope;
 import dev.balsa.client.recipes.StmSnapshot.Version;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +36,15 @@ import org.jspecify.annotations.Nullable;
  * operations per transaction (default: 128). It reaches records through {@link Tx}; a map's own
  * reads and writes throw there.
  *
- * <p>A client's transactions that have conflicted on a key take turns, in the order in which they
- * met. Each starts from what the one before has committed, so its function rarely runs more than
- * twice. The wait may happen in a read of {@link Tx}. A function that takes a quarter of a second
- * longer than twice its last run, or 10 s, lets the others pass, and is next in line if it then
- * conflicts. Transactions that do not compete never wait.
+ * <p>A transaction that has conflicted queues behind the client's others on those keys, and so does
+ * one that is about to write a key for which others wait. Its turn lasts for one attempt, which
+ * starts from what the one before has committed. So among one client's transactions, a function
+ * rarely runs more than twice. No wait outlasts the request timeout; after that, the transaction
+ * goes on beside the one that is still running. Transactions that do not compete never wait.
  *
- * <p>After a conflict with another client, the function is run again at once, on the values that
- * the failed commit has read; after many, it backs off for up to a second. Each commit takes a
+ * <p>After a conflict with another client, the function is run again on the values that the failed
+ * commit has read; after many, it backs off for up to a second. If a slow function has kept others
+ * waiting in vain, it first leaves the keys to them for several times as long. Each commit takes a
  * round trip, so for one key that many threads change, {@link SharedMap#compute} is far faster.
  */
 public final class Stm {
@@ -73,14 +72,6 @@ public final class Stm {
   public record Committed<T extends @Nullable Object>(T value, long revision) {}
 
   private static final int ATTEMPTS = 1_000;
-
-  /** Other clients' transactions are in no queue of this one, so many conflicts cause a pause. */
-  private static final int CONFLICTS_PER_PAUSE = 16;
-
-  /** The longest pause, as a multiple of the time of an attempt. */
-  private static final int ATTEMPTS_PER_PAUSE = 12;
-
-  private static final double MAX_PAUSE_NANOS = 1e9;
 
   private final BalsaClient client;
   private final Isolation isolation;
@@ -136,69 +127,34 @@ public final class Stm {
 
   /** Like {@link #run}, and also returns the revision. */
   public <T extends @Nullable Object> Committed<T> commit(Function<Tx, T> body) {
-    StmQueues queues =
-        ClientEnvironment.shared(
-            client, StmQueues.class, () -> new StmQueues(ClientEnvironment.of(client)));
-    StmQueues.Ticket ticket = queues.new Ticket();
-    try {
-      return commit(body, ticket);
-    } catch (UnavailableException | OutcomeUnknownException | RetryLaterException failure) {
-      boolean outage =
-          !(failure instanceof ConflictException || Thread.currentThread().isInterrupted());
-      if (outage && ticket.competes()) {
-        queues.releaseAll();
-      }
-      throw failure;
-    } finally {
-      ticket.leave();
-    }
-  }
-
-  private <T extends @Nullable Object> Committed<T> commit(
-      Function<Tx, T> body, StmQueues.Ticket ticket) {
-    ClientEnvironment environment = ClientEnvironment.of(client);
     StmScope scope = ClientEnvironment.shared(client, StmScope.class, StmScope::new);
-    StmSnapshot known = StmSnapshot.NONE;
-    long quickestNanos = Long.MAX_VALUE;
-    AttemptTx lost = null;
-    for (int attempt = 0; attempt < maxAttempts; attempt++) {
-      if (lost != null) {
-        known = ticket.claim(lost.accesses()).orElse(known);
-        if (attempt % CONFLICTS_PER_PAUSE == 0) {
-          backOff(environment, quickestNanos);
-          known = StmSnapshot.NONE; // the winners have changed it meanwhile
-        }
-      }
-      long beganNanos = environment.nanoTime();
-      AttemptTx tx = new AttemptTx(client.kv(), rules(), ticket, known);
-      try {
-        T result = ticket.run(() -> scope.run(() -> body.apply(tx)));
-        known = tx.awaitTurnToCommit().orElse(StmSnapshot.NONE);
-        if (!tx.isOutdatedBy(known)) {
-          TxnResult committed = client.kv().commit(tx.commit()).await();
-          if (committed.succeeded()) {
-            tx.handOver(committed.revision());
-            return new Committed<>(result, committed.revision());
-          } else if (tx.missedCondition(committed)) {
-            throw new ConditionFailedException();
+    try (StmTurns turns = new StmTurns(client, !scope.isInside())) {
+      StmSnapshot known = StmSnapshot.NONE;
+      for (int attempt = 1; attempt <= maxAttempts; attempt++) {
+        AttemptTx tx = new AttemptTx(client.kv(), rules(), known);
+        try {
+          turns.beforeFunction();
+          T result = scope.run(() -> body.apply(tx));
+          known = turns.afterFunction(tx);
+          if (!tx.isOutdatedBy(known)) {
+            turns.beforeCommit();
+            TxnResult committed = client.kv().commit(tx.commit()).await();
+            if (committed.succeeded()) {
+              turns.won(tx, committed.revision());
+              return new Committed<>(result, committed.revision());
+            } else if (tx.missedCondition(committed)) {
+              throw new ConditionFailedException();
+            }
+            known = tx.readBy(committed);
           }
-          known = tx.readBy(committed);
+        } catch (CompactedException tooOld) {
+          known = StmSnapshot.NONE; // the next attempt uses a newer snapshot
         }
-        lost = tx;
-      } catch (CompactedException tooOld) {
-        known = StmSnapshot.NONE; // the next attempt uses a newer snapshot
+        known = attempt < maxAttempts ? turns.lost(tx, known) : known;
       }
-      quickestNanos = Math.min(quickestNanos, environment.nanoTime() - beganNanos);
     }
     throw new ConflictException(
         "the transaction conflicted with concurrent changes in all " + maxAttempts + " attempts");
-  }
-
-  /** An interrupt ends the pause, and the next request reports it. */
-  private static void backOff(ClientEnvironment environment, long attemptNanos) {
-    double longest = Math.min(MAX_PAUSE_NANOS, (double) attemptNanos * ATTEMPTS_PER_PAUSE);
-    environment.await(
-        new CompletableFuture<>(), (long) (environment.random().nextDouble() * longest));
   }
 
   private Attempt.Rules rules() {
@@ -296,8 +252,8 @@ public final class Stm {
     /** A key whose binary value was read as text; null if there is none. */
     private Bytes readLossily;
 
-    AttemptTx(Kv kv, Rules rules, StmQueues.Ticket ticket, StmSnapshot earlier) {
-      super(kv, rules, ticket, earlier);
+    AttemptTx(Kv kv, Rules rules, StmSnapshot earlier) {
+      super(kv, rules, earlier);
     }
 
     @Override

@@ -1,0 +1,154 @@
+package dev.balsa.client.recipes;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Bytes;
+import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.RequestTimeout;
+import dev.balsa.client.env.WinStreaks;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Decides when one call of an {@link Stm} waits: in the {@link StmQueues} of its client, or for other
+ * clients. A turn lasts for one run of the function and its commit.
+ */
+final class StmTurns implements AutoCloseable {
+
+  /** Other clients' transactions are in no queue of this one, so many conflicts cause a pause. */
+  private static final int CONFLICTS_PER_PAUSE = 16;
+
+  /** The longest pause, as a multiple of the time that has caused it. */
+  private static final int PAUSE_FACTOR = 12;
+
+  private static final long MAX_BACKOFF_NANOS = 1_000_000_000;
+
+  /** What the calls of a client share. */
+  private record Shared(StmQueues queues, WinStreaks<Bytes> streaks) {}
+
+  private final ClientEnvironment environment;
+  private final long timeoutNanos;
+  private final Shared shared;
+
+  /** False for a call inside the function of another, for whose turn it would wait. */
+  private final boolean queues;
+
+  /** Null while the call has no turn. */
+  private StmQueues.Ticket ticket;
+
+  /** Whether the function has run during this turn. */
+  private boolean used;
+
+  private int conflicts;
+  private long beganNanos;
+  private long functionNanos;
+  private long sentNanos;
+  private long quickestNanos = Long.MAX_VALUE;
+
+  StmTurns(BalsaClient client, boolean queues) {
+    this.queues = queues;
+    environment = ClientEnvironment.of(client);
+    timeoutNanos = RequestTimeout.of(client).nanos();
+    shared =
+        ClientEnvironment.shared(
+            client,
+            Shared.class,
+            () -> new Shared(new StmQueues(environment, timeoutNanos), new WinStreaks<>()));
+  }
+
+  void beforeFunction() {
+    beganNanos = environment.nanoTime();
+    used = ticket != null;
+  }
+
+  /**
+   * A write of a key for which others wait counts as a conflict, because a quick transaction could
+   * otherwise overtake a slow one for ever.
+   *
+   * @return some keys as they were during a wait
+   */
+  StmSnapshot afterFunction(Attempt attempt) {
+    functionNanos = environment.nanoTime() - beganNanos;
+    boolean overtakes = ticket == null && shared.queues().hasAny(attempt.written());
+    return overtakes ? await(attempt.written(), StmSnapshot.NONE) : StmSnapshot.NONE;
+  }
+
+  void beforeCommit() {
+    sentNanos = environment.nanoTime();
+    if (ticket != null) {
+      ticket.committing();
+    }
+  }
+
+  void won(Attempt attempt, long revision) {
+    if (ticket != null) {
+      ticket.committed(attempt.after(revision));
+      long now = environment.nanoTime();
+      attempt.replaced().forEach((key, from) -> shared.streaks().won(key, from, revision, sentNanos, now));
+    }
+  }
+
+  /**
+   * Waits until the function may run again.
+   *
+   * @param known what has shown the conflict
+   * @return what the next attempt starts from
+   */
+  StmSnapshot lost(Attempt attempt, StmSnapshot known) {
+    if (ticket != null && !used) {
+      return known;
+    }
+    quickestNanos = Math.min(quickestNanos, environment.nanoTime() - beganNanos);
+    long longestNanos =
+        ++conflicts % CONFLICTS_PER_PAUSE == 0
+            ? Math.min(MAX_BACKOFF_NANOS, PAUSE_FACTOR * quickestNanos)
+            : 0;
+    Set<Bytes> keys = new LinkedHashSet<>(attempt.written());
+    keys.addAll(attempt.changedReads(known));
+    if (ticket != null) {
+      if (!ticket.covers(keys)) { // or it would collect its keys one conflict at a time
+        keys.addAll(attempt.changedReads(StmSnapshot.NONE));
+      }
+      ticket.committed(known);
+      ticket.leave();
+      // No turn protects it from other clients, so a slow function may keep others waiting in vain.
+      if (ticket.wasWaitedFor() && functionNanos > environment.nanoTime() - sentNanos) {
+        longestNanos = Math.max(longestNanos, PAUSE_FACTOR * functionNanos);
+      }
+      ticket = null;
+    }
+    long pauseNanos = (long) (environment.random().nextDouble() * Math.min(longestNanos, timeoutNanos));
+    return await(keys, pause(pauseNanos, known));
+  }
+
+  private StmSnapshot await(Set<Bytes> keys, StmSnapshot known) {
+    if (!queues) {
+      return known;
+    }
+    ticket = shared.queues().new Ticket(keys);
+    StmSnapshot start = ticket.await(known);
+    long now = environment.nanoTime();
+    return pause(
+        keys.stream().mapToLong(key -> shared.streaks().pauseNanos(key, now)).max().orElse(0), start);
+  }
+
+  /**
+   * An interrupt ends the pause, and the next request reports it.
+   *
+   * @return what is still known afterwards
+   */
+  private StmSnapshot pause(long nanos, StmSnapshot known) {
+    if (nanos <= 0) {
+      return known;
+    }
+    environment.await(new CompletableFuture<>(), nanos);
+    return StmSnapshot.NONE;
+  }
+
+  @Override
+  public void close() {
+    if (ticket != null) {
+      ticket.leave();
+    }
+  }
+}
