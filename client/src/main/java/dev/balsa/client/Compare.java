@@ -2,6 +2,8 @@ package dev.balsa.client;
 
 import dev.balsa.api.Compare.CompareResult;
 import dev.balsa.api.Compare.CompareTarget;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A condition of a transaction on one key, or on all keys of a range. Call a method of this class
@@ -16,8 +18,32 @@ public final class Compare {
 
   private final dev.balsa.api.Compare request;
 
+  /** Null unless this is the condition that a lock is held. */
+  private final @Nullable Holder holder;
+
+  /** The owner of a lock. */
+  interface Holder {
+
+    /** Called before a transaction is sent that deletes the lock's key if the lock is held. */
+    void deleting(CompletableFuture<Boolean> succeeded);
+  }
+
   private Compare(dev.balsa.api.Compare request) {
+    this(request, null);
+  }
+
+  private Compare(dev.balsa.api.Compare request, @Nullable Holder holder) {
     this.request = request;
+    this.holder = holder;
+  }
+
+  /** Returns this condition on the key of a lock as that of its owner. */
+  Compare of(Holder owner) {
+    return new Compare(request, owner);
+  }
+
+  @Nullable Holder holder() {
+    return holder;
   }
 
   /** Compares the value of a key. The condition is false if the key does not exist. */

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.api.DeleteRangeRequest;
 
 /**
@@ -53,6 +54,11 @@ public final class Delete implements Op {
    */
   public Delete idempotent() {
     return new Delete(request, true);
+  }
+
+  boolean covers(ByteString key) {
+    return new KeyRange(Bytes.from(request.getKey()), Bytes.from(request.getRangeEnd()))
+        .contains(Bytes.from(key));
   }
 
   boolean isIdempotent() {

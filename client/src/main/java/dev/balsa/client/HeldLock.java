@@ -61,10 +61,12 @@ public final class HeldLock implements AutoCloseable {
 
   /**
    * Returns a condition that is true while this owner holds the lock. Use it in transactions that
-   * change what the lock protects.
+   * change what the lock protects. If such a transaction deletes the lock's key, as with the prefix
+   * of an order that has its lock inside, that releases the lock and is no loss. Without this
+   * condition it counts as one, because the lock may have been lost before.
    */
   public Compare held() {
-    return ticket.heldCondition();
+    return ticket.heldCondition().of(ticket::deleting);
   }
 
   /**
@@ -111,7 +113,7 @@ public final class HeldLock implements AutoCloseable {
 
   /** Whether the lock was lost before its owner began to release it. */
   boolean wasLost() {
-    return lostBeforeUnlock || ticket.wasGone();
+    return (lostBeforeUnlock || ticket.wasGone()) && !ticket.wasDeletedByOwner();
   }
 
   /** Returns the exception for an owner whose lock was lost. */
@@ -120,7 +122,7 @@ public final class HeldLock implements AutoCloseable {
     return new LeaseLostException(
         "the lock "
             + ticket.name()
-            + " was lost, because its lease has ended or its key was deleted",
+            + " was lost, because its lease has ended or its key was deleted; to delete it yourself, use a transaction with the condition held()",
         lost.isCompletedExceptionally() ? null : lost.getNow(null));
   }
 

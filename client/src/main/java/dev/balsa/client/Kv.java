@@ -13,6 +13,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -368,6 +369,30 @@ public final class Kv {
 
   /** Executes a transaction. */
   public Reply<TxnResult> commit(Txn txn) {
+    List<Compare.Holder> owners = txn.deletedLocks();
+    return owners.isEmpty() ? send(txn) : sendAndTell(txn, owners);
+  }
+
+  /** The owners learn the outcome before the caller, who may then release their locks. */
+  private Reply<TxnResult> sendAndTell(Txn txn, List<Compare.Holder> owners) {
+    CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
+    ReplyChain<TxnResult> chain = new ReplyChain<>();
+    chain.reply().completesIn(calls.context());
+    chain.reply().logIfIgnored(calls.ignoredFailures(), wire.request(txn));
+    chain.reply().onEnd(() -> succeeded.complete(false));
+    chain.step(
+        () -> {
+          owners.forEach(each -> each.deleting(succeeded));
+          return send(txn);
+        },
+        result -> {
+          succeeded.complete(result.succeeded());
+          chain.complete(result);
+        });
+    return chain.reply();
+  }
+
+  private Reply<TxnResult> send(Txn txn) {
     TxnRequest request = wire.request(txn);
     List<Put> expiringPuts = txn.expiringPuts();
     return expiringPuts.isEmpty()

@@ -42,6 +42,9 @@ final class QueueTicket implements QueueWatches.Monitored {
   /** Null unless the place was lost. */
   private volatile LeaseLostException loss;
 
+  /** Whether the owner's last transaction that deletes the key has succeeded; null for none. */
+  private volatile CompletableFuture<Boolean> ownDeletion;
+
   /** Guarded by this: whether the turn came before the client began to close. */
   private boolean admitted;
 
@@ -102,6 +105,23 @@ final class QueueTicket implements QueueWatches.Monitored {
   /** Whether a ticket whose turn has come still has its place, as far as the client knows. */
   boolean isHeld() {
     return !over && lease.isAlive();
+  }
+
+  /** Takes a transaction of the owner that deletes the key for a release; see {@link Compare.Holder}. */
+  void deleting(CompletableFuture<Boolean> succeeded) {
+    if (!wasDeletedByOwner()) {
+      ownDeletion = succeeded;
+      Recovery.whenDone(succeeded, (deleted, _) -> {
+            if (deleted) {
+              leaveQuietly();
+            }
+          }, _ -> leaveQuietly());
+    }
+  }
+
+  boolean wasDeletedByOwner() {
+    CompletableFuture<Boolean> deletion = ownDeletion;
+    return deletion != null && deletion.getNow(false);
   }
 
   /** See {@link QueueEntry#wasGone}. */
@@ -429,7 +449,10 @@ final class QueueTicket implements QueueWatches.Monitored {
   }
 
   private void keyFound(KeyValue found) {
-    if (!over && !isKey(found)) {
+    CompletableFuture<Boolean> deletion = ownDeletion;
+    if (deletion != null && !deletion.isDone()) { // the event may be quicker than the response
+      var unused = deletion.thenRun(() -> keyFound(found));
+    } else if (!over && !isKey(found) && !wasDeletedByOwner()) {
       Recovery.run(this::keyLost, keyDeleted());
     }
   }

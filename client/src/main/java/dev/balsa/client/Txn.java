@@ -116,6 +116,21 @@ public final class Txn implements Op {
     return steps;
   }
 
+  /** Returns the owners of the locks that this transaction requires, and then deletes. */
+  List<Compare.Holder> deletedLocks() {
+    List<Compare.Holder> owners = new ArrayList<>();
+    for (Compare each : conditions) {
+      if (each.holder() != null && deletes(each.request().getKey())) {
+        owners.add(each.holder());
+      }
+    }
+    return owners;
+  }
+
+  private boolean deletes(ByteString key) {
+    return success.stream().anyMatch(step -> step instanceof Delete delete && delete.covers(key));
+  }
+
   List<Compare> conditions() {
     return conditions;
   }
