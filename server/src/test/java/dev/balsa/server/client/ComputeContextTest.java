@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
-/** The function of an update never sees the context of its caller. */
+/** The function of a call that returns a reply never sees the context of its caller; that of a blocking call always does. */
 @BalsaTest(shared = true)
 class ComputeContextTest {
 
@@ -22,15 +22,15 @@ class ComputeContextTest {
 
   @Test
   void onTheDefaultExecutor(EmbeddedBalsa balsa) {
-    assertNeverSeen(balsa.clientBuilder());
+    assertSeenOnlyByBlockingCalls(balsa.clientBuilder());
   }
 
   @Test
   void onAnExecutorThatRunsTasksDirectly(EmbeddedBalsa balsa) {
-    assertNeverSeen(balsa.clientBuilder().executor(Runnable::run));
+    assertSeenOnlyByBlockingCalls(balsa.clientBuilder().executor(Runnable::run));
   }
 
-  private static void assertNeverSeen(BalsaClient.Builder builder) {
+  private static void assertSeenOnlyByBlockingCalls(BalsaClient.Builder builder) {
     Set<String> seen = ConcurrentHashMap.newKeySet();
     BiFunction<String, String, String> function =
         (_, old) -> {
@@ -46,16 +46,21 @@ class ComputeContextTest {
               () -> {
                 for (int i = 0; i < 5; i++) {
                   map.compute("id", function).await();
+                  map.rewriteAll(function).await();
+                }
+                assertEquals(Set.of("none null null"), seen);
+                seen.clear();
+                for (int i = 0; i < 5; i++) {
+                  map.asMap().compute("id", function);
                   map.asMap().computeIfPresent("id", function);
                   map.asMap().merge("id", "", function);
                   map.asMap().replaceAll(function);
-                  map.rewriteAll(function).await();
                 }
               });
     } finally {
       LOCAL.remove();
       INHERITED.remove();
     }
-    assertEquals(Set.of("none null null"), seen);
+    assertEquals(Set.of("caller caller caller"), seen);
   }
 }

@@ -177,6 +177,37 @@ class IndexAndFeedTest extends OnEachServer {
   }
 
   @Test
+  void aFeedThatResumesOnALaggingCacheIsNotResetToAnEarlierRevision() {
+    CompletableFuture<String> decoded = new CompletableFuture<>();
+    SharedMap<String> map = client.kv().map("slow/", ValueCodec.ofText(it -> it, _ -> decoded.join()));
+    CompletableFuture<Long> reset = new CompletableFuture<>();
+    MapFeed.Listener<String> listener =
+        new MapFeed.Listener<>() {
+          @Override
+          public void changed(long revision, List<MapFeed.Change<String>> changes) {}
+
+          @Override
+          public void reset(long revision) {
+            reset.complete(revision);
+          }
+        };
+    try (MapCache<String> late = map.cache().await()) {
+      long seen = map.put("a", "").await();
+      long compacted = client.kv().put("elsewhere", "").await().revision();
+      client.kv().compact(compacted).await();
+      late.feed(seen, listener);
+      // It starts later and takes the same steps, so it shows that the first has had its time.
+      FeedLog<String> ofMap = new FeedLog<>();
+      map.feed(seen, ofMap);
+      ofMap.await("reset");
+      decoded.complete("");
+      assertEquals(compacted, reset.join());
+    } finally {
+      decoded.complete("");
+    }
+  }
+
+  @Test
   void aBlockedListenerDelaysNeitherTheCacheNorAClose() {
     CompletableFuture<String> entered = new CompletableFuture<>();
     CompletableFuture<String> released = new CompletableFuture<>();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Barrier;
+import dev.balsa.client.Compare;
 import dev.balsa.client.Delete;
 import dev.balsa.client.FencedLock;
 import dev.balsa.client.Get;
@@ -14,6 +15,8 @@ import dev.balsa.client.HeldLock;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.Reply;
+import dev.balsa.client.Txn;
+import dev.balsa.client.recipes.Stm;
 import dev.balsa.programs.Eventually;
 import java.time.Duration;
 import java.util.List;
@@ -91,6 +94,48 @@ class LostLockTest extends OnEachServer {
     Consumer<HeldLock> attach = lock -> lock.lease().put("attached", "").await();
     assertEquals("done", client.locks().withLock("job", TTL, workThat(attach)));
     Eventually.equal(0L, () -> client.kv().get(Get.range(KeyRange.all())).await().count());
+  }
+
+  private void deleteOrder(Compare held) {
+    assertTrue(client.kv().commit(Txn.when(held).then(Delete.prefix("order/"))).await().succeeded());
+  }
+
+  @Test
+  void anOwnerThatDeletesItsLockWhileItHoldsItHasReleasedIt() {
+    List<Consumer<HeldLock>> deletions =
+        List.of(
+            lock -> deleteOrder(lock.held()),
+            lock -> {
+              var unused = lock.lease();
+              deleteOrder(lock.held());
+            },
+            lock ->
+                Stm.with(client)
+                    .execute(
+                        tx -> {
+                          tx.require(lock.held());
+                          tx.deleteBytes(lock.key());
+                        }));
+    for (Consumer<HeldLock> deletion : deletions) {
+      Function<HeldLock, String> work =
+          workThat(deletion.andThen(lock -> assertTrue(!lock.isHeld() && lock.lost().isCancelled())));
+      assertEquals("done", client.locks().withLock("order/lock", TTL, work));
+      var async = work.andThen(CompletableFuture::completedFuture);
+      assertEquals("done", client.locks().semaphore("order/lock", 2).withLockAsync(TTL, async).await());
+    }
+    FencedLock reentrant = client.locks().reentrant("order/lock", TTL);
+    reentrant.lock();
+    deleteOrder(reentrant.held());
+    reentrant.unlock();
+  }
+
+  @Test
+  void aDeletionThatComesTooLateHidesNoLoss() {
+    Consumer<HeldLock> late =
+        lock -> client.kv().commit(Txn.when(lock.held()).then(Delete.prefix("job/"))).await();
+    assertThrows(
+        LeaseLostException.class,
+        () -> client.locks().withLock("job", TTL, workThat(losses().getFirst().andThen(late))));
   }
 
   @Test

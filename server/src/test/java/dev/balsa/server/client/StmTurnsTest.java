@@ -16,6 +16,7 @@ import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,13 +31,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A client's transactions that compete take turns. The client's clock moves only on request. */
+/** A client's transactions that compete take turns. The client's clock moves, and its waits time out, only on request. */
 @BalsaTest(shared = true)
 class StmTurnsTest {
 
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final RequestTap tap = new RequestTap();
-  private final Set<Thread> haveWaited = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger looks = new AtomicInteger();
+  private final Map<Thread, CompletableFuture<Void>> timeouts = new ConcurrentHashMap<>();
+  private final Map<Thread, Long> limits = new ConcurrentHashMap<>();
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicInteger runs = new AtomicInteger();
   private final CompletableFuture<Void> release = new CompletableFuture<>();
@@ -57,14 +60,10 @@ class StmTurnsTest {
 
       @Override
       public void await(CompletableFuture<?> future, long limit) {
-        haveWaited.add(Thread.currentThread());
-        super.await(future, limit);
-      }
-
-      @Override
-      public void runLater(long delay, Runnable task) {
-        looks.incrementAndGet();
-        super.runLater(delay, task);
+        CompletableFuture<Void> timeout = new CompletableFuture<>();
+        timeouts.put(Thread.currentThread(), timeout);
+        limits.put(Thread.currentThread(), limit);
+        super.await(CompletableFuture.anyOf(future, timeout), Long.MAX_VALUE);
       }
     }.applyTo(builder);
     client = builder.build();
@@ -100,7 +99,7 @@ class StmTurnsTest {
   /** Starts a transaction, and returns when it waits for its turn. */
   private Call queue(Consumer<Stm.Tx> function) {
     Call call = start(function);
-    Eventually.until("a wait for the turn", () -> haveWaited.contains(call.thread));
+    Eventually.until("a wait for the turn", () -> limits.containsKey(call.thread));
     return call;
   }
 
@@ -152,33 +151,84 @@ class StmTurnsTest {
   }
 
   @Test
-  void theyGoInTheirOrderRunOnceAndReadNothing() {
+  void theyGoInTheirOrderAndReadNothingInTheirTurns() {
     Call first = holdTurn();
     List<Call> calls = IntStream.range(0, 5).mapToObj(i -> queue(append("hot", "" + i))).toList();
     int reads = tap.holderChecks();
     finish(first, calls.getLast());
     assertEquals("h01234", stored("hot"));
-    assertEquals(6, runs.get());
+    assertEquals(1 + 2 * 5, runs.get());
     assertEquals(reads, tap.holderChecks());
   }
 
   @Test
-  void aFunctionThatHasReadOtherKeysBeforeItsWaitRunsOnceToo() {
-    Call first = holdTurn();
-    Call second = queue(append("hot-own", "").andThen(append("hot", "2")));
-    finish(first, second);
-    assertEquals("h2", stored("hot"));
-    assertEquals(2, runs.get());
+  void aTransactionThatLosesItsAttemptGoesBehindThoseThatWait() {
+    AtomicInteger own = new AtomicInteger();
+    Runnable loseOnce =
+        () -> {
+          if (own.incrementAndGet() == 1) {
+            other.kv().put("hot", "o").await();
+          }
+        };
+    Call loser = holdTurn("hot", append("hot", "h"), loseOnce);
+    finish(loser, queue(append("hot", "2")), queue(append("hot", "3")));
+    assertEquals("o23h", stored("hot"));
   }
 
   @Test
-  void readsFromBeforeAndAfterAWaitAreOfOneRevision() {
-    Call first = holdTurn();
-    List<String> seen = new CopyOnWriteArrayList<>();
-    Call second = queue(tx -> seen.add(tx.get("hot-own").orElse("-") + tx.get("hot").orElse("")));
-    other.kv().put("hot-own", "new").await();
-    finish(first, second);
-    assertEquals(List.of("-", "newh"), seen);
+  void aSlowFunctionThatKeptOthersWaitingInVainLeavesTheKeyToThem() {
+    AtomicInteger own = new AtomicInteger();
+    Runnable loseSlowly =
+        () -> {
+          if (own.incrementAndGet() == 1) {
+            other.kv().put("hot", "o").await();
+            nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
+          }
+        };
+    Call slow = holdTurn("hot", append("hot", "h"), loseSlowly);
+    finish(queue(append("hot", "2")));
+    Eventually.until("a pause", () -> limits.containsKey(slow.thread));
+    assertTrue(limits.get(slow.thread) <= TIMEOUT_NANOS);
+    stm.execute(append("hot", "3"));
+    timeouts.get(slow.thread).complete(null);
+    finish(slow);
+    assertEquals("o23h", stored("hot"));
+  }
+
+  @Test
+  void aSumThatAnotherClientKeepsChangingLetsTheWritersGoBetweenItsAttempts() {
+    AtomicInteger sums = new AtomicInteger();
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    Call sum =
+        start(
+            tx -> {
+              List<?> unused = IntStream.range(0, 5).mapToObj(i -> tx.get("hot" + i)).toList();
+              if (sums.incrementAndGet() == 2) {
+                release.join();
+              }
+              if (!written.isDone()) {
+                other.kv().put("hot0", "" + sums).await();
+              }
+            });
+    Eventually.equal(2, sums::get);
+    finish(queue(append("hot1", "w")));
+    written.complete(null);
+    finish(sum);
+    assertEquals("w", stored("hot1"));
+  }
+
+  @Test
+  void aBlockedFunctionHoldsTheOthersUpForOneRequestTimeout() {
+    Call blocked = holdTurn();
+    Call second = queue(append("hot", "2"));
+    Call third = queue(append("hot", "3"));
+    assertEquals(TIMEOUT_NANOS, limits.get(second.thread));
+    timeouts.get(second.thread).complete(null);
+    third.revision.join();
+    stm.execute(append("hot", "4"));
+    assertEquals("234", stored("hot"));
+    finish(blocked);
+    assertEquals("234h", stored("hot"));
   }
 
   @Test
@@ -197,68 +247,28 @@ class StmTurnsTest {
     stm.execute(append("hot-own", "x"));
     assertEquals(List.of("Txn"), tap.drain().stream().filter("Txn"::equals).toList());
     assertEquals(reads + 1, tap.holderChecks());
-    assertEquals(Set.of(), haveWaited);
+    assertEquals(Set.of(), limits.keySet());
     finish(first);
   }
 
   @Test
-  void readersOfAKeyThatHasChangedDoNotWaitForEachOtherButAWriterWaitsForThem() {
-    Consumer<Stm.Tx> reader = tx -> tx.put("hot-copy", tx.get("hot").orElse(""));
-    Call first = holdTurn("hot", reader, () -> {});
+  void aTransactionThatOnlyReadsTheKeyDoesNotWait() {
+    Call first = holdTurn();
     stm.execute(tx -> tx.put("hot-own", tx.get("hot").orElse("")));
-    assertEquals(Set.of(), haveWaited);
+    assertEquals(Set.of(), limits.keySet());
+    finish(first);
+  }
+
+  @Test
+  void aWriterWaitsForAReaderThatHasConflicted() {
+    Call first = holdTurn("hot", tx -> tx.put("hot-copy", tx.get("hot").orElse("")), () -> {});
     Call writer = queue(append("hot", "w"));
     finish(first, writer);
     assertTrue(first.revision.join() < writer.revision.join());
   }
 
   @Test
-  void readersThatHaveQueuedBehindAWriterSoonRunTogether() {
-    Call first = holdTurn();
-    AtomicInteger arrived = new AtomicInteger();
-    CompletableFuture<Void> together = new CompletableFuture<>();
-    Consumer<Stm.Tx> reader =
-        tx -> {
-          var unused = tx.get("hot");
-          if (arrived.incrementAndGet() == 8) {
-            together.complete(null);
-          } else if (arrived.get() > 5) {
-            together.join();
-          }
-        };
-    Call[] readers = IntStream.range(0, 8).mapToObj(_ -> queue(reader)).toArray(Call[]::new);
-    finish(first);
-    finish(readers);
-    assertEquals(9, runs.get());
-  }
-
-  @Test
-  void aFunctionThatBlocksLetsOthersPassAndThenKeepsItsTurnForLonger() {
-    AtomicInteger own = new AtomicInteger();
-    CompletableFuture<Void> releaseAgain = new CompletableFuture<>();
-    Runnable blockAgain =
-        () -> {
-          if (own.incrementAndGet() == 2) {
-            releaseAgain.join();
-          }
-        };
-    Call slow = holdTurn("hot", append("hot", "h"), blockAgain);
-    Call second = queue(append("hot", "2"));
-    nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-    second.revision.join();
-    release.complete(null);
-    Eventually.until("the third run", () -> own.get() == 2);
-    Call third = queue(append("hot", "3"));
-    nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-    int before = looks.get();
-    Eventually.until("a look at the time", () -> looks.get() > before + 1);
-    releaseAgain.complete(null);
-    finish(slow, third);
-    assertEquals("2h3", stored("hot"));
-  }
-
-  @Test
-  void functionsThatTakeALockHoldEachOtherUpOnlyOnce() {
+  void aFunctionNeverWaitsForItsTurnWhileItHoldsALock() {
     Object lock = new Object();
     Consumer<Stm.Tx> locked =
         tx -> {
@@ -266,13 +276,8 @@ class StmTurnsTest {
             append("hot", "l").accept(tx);
           }
         };
-    Call first = holdTurn();
-    Call second = queue(append("hot", "2").andThen(locked));
-    Call holder = queue(locked);
-    nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-    Eventually.until("both commits", () -> second.revision.isDone() && holder.revision.isDone());
-    finish(first, second, holder);
-    assertEquals(4, stored("hot").length());
+    finish(holdTurn(), queue(locked), queue(locked));
+    assertEquals("hll", stored("hot"));
   }
 
   @Test
@@ -310,19 +315,6 @@ class StmTurnsTest {
   }
 
   @Test
-  void inAnOutageTheWaitersDoNotTimeOutOneAfterTheOther() {
-    Call first = holdTurn("hot", append("hot", "h"), tap::loseNextTransactionResponse);
-    AtomicInteger arrived = new AtomicInteger();
-    Consumer<Stm.Tx> meet =
-        append("hot", "x")
-            .andThen(_ -> arrived.incrementAndGet())
-            .andThen(_ -> Eventually.until("both functions", () -> arrived.get() >= 2));
-    finish(queue(meet), queue(meet));
-    assertInstanceOf(OutcomeUnknownException.class, first.failure());
-    assertEquals("hxx", stored("hot"));
-  }
-
-  @Test
   void aNestedTransactionDoesNotWaitForTheOneAroundIt() {
     AtomicInteger own = new AtomicInteger();
     Runnable nested =
@@ -333,7 +325,7 @@ class StmTurnsTest {
         };
     Call first = holdTurn("hot", append("hot", "h"), nested);
     finish(first, queue(append("hot", "2")));
-    assertEquals("nh2", stored("hot"));
+    assertEquals("n2h", stored("hot"));
   }
 
   @Test
@@ -349,7 +341,7 @@ class StmTurnsTest {
   }
 
   @Test
-  void aFunctionSeesWhatWasWrittenBeforeItsCallButAfterTheCommitBeforeIt() throws Exception {
+  void aTurnSeesWhatWasWrittenBeforeItsCallButAfterTheCommitBeforeIt() throws Exception {
     Call first = holdTurn();
     var delayed = tap.delayNextTransactionResponse();
     release.complete(null);
@@ -358,8 +350,9 @@ class StmTurnsTest {
     Call second =
         queue(
             append("hot", "2").andThen(tx -> tx.put("hot-copy", tx.get("hot-own").orElseThrow())));
+    other.kv().put("hot", "o").await();
     response.run();
     finish(first, second);
-    assertEquals("h2", stored("hot"));
+    assertEquals("o2", stored("hot"));
   }
 }
