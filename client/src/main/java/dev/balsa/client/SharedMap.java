@@ -6,7 +6,6 @@ import dev.balsa.client.QueuedWrite.Update;
 import dev.balsa.client.QueuedWrite.Updater;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -60,7 +59,7 @@ public final class SharedMap<V> {
   public record Entry<V>(String id, V value, long revision) {}
 
   /**
-   * Some records, in the order of their IDs' bytes in UTF-8.
+   * Some records, in the order of their IDs' bytes in UTF-8, or of their index or range.
    *
    * @param next the cursor for the next page, which is safe in a URL; null on the last page
    */
@@ -192,32 +191,28 @@ public final class SharedMap<V> {
    * @throws IllegalArgumentException if the cursor is malformed, or the limit is not positive
    */
   public Reply<Page<V>> page(@Nullable String cursor, int limit) {
+    return page(IdRange.all(), cursor, limit);
+  }
+
+  /**
+   * Like {@link #page(String, int)}, for some IDs and in either direction. Pass the same range with
+   * each cursor. It needs no cache, and on Balsa it takes as long in a large map as in a small one.
+   * etcd reads the whole rest of the range for each descending page.
+   */
+  public Reply<Page<V>> page(IdRange ids, @Nullable String cursor, int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("the limit of a page must be at least 1: " + limit);
     }
-    Get get = Get.range(cursor == null ? range() : rangeFrom(cursor)).limit(limit);
-    return read(
-            get,
-            (found, decode) ->
-                new Page<>(
-                    found.kvs().stream().map(decode).toList(),
-                    found.more() ? cursorAfter(found.kvs().get(found.kvs().size() - 1)) : null));
-  }
-
-  /** A cursor lacks the prefix, so one that a user has made up cannot lead out of the map. */
-  private String cursorAfter(KeyValue last) {
-    byte[] successor = last.key().from(prefix.size()).plus("\0").toByteArray();
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(successor);
-  }
-
-  private KeyRange rangeFrom(String cursor) {
-    Bytes start;
-    try {
-      start = Bytes.wrap(Base64.getUrlDecoder().decode(cursor.strip()));
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("the cursor is not one that a page has returned", e);
+    Optional<Get> get = ids.rest(cursor).in(prefix);
+    if (get.isEmpty()) {
+      return Reply.of(new Page<>(List.of(), null));
     }
-    return start.isEmpty() ? range() : KeyRange.between(prefix.plus(start), range().end());
+    return read(
+        get.get().limit(limit),
+        (found, decode) ->
+            new Page<>(
+                found.kvs().stream().map(decode).toList(),
+                found.more() ? ids.cursorAfter(found.kvs().getLast().key().from(prefix.size())) : null));
   }
 
   /**
