@@ -383,11 +383,11 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     /**
      * Sets the executor for callbacks. If callbacks wait for replies or locks, the executor must
      * not run them on the calling thread, and it must have more threads than there are blocked
-     * callbacks. By default they run on a pool of platform threads, which grows while they block and
-     * ends each thread that has been idle for 10 s. Its threads have the context class loader of the
-     * thread that has built the client, and inherit no thread locals. If more than a few thousand
-     * callbacks stay blocked, pass {@code Executors.newVirtualThreadPerTaskExecutor()}. Leases are
-     * renewed without any executor, but this one reports their loss.
+     * callbacks. By default they run on a pool of platform threads, which grows while they block
+     * and ends each thread that has been idle for 10 s. Its threads have the context class loader
+     * of the thread that has built the client, and inherit no thread locals. If more than a few
+     * thousand callbacks stay blocked, pass {@code Executors.newVirtualThreadPerTaskExecutor()}.
+     * Leases are renewed without any executor, but this one reports their loss.
      *
      * <p>Replies complete on this executor, so its other tasks that wait for a reply count as
      * blocked callbacks. So does {@link BalsaClient#close} while a write of several requests is

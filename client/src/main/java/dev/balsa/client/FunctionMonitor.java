@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the request timeout to the application's functions and codecs for which a call of a map
- * waits. On another thread than the caller's, they may need a lock that the caller holds, or a class
- * that it is initializing, and the call would never end. Thread-safe.
+ * waits. On another thread than the caller's, they may need a lock that the caller holds, or a
+ * class that it is initializing, and the call would never end. Thread-safe.
  */
 final class FunctionMonitor {
 

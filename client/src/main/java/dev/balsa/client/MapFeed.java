@@ -49,7 +49,8 @@ public final class MapFeed<V> implements AutoCloseable {
     /**
      * Called if the feed was started afresh, if the changes that it needs next are compacted or
      * unreadable, or if the cluster was restored. Forget what you know, and read the records again.
-     * Except after a restore, this revision is not below any that the listener has got. All changes after it follow, so your read may already show the first of them.
+     * Except after a restore, this revision is not below any that the listener has got. All changes
+     * after it follow, so your read may already show the first of them.
      */
     void reset(long revision) throws IOException;
 
@@ -356,7 +357,8 @@ public final class MapFeed<V> implements AutoCloseable {
     @Override
     void report(WatchBatch batch) {
       hasBatch = true;
-      whenCached(it -> it.content().await(epoch, batch.revision(), false), () -> deliver(batch.events()));
+      whenCached(
+          it -> it.content().await(epoch, batch.revision(), false), () -> deliver(batch.events()));
     }
 
     @Override

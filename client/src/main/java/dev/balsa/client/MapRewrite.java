@@ -26,7 +26,10 @@ final class MapRewrite<V> {
   /** The steps follow each other, so only one thread uses it at a time. */
   private long changed;
 
-  MapRewrite(SharedMap<V> map, BiFunction<? super String, ? super V, ? extends V> function, FunctionMonitor.Call call) {
+  MapRewrite(
+      SharedMap<V> map,
+      BiFunction<? super String, ? super V, ? extends V> function,
+      FunctionMonitor.Call call) {
     this.map = map;
     this.call = call;
     this.function = function;
@@ -121,7 +124,8 @@ final class MapRewrite<V> {
         (stored, _) -> {
           Bytes value = stored == null ? null : rewritten(key, stored);
           return new Change<>(value, 0, value != null && !value.equals(stored));
-        }, null);
+        },
+        null);
   }
 
   private void updateEach(List<Bytes> keys, Page next) {

@@ -107,15 +107,21 @@ final class QueueTicket implements QueueWatches.Monitored {
     return !over && lease.isAlive();
   }
 
-  /** Takes a transaction of the owner that deletes the key for a release; see {@link Compare.Holder}. */
+  /**
+   * Takes a transaction of the owner that deletes the key for a release; see {@link
+   * Compare.Holder}.
+   */
   void deleting(CompletableFuture<Boolean> succeeded) {
     if (!wasDeletedByOwner()) {
       ownDeletion = succeeded;
-      Recovery.whenDone(succeeded, (deleted, _) -> {
+      Recovery.whenDone(
+          succeeded,
+          (deleted, _) -> {
             if (deleted) {
               leaveQuietly();
             }
-          }, _ -> leaveQuietly());
+          },
+          _ -> leaveQuietly());
     }
   }
 

@@ -41,8 +41,9 @@ import org.jspecify.annotations.Nullable;
  * blocks while about 8,000 writes or 16 MiB are pending; it fails with {@link RetryLaterException}
  * if none of them ends for two request timeouts, or if the client refuses requests when it is busy.
  *
- * <p>If a function or the codec has not returned within the client's request timeout, its call fails
- * with a {@link RetryLaterException} that says where it waits, and its result is never stored.
+ * <p>If a function or the codec has not returned within the client's request timeout, its call
+ * fails with a {@link RetryLaterException} that says where it waits, and its result is never
+ * stored.
  *
  * <p>Inside the function of an {@code Stm} of the same client, a map's own reads and writes would
  * bypass the transaction, so they throw {@link IllegalStateException}.
@@ -147,7 +148,8 @@ public final class SharedMap<V> {
     return read(Get.key(key(id)), (found, decode) -> found.first().map(decode));
   }
 
-  private <T> Reply<T> read(Get get, BiFunction<GetResult, Function<KeyValue, Entry<V>>, T> result) {
+  private <T> Reply<T> read(
+      Get get, BiFunction<GetResult, Function<KeyValue, Entry<V>>, T> result) {
     return writes.functions.call(
         call -> reader().read(get, found -> result.apply(found, stored -> entry(stored, call))));
   }
@@ -212,7 +214,9 @@ public final class SharedMap<V> {
         (found, decode) ->
             new Page<>(
                 found.kvs().stream().map(decode).toList(),
-                found.more() ? ids.cursorAfter(found.kvs().getLast().key().from(prefix.size())) : null));
+                found.more()
+                    ? ids.cursorAfter(found.kvs().getLast().key().from(prefix.size()))
+                    : null));
   }
 
   /**
@@ -302,11 +306,13 @@ public final class SharedMap<V> {
    * throw the exceptions of {@link Reply#await}, and it holds no nulls.
    *
    * <p>It compares values with {@code equals}. Iterators read page by page, and are weakly
-   * consistent. All functions run on the calling thread, and so does the codec. Those of {@code compute}, {@code computeIfPresent}, {@code merge} and
-   * {@code replaceAll} otherwise follow the rules of {@link #compute}, so they may run several times. Like {@code replace}, these methods keep a time to live, while {@code put}
-   * removes it. If the codec cannot read the value that {@code put} or {@code remove} has replaced,
-   * they log that and return null. {@code clear} does not wait for earlier writes. It is one delete
-   * of the prefix, or several if that is too large for a member's heap.
+   * consistent. All functions run on the calling thread, and so does the codec. Those of {@code
+   * compute}, {@code computeIfPresent}, {@code merge} and {@code replaceAll} otherwise follow the
+   * rules of {@link #compute}, so they may run several times. Like {@code replace}, these methods
+   * keep a time to live, while {@code put} removes it. If the codec cannot read the value that
+   * {@code put} or {@code remove} has replaced, they log that and return null. {@code clear} does
+   * not wait for earlier writes. It is one delete of the prefix, or several if that is too large
+   * for a member's heap.
    */
   public ConcurrentMap<String, V> asMap() {
     return new MapView<>(this);
@@ -408,10 +414,10 @@ public final class SharedMap<V> {
    * which the reply then fails. It runs on the client's executor; if that rejects it or runs tasks
    * directly, on a thread of the client's own. So <b>it never sees the caller's {@code
    * ScopedValue}s or {@code ThreadLocal}s</b>, such as a Spring transaction: read them before the
-   * call. If it needs a lock that the caller holds, or a class that the caller is initializing, use {@link #asMap} instead. Other writes of the key wait for it,
-   * and may then time out. So it should be quick, wait for no request, and
-   * have no side effects. Writing a record through a map of this client fails there with {@link
-   * IllegalStateException}.
+   * call. If it needs a lock that the caller holds, or a class that the caller is initializing, use
+   * {@link #asMap} instead. Other writes of the key wait for it, and may then time out. So it
+   * should be quick, wait for no request, and have no side effects. Writing a record through a map
+   * of this client fails there with {@link IllegalStateException}.
    *
    * <p>One client's waiting updates of a key are applied in turn and share one write, for which
    * watchers see one event with the last value. There is no write if the bytes stay the same.
@@ -430,13 +436,12 @@ public final class SharedMap<V> {
     Objects.requireNonNull(function, "function");
     Bytes key = key(id);
     return (stored, revision) -> {
-          V old = stored == null ? null : codec.decode(key, stored);
-          // Before the function, which may change the object.
-          Bytes toKeep = old == null || codec.isPlain(stored, old) ? null : stored;
-          V next = function.apply(id, old);
-          return change(
-              next == null ? null : codec.merge(key, toKeep, codec.encode(key, next)), next);
-        };
+      V old = stored == null ? null : codec.decode(key, stored);
+      // Before the function, which may change the object.
+      Bytes toKeep = old == null || codec.isPlain(stored, old) ? null : stored;
+      V next = function.apply(id, old);
+      return change(next == null ? null : codec.merge(key, toKeep, codec.encode(key, next)), next);
+    };
   }
 
   /**
@@ -575,6 +580,7 @@ public final class SharedMap<V> {
   }
 
   Entry<V> entry(KeyValue stored) {
-    return new Entry<>(id(stored.key()), codec.decode(stored.key(), stored.value()), stored.modRevision());
+    return new Entry<>(
+        id(stored.key()), codec.decode(stored.key(), stored.value()), stored.modRevision());
   }
 }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * by a linearizable read if there is nothing to write. Otherwise the updates stay in their queue,
  * and the next round starts from the state that the cluster has returned.
  *
- * <p>The round moves from thread to thread, so that each function runs where its update wants it: on
- * a {@link WaitingCaller}, or on the executor. No thread waits for another meanwhile.
+ * <p>The round moves from thread to thread, so that each function runs where its update wants it:
+ * on a {@link WaitingCaller}, or on the executor. No thread waits for another meanwhile.
  */
 final class UpdateRound extends Turn<Update<?>> {
 
@@ -118,7 +118,9 @@ final class UpdateRound extends Turn<Update<?>> {
     }
   }
 
-  /** Without a waiting caller, never to this thread, whose context a function would see at times. */
+  /**
+   * Without a waiting caller, never to this thread, whose context a function would see at times.
+   */
   private void moveTo(Update<?> update) {
     FunctionMonitor.Run move = monitor(update, null);
     schedule(
@@ -130,7 +132,9 @@ final class UpdateRound extends Turn<Update<?>> {
         });
   }
 
-  /** After a timeout, the other updates stay in their queue, and the late thread touches nothing. */
+  /**
+   * After a timeout, the other updates stay in their queue, and the late thread touches nothing.
+   */
   private FunctionMonitor.Run monitor(Update<?> update, @Nullable Thread thread) {
     return host.functions.start(
         key,

@@ -67,8 +67,8 @@
  * <p>A client has a timer thread, up to four event loops, and a pool of platform threads for
  * callbacks unless the application provides an executor. All are daemons and end with {@link
  * BalsaClient#close}, which neither waits for a callback nor interrupts it. Renewals and logins run
- * on the timer and the event loops, so they need no callback thread. From the first lease on, {@code
- * LeaseWatchdog} has a second timer, which reports an expiry even if those stall.
+ * on the timer and the event loops, so they need no callback thread. From the first lease on,
+ * {@code LeaseWatchdog} has a second timer, which reports an expiry even if those stall.
  *
  * <ol>
  *   <li>The timer and the event loops wait neither for a server nor for the application. They hand

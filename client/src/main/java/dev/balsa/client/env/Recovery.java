@@ -83,7 +83,8 @@ public final class Recovery {
   }
 
   /**
-   * Compares two records. The first time, that initializes classes of the JDK, and if a full heap interrupts that, every later attempt throws.
+   * Compares two records. The first time, that initializes classes of the JDK, and if a full heap
+   * interrupts that, every later attempt throws.
    */
   static void rehearseJdk() {
     record Sample(Object object, long number) {}

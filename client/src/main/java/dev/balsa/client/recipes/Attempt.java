@@ -171,10 +171,13 @@ abstract class Attempt {
 
   /** Whether a later snapshot shows a change of a key that the commit would compare. */
   boolean isOutdatedBy(StmSnapshot later) {
-    return !later.keys().isEmpty() && changedReads(later).stream().anyMatch(later.keys()::containsKey);
+    return !later.keys().isEmpty()
+        && changedReads(later).stream().anyMatch(later.keys()::containsKey);
   }
 
-  /** Returns the keys that the commit compares, except those that a later snapshot shows unchanged. */
+  /**
+   * Returns the keys that the commit compares, except those that a later snapshot shows unchanged.
+   */
   List<Bytes> changedReads(StmSnapshot later) {
     return comparedReads().keySet().stream()
         .filter(key -> !reads.get(key).equals(later.keys().get(key)))
@@ -208,7 +211,8 @@ abstract class Attempt {
   /** Returns the previous revisions of the keys that the commit compares and writes. */
   Map<Bytes, Long> replaced() {
     Map<Bytes, Long> replaced = new LinkedHashMap<>();
-    comparedReads().forEach((key, read) -> replaced.put(key, read.map(Version::modRevision).orElse(0L)));
+    comparedReads()
+        .forEach((key, read) -> replaced.put(key, read.map(Version::modRevision).orElse(0L)));
     replaced.keySet().retainAll(writes.keySet());
     return replaced;
   }

@@ -63,8 +63,8 @@ final class StmQueues {
     }
 
     /**
-     * Waits for the turn. After the request timeout it takes the turn, because the function that has
-     * it may be waiting for this thread.
+     * Waits for the turn. After the request timeout it takes the turn, because the function that
+     * has it may be waiting for this thread.
      *
      * @param known what the turn starts from if there is no wait
      * @return otherwise, some keys as they were during the wait

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Decides when one call of an {@link Stm} waits: in the {@link StmQueues} of its client, or for other
- * clients. A turn lasts for one run of the function and its commit.
+ * Decides when one call of an {@link Stm} waits: in the {@link StmQueues} of its client, or for
+ * other clients. A turn lasts for one run of the function and its commit.
  */
 final class StmTurns implements AutoCloseable {
 
@@ -84,7 +84,9 @@ final class StmTurns implements AutoCloseable {
     if (ticket != null) {
       ticket.committed(attempt.after(revision));
       long now = environment.nanoTime();
-      attempt.replaced().forEach((key, from) -> shared.streaks().won(key, from, revision, sentNanos, now));
+      attempt
+          .replaced()
+          .forEach((key, from) -> shared.streaks().won(key, from, revision, sentNanos, now));
     }
   }
 
@@ -117,7 +119,8 @@ final class StmTurns implements AutoCloseable {
       }
       ticket = null;
     }
-    long pauseNanos = (long) (environment.random().nextDouble() * Math.min(longestNanos, timeoutNanos));
+    long pauseNanos =
+        (long) (environment.random().nextDouble() * Math.min(longestNanos, timeoutNanos));
     return await(keys, pause(pauseNanos, known));
   }
 
@@ -129,7 +132,8 @@ final class StmTurns implements AutoCloseable {
     StmSnapshot start = ticket.await(known);
     long now = environment.nanoTime();
     return pause(
-        keys.stream().mapToLong(key -> shared.streaks().pauseNanos(key, now)).max().orElse(0), start);
+        keys.stream().mapToLong(key -> shared.streaks().pauseNanos(key, now)).max().orElse(0),
+        start);
   }
 
   /**

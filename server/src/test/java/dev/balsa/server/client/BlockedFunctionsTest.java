@@ -138,7 +138,8 @@ class BlockedFunctionsTest {
 
   @Test
   void soDoesACodec() {
-    SharedMap<String> slow = client.kv().map("blocked/", ValueCodec.ofText(it -> it, this::needsMonitor));
+    SharedMap<String> slow =
+        client.kv().map("blocked/", ValueCodec.ofText(it -> it, this::needsMonitor));
     List<Function<SharedMap<String>, Reply<?>>> calls =
         List.of(
             it -> it.get("id"),
@@ -194,7 +195,11 @@ class BlockedFunctionsTest {
         threads.execute(
             () -> {
               caller.complete(Thread.currentThread());
-              shared.asMap().compute("id", (_, old) -> old + (caller.join() == Thread.currentThread() ? "v" : "?"));
+              shared
+                  .asMap()
+                  .compute(
+                      "id",
+                      (_, old) -> old + (caller.join() == Thread.currentThread() ? "v" : "?"));
             });
         Eventually.equal(Thread.State.WAITING, caller.join()::getState);
       }
@@ -217,7 +222,8 @@ class BlockedFunctionsTest {
                   () ->
                       thrown.complete(
                           assertThrows(
-                              RuntimeException.class, () -> map.asMap().compute("id", (_, _) -> "never"))));
+                              RuntimeException.class,
+                              () -> map.asMap().compute("id", (_, _) -> "never"))));
       Eventually.equal(Thread.State.WAITING, caller::getState);
       last = map.compute("id", (_, old) -> old + "3");
       caller.interrupt();
@@ -236,7 +242,8 @@ class BlockedFunctionsTest {
     assertSame(
         own,
         assertThrows(
-            RuntimeException.class, () -> map.asMap().compute("id", (_, old) -> failing.apply(old))));
+            RuntimeException.class,
+            () -> map.asMap().compute("id", (_, old) -> failing.apply(old))));
     assertEquals(Optional.of("old"), map.get("id").await());
   }
 }

@@ -12,7 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
-/** The function of a call that returns a reply never sees the context of its caller; that of a blocking call always does. */
+/**
+ * The function of a call that returns a reply never sees the context of its caller; that of a
+ * blocking call always does.
+ */
 @BalsaTest(shared = true)
 class ComputeContextTest {
 

@@ -179,7 +179,8 @@ class IndexAndFeedTest extends OnEachServer {
   @Test
   void aFeedThatResumesOnALaggingCacheIsNotResetToAnEarlierRevision() {
     CompletableFuture<String> decoded = new CompletableFuture<>();
-    SharedMap<String> map = client.kv().map("slow/", ValueCodec.ofText(it -> it, _ -> decoded.join()));
+    SharedMap<String> map =
+        client.kv().map("slow/", ValueCodec.ofText(it -> it, _ -> decoded.join()));
     CompletableFuture<Long> reset = new CompletableFuture<>();
     MapFeed.Listener<String> listener =
         new MapFeed.Listener<>() {

@@ -97,7 +97,8 @@ class LostLockTest extends OnEachServer {
   }
 
   private void deleteOrder(Compare held) {
-    assertTrue(client.kv().commit(Txn.when(held).then(Delete.prefix("order/"))).await().succeeded());
+    assertTrue(
+        client.kv().commit(Txn.when(held).then(Delete.prefix("order/"))).await().succeeded());
   }
 
   @Test
@@ -118,10 +119,12 @@ class LostLockTest extends OnEachServer {
                         }));
     for (Consumer<HeldLock> deletion : deletions) {
       Function<HeldLock, String> work =
-          workThat(deletion.andThen(lock -> assertTrue(!lock.isHeld() && lock.lost().isCancelled())));
+          workThat(
+              deletion.andThen(lock -> assertTrue(!lock.isHeld() && lock.lost().isCancelled())));
       assertEquals("done", client.locks().withLock("order/lock", TTL, work));
       var async = work.andThen(CompletableFuture::completedFuture);
-      assertEquals("done", client.locks().semaphore("order/lock", 2).withLockAsync(TTL, async).await());
+      assertEquals(
+          "done", client.locks().semaphore("order/lock", 2).withLockAsync(TTL, async).await());
     }
     FencedLock reentrant = client.locks().reentrant("order/lock", TTL);
     reentrant.lock();

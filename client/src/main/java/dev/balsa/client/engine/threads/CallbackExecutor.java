@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 
 /**
  * The client's default executor, an elastic pool. Whenever a callback is queued, a thread is on its
- * way to it, an idle one or a new one. So no callback waits for another, while a burst of short ones
- * shares a few threads; waking one for each would take several times as long. Thread-safe.
+ * way to it, an idle one or a new one. So no callback waits for another, while a burst of short
+ * ones shares a few threads; waking one for each would take several times as long. Thread-safe.
  *
  * <p>They are platform threads, because the JDK does not preempt virtual ones: a few listeners that
  * compute would stop all of the application's, and the other way round.
@@ -29,7 +29,6 @@ final class CallbackExecutor implements Executor, AutoCloseable {
       Thread.ofPlatform()
           .daemon()
           .name("balsa-client-", 0)
-          .priority(Thread.NORM_PRIORITY)
           .inheritInheritableThreadLocals(false)
           .factory();
   private final ThreadPoolExecutor pool =
