@@ -128,8 +128,11 @@ class LostLockTest extends OnEachServer {
     }
     FencedLock reentrant = client.locks().reentrant("order/lock", TTL);
     reentrant.lock();
-    deleteOrder(reentrant.held());
-    reentrant.unlock();
+    try {
+      deleteOrder(reentrant.held());
+    } finally {
+      reentrant.unlock();
+    }
   }
 
   @Test
