@@ -21,6 +21,8 @@ public enum GrpcError {
   WITHOUT_TLS("(?s).*Client sent an HTTP request to an HTTPS server"),
   /** The response of a member's port that serves no gRPC. */
   WITHOUT_GRPC("(?s).*This port serves HTTP/1\\.1 only"),
+  /** A TLS port offers no HTTP/2, like that of a member that waits for its cluster. */
+  WITHOUT_HTTP_2("Failed ALPN negotiation"),
   /** An HTTP response that was not gRPC. */
   PROXY_PAGE("HTTP status code"),
   /** The server has executed the request, and only its response was too large. */
@@ -38,6 +40,15 @@ public enum GrpcError {
 
   GrpcError(String beginning) {
     this.beginning = Pattern.compile(beginning);
+  }
+
+  /** Returns the status without the list of Netty's handlers, which gRPC adds in a handshake. */
+  public static Status withoutPipeline(Status status) {
+    String text = status.getDescription();
+    return text == null
+        ? status
+        : status.withDescription(
+            text.replaceAll("(\\s*Channel Pipeline:|(?<=negotiation) for) \\[.*]", ""));
   }
 
   /** Whether the status stands for this failure. */

@@ -11,6 +11,8 @@ import dev.balsa.client.Tls;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.config.ConfigException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,6 +83,29 @@ class EmbeddedSecretTest {
     String message = assertThrows(ConfigException.class, open::startAsync).getMessage();
     assertTrue(message.contains("joinSecret(file)") && message.contains("insecure()"), message);
     assertFalse(Files.exists(directory.resolve("app-0")));
+  }
+
+  @Test
+  void aClientOfAWaitingMemberIsToldSoWithoutTheWordsOfTls() {
+    int port = Ports.free();
+    String others = "127.0.0.1:" + ports[0] + ",127.0.0.1:" + ports[1];
+    try (var _ = instance(0).join(others).voters(3).clientPort(port).startAsync();
+        BalsaClient client =
+            BalsaClient.builder()
+                .endpoints("127.0.0.1:" + port)
+                .tls(Tls.secret(SECRET))
+                .requestTimeout(Duration.ofMillis(200))
+                .build()) {
+      Eventually.until(
+          "a failure that names the wait",
+          () -> {
+            StringWriter trace = new StringWriter();
+            assertThrows(BalsaException.class, () -> client.kv().put("key", "value").await())
+                .printStackTrace(new PrintWriter(trace));
+            assertFalse(trace.toString().matches("(?s).*(ALPN|Pipeline).*"), trace::toString);
+            return trace.toString().contains("wait for its cluster");
+          });
+    }
   }
 
   @Test

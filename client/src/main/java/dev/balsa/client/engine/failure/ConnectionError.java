@@ -1,5 +1,6 @@
 package dev.balsa.client.engine.failure;
 
+import dev.balsa.api.GrpcError;
 import dev.balsa.client.tls.SecretTrust;
 import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.client.x509.UnknownAuthorityException;
@@ -28,8 +29,12 @@ public record ConnectionError(String text, Throwable cause) {
    *
    * @param before the previous error, because gRPC reports an unknown host only once
    */
-  public static ConnectionError of(Status status, ConnectionError before) {
-    if (status.getCause() instanceof UnresolvedAddressException) {
+  public static ConnectionError of(Status reported, ConnectionError before) {
+    Status status = GrpcError.withoutPipeline(reported);
+    if (GrpcError.WITHOUT_HTTP_2.is(status)) {
+      return new ConnectionError(
+          "it serves no gRPC; it may still wait for its cluster (see /readyz)", null);
+    } else if (status.getCause() instanceof UnresolvedAddressException) {
       return before.cause() instanceof UnknownHostException
           ? before
           : new ConnectionError("unknown host", status.getCause());

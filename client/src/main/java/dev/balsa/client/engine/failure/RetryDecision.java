@@ -150,7 +150,7 @@ public record RetryDecision(Advice advice, Failure failure) {
   }
 
   private static String message(Status status, String where) {
-    String text = status.getDescription();
+    String text = GrpcError.withoutPipeline(status).getDescription();
     if (ServerError.hasPrefix(status)) {
       return text;
     }

@@ -21,6 +21,17 @@ class ConnectionErrorTest {
   }
 
   @Test
+  void aHandshakeThatEndsEarlyShowsNoPipeline() {
+    String closed = "Connection closed while performing protocol negotiation";
+    for (String pipeline : List.of(" for [SslHandler#0]", "\nChannel Pipeline: [SslHandler#0]")) {
+      Status status = Status.UNAVAILABLE.withDescription(closed + pipeline);
+      ConnectionError error = ConnectionError.of(status, ConnectionError.NONE);
+      assertEquals(closed, error.text());
+      assertEquals("UNAVAILABLE: " + closed, error.cause().getMessage());
+    }
+  }
+
+  @Test
   void onlyAnEndpointWithoutTlsIsAdvisedToUseIt() {
     assertTrue(ConnectionError.closedAfterHandshake("http://a:1").text().contains("https://"));
     assertFalse(ConnectionError.closedAfterHandshake("https://a:1").text().contains("https://"));

@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
+import dev.balsa.api.GrpcError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.tls.HandshakeErrors;
 import io.grpc.Status;
@@ -118,7 +119,7 @@ final class OutageLog {
   /** The failure without Netty's name of the system call, and without the address. */
   static String reasonOf(Status status) {
     return status.getCause() == null
-        ? String.valueOf(status.getDescription())
+        ? String.valueOf(GrpcError.withoutPipeline(status).getDescription())
         : HandshakeErrors.textOf(status.getCause())
             .replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "")
             .replaceFirst(": \\S*/\\S+:\\d+$", "");

@@ -1,6 +1,7 @@
 package dev.balsa.server.platform.env;
 
 import dev.balsa.server.platform.logging.Log;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Filter;
@@ -8,48 +9,60 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /**
- * Lowers gRPC's warnings about broken streams to Balsa's debug level. gRPC logs a stack trace for
- * each call of a client that has disconnected, or of a peer that was paused.
+ * Lowers gRPC's messages about broken streams and connections to Balsa's debug level. gRPC logs a stack trace for
+ * each call and connection of a client that has disconnected, or of a peer that was paused.
  *
- * <p>The application's own gRPC servers share the logger. So the filter acts only on Balsa's event
+ * <p>The application's own gRPC servers share the loggers. So the filter acts only on Balsa's event
  * loops, and goes with the last of them.
  */
 final class StreamErrorFilter implements Filter {
 
   private static final Log LOG = Log.of(StreamErrorFilter.class);
 
-  private static final Logger GRPC =
-      Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
+  private static final String PACKAGE = "io.grpc.netty.shaded.io.grpc.netty.";
 
-  private final Filter previous = GRPC.getFilter();
+  private static final List<Logger> GRPC =
+      List.of(
+          Logger.getLogger(PACKAGE + "NettyServerHandler"),
+          Logger.getLogger(PACKAGE + "NettyServerTransport.connections"));
+
+  private static final List<String> BROKEN = List.of("Stream Error", "Transport failed");
+
+  private final Filter previous;
   private final Set<Thread> loops = ConcurrentHashMap.newKeySet();
 
-  private StreamErrorFilter() {}
+  private StreamErrorFilter(Filter previous) {
+    this.previous = previous;
+  }
 
   /** Filters what a thread logs, until it calls {@link #leave}. */
   static void enter(Thread loop) {
-    synchronized (GRPC) {
-      var filter =
-          GRPC.getFilter() instanceof StreamErrorFilter own ? own : new StreamErrorFilter();
-      filter.loops.add(loop);
-      GRPC.setFilter(filter);
+    for (Logger each : GRPC) {
+      synchronized (each) {
+        var filter =
+            each.getFilter() instanceof StreamErrorFilter own ? own : new StreamErrorFilter(each.getFilter());
+        filter.loops.add(loop);
+        each.setFilter(filter);
+      }
     }
   }
 
   static void leave() {
-    synchronized (GRPC) {
-      if (GRPC.getFilter() instanceof StreamErrorFilter own
-          && own.loops.remove(Thread.currentThread())
-          && own.loops.isEmpty()) {
-        GRPC.setFilter(own.previous);
+    for (Logger each : GRPC) {
+      synchronized (each) {
+        if (each.getFilter() instanceof StreamErrorFilter own
+            && own.loops.remove(Thread.currentThread())
+            && own.loops.isEmpty()) {
+          each.setFilter(own.previous);
+        }
       }
     }
   }
 
   @Override
   public boolean isLoggable(LogRecord record) {
-    if ("Stream Error".equals(record.getMessage()) && loops.contains(Thread.currentThread())) {
-      LOG.debug("a stream has failed", record.getThrown());
+    if (loops.contains(Thread.currentThread()) && BROKEN.contains(String.valueOf(record.getMessage()))) {
+      LOG.debug("a stream or connection has failed", record.getThrown());
       return false;
     }
     return previous == null || previous.isLoggable(record);
