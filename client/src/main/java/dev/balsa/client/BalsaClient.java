@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.HostLibrary;
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.EngineEndpoints;
@@ -116,6 +117,7 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
 
   /** Returns a builder for a client with other settings. */
   public static Builder builder() {
+    HostLibrary.requireThoseOfClient();
     return new Builder();
   }
 

@@ -105,7 +105,11 @@
  * mergeServiceFiles()}. Shadow 9 also needs {@code DuplicatesStrategy.INCLUDE} for the files in
  * that directory.
  *
- * <p>If your versions of gRPC or RocksDB cannot work, the start fails and prints the correction for
+ * <p>Beside the client's libraries, a member needs at least RocksDB 8.10, Agrona 1.17, JCTools 2.1
+ * and Prometheus' simpleclient 0.11. A config file needs SnakeYAML Engine 3, and a socket file on
+ * other systems than Linux needs gRPC 1.67.
+ *
+ * <p>If one of your versions cannot work, the start fails and prints the correction for
  * Maven and Gradle. Kafka Streams, for example, makes Maven choose an older RocksDB. Balsa works
  * with the RocksDB of Kafka Streams 4. You can switch between that version and Balsa's own, because
  * both read the files that Balsa writes.

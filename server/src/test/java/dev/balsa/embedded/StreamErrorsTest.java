@@ -20,7 +20,10 @@ import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer that was paused, or a client that disconnects, breaks streams and connections. That is no news. */
+/**
+ * A peer that was paused, or a client that disconnects, breaks streams and connections. That is no
+ * news.
+ */
 class StreamErrorsTest {
 
   private static final String GRPC = "io.grpc.netty.shaded.io.grpc.netty";
@@ -41,7 +44,8 @@ class StreamErrorsTest {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Server own = NettyServerBuilder.forAddress(any).build().start();
     try (LogTap log = new LogTap(GRPC, LogRecord::getMessage)) {
-      try (var _ = EmbeddedBalsa.builder().join("127.0.0.1:" + peerPort).voters(1).directory(data).start()) {
+      try (var _ =
+          EmbeddedBalsa.builder().join("127.0.0.1:" + peerPort).voters(1).directory(data).start()) {
         breakAStreamAndItsConnection(peerPort);
       }
       assertEquals(List.of(), log.lines);

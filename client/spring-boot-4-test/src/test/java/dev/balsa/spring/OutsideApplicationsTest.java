@@ -42,6 +42,12 @@ class OutsideApplicationsTest {
   }
 
   @Test
+  void eachSupportedReleaseOfASharedLibraryLinks() throws Exception {
+    assumeFalse(Depth.isShort(), "it downloads several gigabytes");
+    assertSucceeds("../bin/linking-versions");
+  }
+
+  @Test
   void projectsThatDependOnBalsaPassTheEnforcersRulesForVersions() throws Exception {
     assertSucceeds("../bin/converging-versions");
   }

@@ -1,6 +1,8 @@
 package dev.balsa.spring;
 
+import dev.balsa.api.KVGrpc;
 import dev.balsa.api.CallerContext;
+import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -32,6 +34,11 @@ final class ObservedCalls implements ClientInterceptor, CallerContext {
 
   ObservedCalls(ObservationRegistry registry) {
     this.registry = registry;
+    if (!BindableService.class.isAssignableFrom(KVGrpc.KVImplBase.class)) {
+      throw new IllegalStateException(
+          "balsa-testkit has its own copy of balsa-client, which takes no interceptors of the"
+              + " application's gRPC: replace dev.balsa:balsa-testkit with dev.balsa:balsa-server");
+    }
     observer = new ObservationGrpcClientInterceptor(registry);
   }
 

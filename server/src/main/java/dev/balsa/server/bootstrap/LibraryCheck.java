@@ -4,21 +4,44 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.GrpcProviders;
 import dev.balsa.api.GrpcVersions;
+import dev.balsa.api.HostLibrary;
 import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.backend.DowngradeCheck;
 import dev.balsa.mvcc.backend.RocksVersion;
 import dev.balsa.server.platform.env.NetworkLibraries;
 import dev.balsa.server.platform.errors.Causes;
 import dev.balsa.server.storage.directory.MemberFiles;
+import io.prometheus.client.Counter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.agrona.collections.LongArrayList;
+import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 
 /**
  * Checks the libraries whose versions an embedding application chooses. A member that failed only
  * when it used them would already have been admitted to its cluster.
  */
 public final class LibraryCheck {
+
+  private static final List<HostLibrary> OF_MEMBER =
+      List.of(
+          new HostLibrary(
+              "org.agrona",
+              "agrona",
+              "1.17.0",
+              () -> new LongArrayList(new long[1], 1, -1).removeAt(0)),
+          new HostLibrary(
+              "org.jctools",
+              "jctools-core",
+              "2.1.0",
+              () -> new MpscAtomicArrayQueue<>(2).drain(_ -> {}, 1)),
+          new HostLibrary(
+              "io.prometheus",
+              "simpleclient_bom",
+              "0.16.0",
+              () -> Counter.build().withoutExemplars()));
 
   private LibraryCheck() {}
 
@@ -32,7 +55,9 @@ public final class LibraryCheck {
    */
   public static void require(boolean ports, boolean files, Path own) {
     requireProtobuf();
+    HostLibrary.requireThoseOfClient();
     requireMatchingClient();
+    OF_MEMBER.forEach(HostLibrary::require);
     GrpcVersions.warnOfOtherTransports();
     if (ports) { // the check initializes Netty, which looks for its libraries only once
       NetworkLibraries.load(own);

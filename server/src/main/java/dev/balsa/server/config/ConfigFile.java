@@ -1,5 +1,6 @@
 package dev.balsa.server.config;
 
+import dev.balsa.api.HostLibrary;
 import dev.balsa.client.pem.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,6 +51,13 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  * anchor. The keys of {@link OwnSettings} mean what their writer meant, or the file is refused.
  */
 final class ConfigFile {
+
+  private static final HostLibrary YAML =
+      new HostLibrary(
+          "org.snakeyaml",
+          "snakeyaml-engine",
+          "3.0.1",
+          () -> LoadSettings.builder().setAllowNonScalarKeys(true));
 
   /** Stands for a comma inside an element of a list. No flag or variable can contain it. */
   static final char COMMA_IN_NAME = '\0';
@@ -137,6 +145,7 @@ final class ConfigFile {
    * @throws ConfigException if it cannot be read, or is not a YAML map
    */
   static Map<String, Entry> read(Path file) {
+    YAML.require();
     String text = ConfigText.read(file);
     // A template's {{ placeholder }} has a map as its key. The parser would not say where it is.
     LoadSettings yaml =

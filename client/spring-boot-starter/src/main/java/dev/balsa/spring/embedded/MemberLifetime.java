@@ -2,6 +2,7 @@ package dev.balsa.spring.embedded;
 
 import java.util.Optional;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
@@ -11,7 +12,9 @@ import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
+import org.springframework.core.SpringVersion;
 import org.springframework.core.annotation.Order;
+import org.springframework.util.ClassUtils;
 
 /** Makes the member available before the configuration is read, and stops it after all beans. */
 // Before Spring Boot's listener that reads the configuration, and after the one that may need the
@@ -26,6 +29,15 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
 
   /** Whether the holder belongs to another application, whose configuration this one refreshes. */
   private boolean borrowed;
+
+  /** Spring Boot creates this listener for every application, before it reads any setting. */
+  MemberLifetime() {
+    if (!ClassUtils.hasMethod(ConfigurableApplicationContext.class, "isClosed")) {
+      throw new IllegalStateException(
+          "Balsa cannot work with Spring Boot %s and Spring %s. The starter supports Spring Boot 3.5 and 4"
+              .formatted(SpringBootVersion.getVersion(), SpringVersion.getVersion()));
+    }
+  }
 
   @Override
   public void onApplicationEvent(SpringApplicationEvent event) {

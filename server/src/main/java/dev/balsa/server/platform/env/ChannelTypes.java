@@ -1,5 +1,6 @@
 package dev.balsa.server.platform.env;
 
+import dev.balsa.api.HostLibrary;
 import dev.balsa.api.SocketFileAddress;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
@@ -45,6 +46,7 @@ public final class ChannelTypes {
       return LocalServerChannel.class;
     }
     if (isFile(address)) {
+      requireSocketFiles();
       return epoll ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class;
     }
     return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
@@ -54,9 +56,18 @@ public final class ChannelTypes {
   public static Class<? extends Channel> calling(SocketAddress address) {
     boolean epoll = Epoll.isAvailable();
     if (isFile(address)) {
+      requireSocketFiles();
       return epoll ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class;
     }
     return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+  }
+
+  /** Without epoll, socket files need a newer Netty than everything else. */
+  private static void requireSocketFiles() {
+    if (!Epoll.isAvailable()) {
+      new HostLibrary("io.grpc", "grpc-bom", "1.67.1", () -> NioDomainSocketChannel.class)
+          .require();
+    }
   }
 
   /** Returns the address in the form that these channel classes require. */

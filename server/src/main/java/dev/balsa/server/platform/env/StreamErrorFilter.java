@@ -9,8 +9,9 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /**
- * Lowers gRPC's messages about broken streams and connections to Balsa's debug level. gRPC logs a stack trace for
- * each call and connection of a client that has disconnected, or of a peer that was paused.
+ * Lowers gRPC's messages about broken streams and connections to Balsa's debug level. gRPC logs a
+ * stack trace for each call and connection of a client that has disconnected, or of a peer that was
+ * paused.
  *
  * <p>The application's own gRPC servers share the loggers. So the filter acts only on Balsa's event
  * loops, and goes with the last of them.
@@ -40,7 +41,9 @@ final class StreamErrorFilter implements Filter {
     for (Logger each : GRPC) {
       synchronized (each) {
         var filter =
-            each.getFilter() instanceof StreamErrorFilter own ? own : new StreamErrorFilter(each.getFilter());
+            each.getFilter() instanceof StreamErrorFilter own
+                ? own
+                : new StreamErrorFilter(each.getFilter());
         filter.loops.add(loop);
         each.setFilter(filter);
       }
@@ -61,7 +64,8 @@ final class StreamErrorFilter implements Filter {
 
   @Override
   public boolean isLoggable(LogRecord record) {
-    if (loops.contains(Thread.currentThread()) && BROKEN.contains(String.valueOf(record.getMessage()))) {
+    if (loops.contains(Thread.currentThread())
+        && BROKEN.contains(String.valueOf(record.getMessage()))) {
       LOG.debug("a stream or connection has failed", record.getThrown());
       return false;
     }

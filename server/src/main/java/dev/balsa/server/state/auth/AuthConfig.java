@@ -59,9 +59,9 @@ public record AuthConfig(
         JwtAlgorithm algorithm = new JwtAlgorithm(signMethod);
         Supplier<JwtKeys> keys = JwtKeyFiles.open(algorithm, publicFile, privateFile);
         return (clock, secrets) -> new JwtTokens(algorithm, keys, ttlSeconds, clock);
-      } catch (NoClassDefFoundError e) {
+      } catch (LinkageError e) {
         throw new IllegalArgumentException(
-            "JSON Web Tokens require org.bitbucket.b_c:jose4j on the class path; on the module"
+            "JSON Web Tokens require org.bitbucket.b_c:jose4j 0.7.2 or newer; on the module"
                 + " path, also --add-modules org.slf4j",
             e);
       }
