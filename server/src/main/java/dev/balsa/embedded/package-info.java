@@ -109,10 +109,10 @@
  * and Prometheus' simpleclient 0.11. A config file needs SnakeYAML Engine 3, and a socket file on
  * other systems than Linux needs gRPC 1.67.
  *
- * <p>If one of your versions cannot work, the start fails and prints the correction for
- * Maven and Gradle. Kafka Streams, for example, makes Maven choose an older RocksDB. Balsa works
- * with the RocksDB of Kafka Streams 4. You can switch between that version and Balsa's own, because
- * both read the files that Balsa writes.
+ * <p>If one of your versions cannot work, the start fails and prints the correction for Maven and
+ * Gradle. Kafka Streams, for example, makes Maven choose an older RocksDB. Balsa works with the
+ * RocksDB of Kafka Streams 4. You can switch between that version and Balsa's own, because both
+ * read the files that Balsa writes.
  *
  * <p>RocksDB's native library is unpacked to the first of these directories that allows execution
  * and has 25 MB free: {@code java.io.tmpdir}, the user's cache, the store's directory, {@code

@@ -1,7 +1,7 @@
 package dev.balsa.spring;
 
-import dev.balsa.api.KVGrpc;
 import dev.balsa.api.CallerContext;
+import dev.balsa.api.KVGrpc;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
