@@ -19,11 +19,6 @@ import java.util.function.Supplier;
  */
 public record HostLibrary(String group, String artifact, String version, Supplier<?> probe) {
 
-  /** The overload that gRPC needs. */
-  private interface Verification {
-    void verify(boolean holds, String template, Object argument);
-  }
-
   /** An older one writes null for a local record. */
   public static final HostLibrary GSON =
       new HostLibrary("com.google.code.gson", "gson", "2.8.9", () -> ToNumberPolicy.DOUBLE);
@@ -32,7 +27,13 @@ public record HostLibrary(String group, String artifact, String version, Supplie
       List.of(
           GSON,
           new HostLibrary(
-              "com.google.guava", "guava", "33.8.0-jre", () -> (Verification) Verify::verify),
+              "com.google.guava",
+              "guava",
+              "33.8.0-jre",
+              () -> {
+                Verify.verify(true, "the overload that gRPC needs: %s", Verify.class);
+                return null;
+              }),
           // From 4.26 to 4.27.3 it lacks the base classes of what protobuf 3 has generated.
           new HostLibrary(
               "com.google.protobuf",

@@ -25,6 +25,7 @@ record JwtAlgorithm(String name) {
       throw new IllegalArgumentException("auth: invalid auth signature method: \"" + name + "\"");
     }
     AlgorithmFactoryFactory.getInstance(); // slow: better at the start than at the first request
+    var _ = ConstraintType.PERMIT; // a jose4j before 0.7.2 fails here, at the start
   }
 
   boolean usesSecret() {
