@@ -10,12 +10,9 @@ public final class GoldenRecords {
   private GoldenRecords() {}
 
   /** Throws if a record is stored or read differently. Needs no server. */
-  @SuppressWarnings("JUnitMethodInvoked")
   public static void main() throws IOException {
     try (BalsaClient client = BalsaClient.connect("127.0.0.1:" + Ports.free())) {
-      RecordFormatTest test = new RecordFormatTest();
-      test.open(client);
-      test.theFormatIsThatOfTheGoldenFiles();
+      RecordFormatTest.assertGoldenFiles(client.kv());
     }
   }
 }

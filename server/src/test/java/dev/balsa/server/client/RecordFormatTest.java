@@ -216,6 +216,10 @@ class RecordFormatTest {
 
   @Test
   void theFormatIsThatOfTheGoldenFiles() throws IOException {
+    assertGoldenFiles(kv);
+  }
+
+  static void assertGoldenFiles(Kv kv) throws IOException {
     assertEquals(golden("common").utf8(), kv.map("a/", Common.class).encode("1", COMMON).utf8());
     assertEquals(COMMON, kv.map("a/", Common.class).decode("1", golden("common")));
     assertEquals(COMMON, kv.map("a/", Common.class).decode("1", golden("common-by-gson")));
