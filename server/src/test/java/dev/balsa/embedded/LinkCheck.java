@@ -9,7 +9,6 @@ import java.lang.classfile.ClassModel;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.reflect.Modifier;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,18 +85,16 @@ final class LinkCheck {
   public static void main(String[] files) throws IOException {
     Map<String, Type> common = new HashMap<>(); // the first path's; the others have most of them
     for (String file : files) {
-      List<URL> urls = new ArrayList<>();
+      String jars = Files.readString(Path.of(file)).strip();
       Deque<String> own = new ArrayDeque<>();
-      for (String jar : Files.readString(Path.of(file)).strip().split(File.pathSeparator, -1)) {
-        urls.add(Path.of(jar).toUri().toURL());
+      for (String jar : jars.split(File.pathSeparator, -1)) {
         if (Path.of(jar).getFileName().toString().startsWith("balsa-")) {
           try (ZipFile zip = new ZipFile(jar)) {
             zip.stream().map(ZipEntry::getName).forEach(it -> own.add(it.replace(".class", "")));
           }
         }
       }
-      try (var path =
-          new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+      try (var path = new LastingLoader(jars)) {
         LinkCheck check = new LinkCheck(path, common.isEmpty() ? common : new HashMap<>(common));
         Files.write(Path.of(file + ".problems"), check.problemsFrom(own));
       }

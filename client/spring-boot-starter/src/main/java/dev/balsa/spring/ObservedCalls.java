@@ -1,8 +1,7 @@
 package dev.balsa.spring;
 
 import dev.balsa.api.CallerContext;
-import dev.balsa.api.KVGrpc;
-import io.grpc.BindableService;
+import dev.balsa.client.BalsaClient;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -13,6 +12,7 @@ import io.micrometer.core.instrument.binder.grpc.ObservationGrpcClientIntercepto
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Set;
+import org.springframework.util.ClassUtils;
 
 /**
  * Observes each call as a child of its caller's observation, whichever thread sends it. It leaves
@@ -34,7 +34,8 @@ final class ObservedCalls implements ClientInterceptor, CallerContext {
 
   ObservedCalls(ObservationRegistry registry) {
     this.registry = registry;
-    if (!BindableService.class.isAssignableFrom(KVGrpc.KVImplBase.class)) {
+    if (!ClassUtils.hasMethod(
+        BalsaClient.Builder.class, "interceptors", ClientInterceptor[].class)) {
       throw new IllegalStateException(
           "balsa-testkit has its own copy of balsa-client, which takes no interceptors of the"
               + " application's gRPC: replace dev.balsa:balsa-testkit with dev.balsa:balsa-server");
