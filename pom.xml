@@ -121,7 +121,7 @@
     <!-- The starter's optional JsonMaps, for both lines of Jackson; likewise. -->
     <jackson-2.version>2.21.4</jackson-2.version>
     <jackson-3.version>3.1.9</jackson-3.version>
-    <!-- A real user of SharedMap.asMap(); only in tests, in the version that Spring Boot 3 manages. -->
+    <!-- The starter's optional HTTP sessions; likewise. -->
     <spring-session.version>3.5.7</spring-session.version>
     <!-- Spring Boot's ApplicationContextRunner needs it; only in tests, in the version that Spring Boot 4 manages. -->
     <assertj.version>3.27.7</assertj.version>

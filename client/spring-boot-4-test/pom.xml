@@ -78,6 +78,12 @@
       <version>${spring-boot-4.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-session</artifactId>
+      <version>${spring-boot-4.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- An application's own gRPC server and channels. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -44,6 +44,13 @@
       <version>${spring-integration.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Optional: for balsa.session.enabled. -->
+    <dependency>
+      <groupId>org.springframework.session</groupId>
+      <artifactId>spring-session-core</artifactId>
+      <version>${spring-session.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Optional: applications that have it export all metrics of their member. -->
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -156,12 +163,6 @@
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-starter-json</artifactId>
           <version>${spring-boot.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.springframework.session</groupId>
-          <artifactId>spring-session-core</artifactId>
-          <version>${spring-session.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -78,5 +78,9 @@ class SpringBoot4Test extends SampleTest {
 
   @Nested
   @Tag("extended")
+  class HttpSessions extends SpringSessionTest {}
+
+  @Nested
+  @Tag("extended")
   class Jobs extends BalsaScheduledTest {}
 }

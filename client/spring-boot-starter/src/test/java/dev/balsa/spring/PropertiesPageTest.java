@@ -31,7 +31,8 @@ class PropertiesPageTest {
       `BALSA_EMBEDDED_JOIN_SECRET`, and the [flag](../../server/docs/flags.md) `--max-txn-ops` is `BALSA_EMBEDDED_FLAGS_MAX_TXN_OPS`.
 
       Any other `balsa.*` property stops the start. So does an environment variable that is misspelt: one that resembles a property, or begins with
-      `BALSA_EMBEDDED_`, `BALSA_ENCRYPTION_`, `BALSA_LEADER_` or `BALSA_SSL_`. The variables of Kubernetes' service links and of your placeholders do not count.
+      `BALSA_EMBEDDED_`, `BALSA_ENCRYPTION_`, `BALSA_LEADER_`, `BALSA_SESSION_` or `BALSA_SSL_`. The variables of Kubernetes' service links and of your
+      placeholders do not count.
 
       | property | type | default | meaning |
       |---|---|---|---|

@@ -20,7 +20,7 @@ import org.springframework.session.SessionRepository;
 import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
 import org.springframework.util.SerializationUtils;
 
-/** The README's recipe for Spring Session. */
+/** What the manual of 0.3.0 had applications copy; the starter shares its stored form. */
 @Configuration
 @EnableSpringHttpSession
 class Sessions implements SessionRepository<MapSession> {

@@ -2,6 +2,7 @@ package dev.balsa.spring.embedded;
 
 import dev.balsa.api.EditDistance;
 import dev.balsa.spring.BalsaProperties;
+import dev.balsa.spring.session.HttpSessionProperties;
 import java.lang.reflect.RecordComponent;
 import java.util.Comparator;
 import java.util.List;
@@ -38,6 +39,7 @@ final class KnownProperties {
     add(ROOT, BalsaProperties.class);
     add(ConfigurationPropertyName.of(EmbeddedProperties.PREFIX), EmbeddedProperties.class);
     add(ConfigurationPropertyName.of(EmbeddedProperties.PREFIX), OperatorProperties.class);
+    add(ConfigurationPropertyName.of(HttpSessionProperties.PREFIX), HttpSessionProperties.class);
   }
 
   private void add(ConfigurationPropertyName section, Class<?> type) {
