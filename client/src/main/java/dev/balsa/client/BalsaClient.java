@@ -16,6 +16,7 @@ import dev.balsa.client.env.OpenEndpoints;
 import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.RequestTimeout;
 import dev.balsa.client.env.StmScope;
+import dev.balsa.client.env.TestControl;
 import io.grpc.ClientInterceptor;
 import java.time.Duration;
 import java.util.Arrays;
@@ -75,7 +76,7 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     engine.endpoints().supervise(leaseRenewer);
     watches = new Watches(watchStreams, keys);
     StmScope stm = ClientEnvironment.shared(this, StmScope.class, StmScope::new);
-    kv = new Kv(calls, keys, watches, stm, KeyClaims.of(this));
+    kv = new Kv(calls, keys, watches, stm, KeyClaims.of(this), TestControl.of(this));
     var form =
         new FollowerCore.Form<CacheEntry<KeyValue>>(
             Bytes.EMPTY, CacheEntry::of, (kept, now) -> kept.value.equals(now), true);

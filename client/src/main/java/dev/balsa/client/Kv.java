@@ -8,6 +8,7 @@ import dev.balsa.api.TxnRequest;
 import dev.balsa.client.engine.call.RetrySafety;
 import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.StmScope;
+import dev.balsa.client.env.TestControl;
 import dev.balsa.client.json.JsonCodec;
 import io.grpc.Status;
 import java.time.Duration;
@@ -50,6 +51,7 @@ public final class Kv {
   final Watches watches;
   final KeyWrites writes;
   final KeyClaims claims;
+  final TestControl tests;
   final CacheMonitor caches = new CacheMonitor();
 
   private record Creation(int keyHash, long nanos) {}
@@ -57,7 +59,14 @@ public final class Kv {
   /** Recent calls of {@code putIfAbsent}. This is only a hint, so it needs no monitor. */
   private final Creation[] recentCreations = new Creation[256];
 
-  Kv(Calls calls, KeyPrefix keys, Watches watches, StmScope stm, KeyClaims claims) {
+  Kv(
+      Calls calls,
+      KeyPrefix keys,
+      Watches watches,
+      StmScope stm,
+      KeyClaims claims,
+      TestControl tests) {
+    this.tests = tests;
     this.claims = claims;
     this.calls = calls;
     this.keys = keys;

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -103,7 +104,20 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
 
   RangeFollower<V> start() {
     current.start();
+    if (readable) {
+      kv.tests.addCache(this::syncIfReadable, ended);
+    }
     return this;
+  }
+
+  /** A cache that has ended or cannot load shows no reader an old value. */
+  private CompletionStage<?> syncIfReadable() {
+    return sync()
+        .exceptionallyCompose(
+            failure ->
+                content.hasEnded() || context.isClosed() || revision() == 0
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.failedFuture(failure));
   }
 
   @Override

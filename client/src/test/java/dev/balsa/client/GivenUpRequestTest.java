@@ -15,6 +15,7 @@ import dev.balsa.client.engine.settings.ClientSettings;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.StmScope;
+import dev.balsa.client.env.TestControl;
 import dev.balsa.programs.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -109,7 +110,8 @@ class GivenUpRequestTest {
         keys,
         new Watches(new WatchStreamPool(engine), keys),
         new StmScope(),
-        new KeyClaims());
+        new KeyClaims(),
+        new TestControl());
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.env.ScheduleOffset;
+import dev.balsa.client.env.TestControl;
 import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.LogText;
@@ -42,6 +43,7 @@ public final class Faults {
   private final LocalNetwork network;
   private final ShiftedClock clock;
   private final ScheduleOffset jobTime = new ScheduleOffset();
+  private final TestControl clients = new TestControl();
 
   Faults(
       EmbeddedSettings settings,
@@ -129,6 +131,7 @@ public final class Faults {
     if (by.isNegative()) {
       throw new IllegalArgumentException("the clock cannot be moved backwards: " + LogText.of(by));
     }
+    clients.expectLosses();
     ClockBarrier barrier = new ClockBarrier(settings, members, network);
     barrier.await(); // a lease's time starts only when a leader has applied its grant
     clock.advance(by.toNanos());
@@ -137,9 +140,9 @@ public final class Faults {
     jobTime.advance(by).completeOnTimeout(null, MAX_CATCH_UP_SECONDS, TimeUnit.SECONDS).join();
   }
 
-  /** Lets the jobs of a client follow {@link #advanceClock}. */
+  /** Lets the jobs of a client follow {@link #advanceClock}, and a reset wait for its caches. */
   void shareClockWith(BalsaClient.Builder client) {
-    jobTime.environment().applyTo(client);
+    jobTime.environment(clients).applyTo(client);
   }
 
   /**

@@ -41,8 +41,9 @@ public @interface BalsaTest {
   /**
    * Whether all tests of the class share one server, which is repaired between tests, and reset to
    * the keys that {@code @BeforeAll} has stored. Keys with a lease do not return once they are
-   * gone. Use this if the program under test keeps its connection open. Revisions keep increasing
-   * from test to test.
+   * gone. A test begins when the caches of the injected client, and of those from {@code
+   * clientBuilder()}, show the reset. Use this if the program under test keeps its connection open.
+   * Revisions keep increasing from test to test.
    */
   boolean shared() default false;
 

@@ -11,6 +11,7 @@ import dev.balsa.client.KeyValue;
 import dev.balsa.client.Maintenance;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
+import dev.balsa.client.env.TestControl;
 import dev.balsa.embedded.EmbeddedBalsa;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,13 +35,16 @@ record SharedServerReset(List<KeyValue> keys, Set<Long> leases) {
 
   /**
    * Restores the keys, removes other leases and all alarms, and ends all faults if faults are
-   * enabled. Users and roles stay: a test that creates some should have its own server.
+   * enabled. It then waits for the caches. Users and roles stay: a test that creates some should
+   * have its own server.
    */
   void apply(EmbeddedBalsa balsa) {
     if (balsa.isBreakable()) {
       balsa.faults().repair();
     }
     BalsaClient client = balsa.client();
+    TestControl clients = TestControl.of(client);
+    clients.expectLosses();
     for (Maintenance.Alarm alarm : client.maintenance().alarms().await()) {
       client.maintenance().disarm(alarm).await();
     }
@@ -61,6 +65,7 @@ record SharedServerReset(List<KeyValue> keys, Set<Long> leases) {
     } else {
       restoreKeys(client);
     }
+    clients.awaitCaches();
   }
 
   /** Leaves unchanged keys alone, so that watchers and the holders of locks notice nothing. */

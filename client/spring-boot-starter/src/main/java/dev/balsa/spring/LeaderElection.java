@@ -4,7 +4,9 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Leadership;
 import dev.balsa.client.Lease;
+import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.Reply;
+import dev.balsa.client.env.TestControl;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -42,6 +44,7 @@ public final class LeaderElection implements SmartLifecycle {
   private static final long STOP_TIMEOUT_SECONDS = 30;
 
   private final BalsaClient client;
+  private final TestControl tests;
   private final BalsaProperties.Leader settings;
   private final ApplicationEventPublisher events;
 
@@ -91,6 +94,7 @@ public final class LeaderElection implements SmartLifecycle {
   LeaderElection(
       BalsaClient client, BalsaProperties.Leader settings, ApplicationEventPublisher events) {
     this.client = client;
+    tests = TestControl.of(client);
     this.settings = settings;
     this.events = events;
   }
@@ -210,7 +214,7 @@ public final class LeaderElection implements SmartLifecycle {
         warned = false;
       } catch (RuntimeException | Error e) {
         if (!warned) { // once for each outage
-          warned = log(System.Logger.Level.WARNING, "cannot campaign, and keeps trying", e);
+          warned = log(levelOf(e), "cannot campaign, and keeps trying", e);
         }
         // After an interrupt, such as by a listener, every wait would end at once.
         boolean unused = Thread.interrupted();
@@ -220,6 +224,12 @@ public final class LeaderElection implements SmartLifecycle {
         }
       }
     }
+  }
+
+  private System.Logger.Level levelOf(Throwable failure) {
+    return failure instanceof LeaseLostException
+        ? tests.levelOfLoss(System.Logger.Level.WARNING)
+        : System.Logger.Level.WARNING;
   }
 
   /**

@@ -46,6 +46,11 @@ public interface ClientEnvironment {
     return Optional.empty();
   }
 
+  /** Returns the control that the clients of a test's server share; empty outside tests. */
+  default Optional<TestControl> testControl() {
+    return Optional.empty();
+  }
+
   /** Returns how many bytes of changes may wait for all listeners of a client together. */
   default long watchBufferBytes() {
     return Math.min(DirectMemory.maxHeapBytes() / 16, 128 << 20);

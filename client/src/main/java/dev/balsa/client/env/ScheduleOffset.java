@@ -28,9 +28,14 @@ public final class ScheduleOffset {
     return environment.scheduleOffset().map(offset -> offset.millis.get()).orElse(0L);
   }
 
-  /** Returns the operating system's environment with this offset. */
-  public ClientEnvironment environment() {
+  /** Returns the operating system's environment with this offset and a test's control. */
+  public ClientEnvironment environment(TestControl control) {
     return new SystemEnvironment() {
+      @Override
+      public Optional<TestControl> testControl() {
+        return Optional.of(control);
+      }
+
       @Override
       public Optional<ScheduleOffset> scheduleOffset() {
         return Optional.of(ScheduleOffset.this);

@@ -81,7 +81,7 @@ final class ActiveRun implements JobRun {
       }
     } else if (lost || !completed) {
       Throwable trace = RecipeReporter.isExpected(thread.failure()) ? null : thread.failure();
-      reporter.log(Level.WARNING, "was cut short in its " + this, trace);
+      reporter.logLoss(Level.WARNING, "was cut short in its " + this, trace);
       return false;
     } else if (!hasOutcome) {
       hasOutcome = true;

@@ -192,7 +192,7 @@ final class GroupSession {
     if (tableFailure != null) {
       throw new CompletionException(tableFailure);
     } else if (!thread.isClosing()) {
-      thread.reporter.log(
+      thread.reporter.logLoss(
           Level.WARNING, "has lost its lease or its key here, and joins again", null);
     }
   }

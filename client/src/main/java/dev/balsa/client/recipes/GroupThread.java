@@ -32,8 +32,7 @@ final class GroupThread {
     this.client = client;
     this.name = name;
     environment = ClientEnvironment.of(client);
-    reporter =
-        new RecipeReporter(environment, PartitionGroup.class, "group " + name, this::isClosing);
+    reporter = new RecipeReporter(client, PartitionGroup.class, "group " + name, this::isClosing);
   }
 
   void start(Runnable oneSession) {

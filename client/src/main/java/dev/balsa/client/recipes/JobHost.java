@@ -53,7 +53,7 @@ final class JobHost implements ScheduleOffset.Follower {
     this.client = client;
     this.ttl = ttl;
     environment = ClientEnvironment.of(client);
-    reporter = new RecipeReporter(environment, ScheduledJob.class, "every job", client::isClosed);
+    reporter = new RecipeReporter(client, ScheduledJob.class, "every job", client::isClosed);
     closedKeys = new ClosedJobKeys(client, jobs, reporter);
     grantNanos = environment.nanoTime();
   }
@@ -186,7 +186,7 @@ final class JobHost implements ScheduleOffset.Follower {
   private void keepLease(List<JobRunner> current) {
     if (lease != null && lease.lost().isDone()) {
       if (!client.isClosed()) {
-        reporter.log(Level.WARNING, "has lost its lease, and campaigns again", null);
+        reporter.logLoss(Level.WARNING, "has lost its lease, and campaigns again", null);
       }
       dropLease(current);
     }

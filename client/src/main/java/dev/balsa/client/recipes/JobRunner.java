@@ -110,7 +110,7 @@ final class JobRunner {
     environment = ClientEnvironment.of(client);
     keys = job.keys();
     reporter =
-        new RecipeReporter(environment, ScheduledJob.class, "job " + keys.name(), this::isClosing);
+        new RecipeReporter(client, ScheduledJob.class, "job " + keys.name(), this::isClosing);
     initial = job.times().following(job.times().startedAt());
     published = JobSnapshot.unrecorded(keys, initial);
     restores = new RestoreEvidence(client);
@@ -377,14 +377,17 @@ final class JobRunner {
       return;
     }
     boolean lost = initial == null;
-    JobRecord first = lost ? job.times().following(host.now()) : initial;
+    // A test may empty the store, and advance the clock before the job has noticed that.
+    Instant from = advancedFrom == null ? host.now() : advancedFrom;
+    JobRecord first = lost ? job.times().following(from) : initial;
     JobState state =
         JobState.EMPTY.with(Field.CLUSTER, Long.toHexString(term.view.header().clusterId()));
     write(
         keys.register(first, job.times().noted(state, first.after())),
         () -> {
           if (lost) {
-            reporter.log(Level.WARNING, "has lost its record, and omits all times up to now", null);
+            reporter.logLoss(
+                Level.WARNING, "has lost its record, and omits all times up to now", null);
           }
         });
   }
@@ -448,7 +451,9 @@ final class JobRunner {
     write(
         write.change(),
         () -> {
-          if (write.message() != null) {
+          if (write.isLoss()) {
+            reporter.logLoss(write.level(), write.message(), null);
+          } else if (write.message() != null) {
             reporter.log(write.level(), write.message(), null);
           }
         });

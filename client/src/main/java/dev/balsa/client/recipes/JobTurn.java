@@ -31,8 +31,13 @@ final class JobTurn {
 
   /**
    * @param message to log once the change is made; null for none
+   * @param isLoss whether the message is about a run that has lost its instance or its lease
    */
-  record Write(Txn change, Level level, String message) implements Action {}
+  record Write(Txn change, Level level, String message, boolean isLoss) implements Action {
+    Write(Txn change, Level level, String message) {
+      this(change, level, message, false);
+    }
+  }
 
   /**
    * @param until null if only a change of the keys ends the wait
@@ -181,7 +186,8 @@ final class JobTurn {
                 record.attempts(),
                 record.due(),
                 state.text(Field.INSTANCE).map(name -> " on " + name).orElse(""),
-                text));
+                text),
+        true);
   }
 
   /** Rewriting the leader's key fences off the attempt's pending writes. */

@@ -5,9 +5,11 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.ClientClosedException;
 import dev.balsa.client.Leadership;
 import dev.balsa.client.Lease;
+import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.TestControl;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -188,7 +190,11 @@ public final class LeaderWork implements AutoCloseable {
       String message = won ? "lost leadership: " : "cannot campaign, and keeps trying: ";
       System.Logger log = System.getLogger(LeaderWork.class.getName());
       if (RecipeReporter.isExpected(reason)) {
-        log.log(System.Logger.Level.WARNING, message + election + ": " + reason.getMessage());
+        System.Logger.Level level =
+            reason instanceof LeaseLostException
+                ? TestControl.of(client).levelOfLoss(System.Logger.Level.WARNING)
+                : System.Logger.Level.WARNING;
+        log.log(level, message + election + ": " + reason.getMessage());
       } else {
         log.log(System.Logger.Level.WARNING, message + election, reason);
       }

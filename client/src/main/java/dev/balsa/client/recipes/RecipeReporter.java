@@ -1,10 +1,14 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.api.ServerError;
+import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.InvalidRequestException;
+import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.TestControl;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +31,7 @@ final class RecipeReporter {
   private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final ClientEnvironment environment;
+  private final TestControl tests;
   private final System.Logger logger;
   private final String subject;
   private final BooleanSupplier isClosing;
@@ -40,9 +45,9 @@ final class RecipeReporter {
    * @param subject begins each message, such as "job invoices"
    * @param isClosing whether failures are of no interest any more
    */
-  RecipeReporter(
-      ClientEnvironment environment, Class<?> recipe, String subject, BooleanSupplier isClosing) {
-    this.environment = environment;
+  RecipeReporter(BalsaClient client, Class<?> recipe, String subject, BooleanSupplier isClosing) {
+    environment = ClientEnvironment.of(client);
+    tests = TestControl.of(client);
     this.subject = subject;
     this.isClosing = isClosing;
     logger = System.getLogger(recipe.getName());
@@ -128,11 +133,14 @@ final class RecipeReporter {
     notReady(reason);
     long now = environment.nanoTime();
     if (reason.getClass() != loggedFailure || now - loggedNanos > LOG_INTERVAL_NANOS) {
-      boolean temporary = isTemporary(reason);
-      log(
-          temporary ? Level.WARNING : Level.ERROR,
-          "cannot proceed and keeps trying: " + reason,
-          temporary ? null : reason);
+      String message = "cannot proceed and keeps trying: " + reason;
+      if (reason instanceof LeaseLostException || ServerError.LEASE_NOT_FOUND.is(reason)) {
+        logLoss(Level.WARNING, message, null);
+      } else if (isTemporary(reason)) {
+        log(Level.WARNING, message, null);
+      } else {
+        log(Level.ERROR, message, reason);
+      }
       loggedFailure = reason.getClass();
       loggedNanos = now;
     }
@@ -161,6 +169,11 @@ final class RecipeReporter {
     var closed = new IllegalStateException(subject + " is closed");
     ready.completeExceptionally(closed);
     ready = CompletableFuture.failedFuture(closed);
+  }
+
+  /** Logs a lost lease or key, or what follows from it. A test may cause that on purpose. */
+  void logLoss(Level level, String message, Throwable thrown) {
+    log(tests.levelOfLoss(level), message, thrown);
   }
 
   /**

@@ -1,13 +1,18 @@
 package dev.balsa.spring.test;
 
+import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Delete;
 import dev.balsa.client.KeyRange;
+import dev.balsa.client.env.TestControl;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.LeaderElection;
 import dev.balsa.spring.config.imports.StorePropertySource;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextAnnotationUtils;
@@ -32,8 +37,11 @@ final class EmptyStoreListener implements TestExecutionListener {
             .toList();
     // Not through a client of the application, which may have a namespace or another cluster.
     EmbeddedBalsa balsa = application.getBean("embeddedBalsa", EmbeddedBalsa.class);
+    List<TestControl> clients = controlsOf(balsa, application);
+    clients.forEach(TestControl::expectLosses);
     long emptied = balsa.client().kv().delete(Delete.range(KeyRange.all())).await().revision();
 
+    clients.forEach(TestControl::awaitCaches);
     for (var each : ((ConfigurableEnvironment) application.getEnvironment()).getPropertySources()) {
       if (each instanceof StorePropertySource source) {
         await("dropped " + source.getName(), () -> source.hasNothingBefore(emptied));
@@ -44,6 +52,19 @@ final class EmptyStoreListener implements TestExecutionListener {
           "won its election",
           () -> each.leadership().filter(it -> it.fence() > emptied).isPresent());
     }
+  }
+
+  /** The server knows the clients that it has built, but not a bean that uses its ports. */
+  private static List<TestControl> controlsOf(EmbeddedBalsa balsa, ApplicationContext application) {
+    var beans = ((ConfigurableApplicationContext) application).getBeanFactory();
+    Stream<BalsaClient> created =
+        Stream.of(beans.getBeanNamesForType(BalsaClient.class, false, false))
+            .filter(beans::containsSingleton)
+            .map(name -> beans.getBean(name, BalsaClient.class));
+    return Stream.concat(Stream.of(balsa.client()), created)
+        .map(TestControl::of)
+        .distinct()
+        .toList();
   }
 
   private static void await(String what, BooleanSupplier done) throws InterruptedException {

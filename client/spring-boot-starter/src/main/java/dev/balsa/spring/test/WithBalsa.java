@@ -46,10 +46,12 @@ public @interface WithBalsa {
 
   /**
    * Whether to delete all keys before each test and its {@code @BeforeEach} methods. That includes
-   * the keys that the application has written at its start. The test begins when the imported
-   * configuration is gone from the beans, and an application that was the leader has won again.
+   * the keys that the application has written at its start. The test begins when the caches are
+   * empty, the imported configuration is gone from the beans, and an application that was the
+   * leader has won again.
    *
-   * <p>Caches and the holders of locks notice the deletion a moment later.
+   * <p>The holders of locks notice the deletion a moment later. So do the caches of a client that
+   * is no bean and connects to the {@link #ports}.
    */
   boolean emptyStore() default false;
 }
