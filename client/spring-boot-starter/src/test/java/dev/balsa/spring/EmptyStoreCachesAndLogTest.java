@@ -106,13 +106,12 @@ class EmptyStoreCachesAndLogTest {
     caches = clients.stream().map(EmptyStoreCachesAndLogTest::slowCache).toList();
   }
 
-  /** The pause lets the cache lag behind the next change, as on a busy machine. */
   private static MapCache<String> slowCache(BalsaClient client) {
     ValueCodec<String> slow =
         ValueCodec.ofText(
             value -> value,
             text -> {
-              Thread.sleep(text.isEmpty() ? 0 : 200);
+              Thread.sleep(text.isEmpty() ? 0 : 200); // so the cache lags, as on a busy machine
               return text;
             });
     return client.kv().map("orders/", slow).cache().await();
