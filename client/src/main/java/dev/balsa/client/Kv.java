@@ -9,7 +9,6 @@ import dev.balsa.client.engine.call.RetrySafety;
 import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.StmScope;
 import dev.balsa.client.env.TestControl;
-import dev.balsa.client.json.JsonCodec;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -81,24 +80,39 @@ public final class Kv {
    * prefix is as in {@link #map(String, ValueCodec)}, and classes may change as {@link
    * ValueCodec#ofJson} describes.
    *
-   * <p>A record or plain class is stored by its fields, except the transient ones. A field may be a
-   * primitive or its box, a string, an enum, an array, a collection or map of the JDK, an {@code
-   * Optional}, {@code BigDecimal}, {@code BigInteger}, {@code UUID}, {@code URI}, {@code Currency}
-   * or {@code Locale}, a value of {@code java.time}, or another such class. Gson's {@code
-   * SerializedName} gives a field or constant its stored name and its aliases. The map also reads
-   * what a default {@code Gson} has written. On the module path, open the package of your classes
-   * to {@code balsa.client}.
+   * <p><b>Types.</b> A record or plain class is stored by its fields, except the transient and
+   * Kotlin's lazy ones. A field may be a primitive or its box, a string, an enum, an array, a
+   * collection or map of the JDK, any of the optionals, {@code BigDecimal}, {@code BigInteger},
+   * {@code UUID}, {@code URI}, {@code Currency}, {@code Locale}, {@code Date}, {@code Path}, {@code
+   * InetAddress}, a value of {@code java.time}, or another such class. {@link Bytes} is stored in
+   * base64. A {@code byte[]} is also read from that, but written as numbers, which take over three
+   * times its size. Gson's {@code SerializedName} gives a field or constant its stored name and its
+   * aliases. The map also reads what a default {@code Gson} has written, except its dates. On the
+   * module path, open the package of your classes to {@code balsa.client}.
    *
-   * <p>A write fails if its value would not read back: with an object of a subclass, a cycle, a
-   * comparator in a sorted collection, or null for an {@code Optional} or the key of a map. A read
-   * fails if the record lacks a field, but has a name that only Jackson would read into the class.
+   * <p><b>Sealed types.</b> An object names its subtype in the field {@code "@type"}, by its simple
+   * name or its {@link SubtypeName}. A record with an unknown subtype is unreadable.
+   *
+   * <p><b>A free payload</b> is Gson's {@code JsonElement}, or a {@code Map<String, Object>} of
+   * strings, booleans, numbers, nulls, lists and such maps. A whole number reads as the smallest of
+   * {@code Integer}, {@code Long} and {@code BigInteger}. Any other reads as a {@code Double}, or
+   * as a {@code BigDecimal} if that would round it.
+   *
+   * <p><b>A missing field</b> gets the default that its class declares: an initializer, a default
+   * value of Kotlin, or Lombok's {@code Builder.Default}. For that, a read runs a constructor that
+   * has no parameters, or takes only fields; if none can give the default, the read fails. Without
+   * a default, the field is null or zero, or an empty collection if the constructor refuses null.
+   *
+   * <p>A write fails if its value would not read back equal: with a subclass that no sealed type
+   * permits, a cycle, a comparator or a kind of collection that the field does not restore, a small
+   * {@code Long} in a free payload, or null for an {@code Optional} or the key of a map.
    *
    * @throws IllegalArgumentException if the class would not read back, as with a field whose type
-   *     is {@code Object} or an interface, or that only Jackson renames; the message names the
-   *     field
+   *     is {@code Object} or an interface that is not sealed, or that only Jackson renames; the
+   *     message names the field
    */
   public <V> SharedMap<V> map(String prefix, Class<V> type) {
-    return map(prefix, ValueCodec.of(JsonCodec.of(type)));
+    return map(prefix, ValueCodec.of(type));
   }
 
   /**

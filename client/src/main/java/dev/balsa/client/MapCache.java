@@ -13,11 +13,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All records of a {@link SharedMap} in memory, kept up to date by a watch. You get it only when it
- * has loaded. Thread-safe; all readers share the values, so these should be immutable.
+ * has loaded. Thread-safe; all readers share the values, so these should be immutable. In Balsa's
+ * own format, their lists, sets and maps are unmodifiable, unless a field's type or a constructor
+ * asks for a mutable class such as {@code ArrayList}.
  *
  * <pre>{@code
  * try (MapCache<Item> cache = items.cache().await()) {
@@ -210,7 +213,7 @@ public final class MapCache<V> implements AutoCloseable {
 
   private Optional<Entry<V>> entry(KeyValue stored) {
     try {
-      return Optional.of(map.entry(stored));
+      return Optional.of(map.sharedEntry(stored));
     } catch (InvalidRequestException unreadable) {
       if (skipsUnreadable) {
         return Optional.empty();
@@ -254,7 +257,8 @@ public final class MapCache<V> implements AutoCloseable {
   private CacheEntry<V> decoded(byte[] id, KeyValue stored) {
     try {
       FunctionMonitor.Call call = loading;
-      V value = (call == null ? map.entry(stored) : map.entry(stored, call)).value();
+      Supplier<V> decode = () -> map.sharedEntry(stored).value();
+      V value = call == null ? decode.get() : call.run(stored.key(), decode);
       return new CacheEntry<>(id, stored, value, EXPANSION * stored.value().size());
     } catch (InvalidRequestException unreadable) {
       SharedMap.warn("a cache has an unreadable record: " + KeyRedaction.messageOf(unreadable));

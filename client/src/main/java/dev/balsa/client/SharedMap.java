@@ -579,6 +579,12 @@ public final class SharedMap<V> {
     return call.run(stored.key(), () -> entry(stored));
   }
 
+  /** Like {@link #entry}, for a cache, whose readers share the value. */
+  Entry<V> sharedEntry(KeyValue stored) {
+    V value = codec.decode(stored.key(), stored.value(), true);
+    return new Entry<>(id(stored.key()), value, stored.modRevision());
+  }
+
   Entry<V> entry(KeyValue stored) {
     return new Entry<>(
         id(stored.key()), codec.decode(stored.key(), stored.value()), stored.modRevision());

@@ -4,6 +4,7 @@ import dev.balsa.api.RedactedException;
 import dev.balsa.api.UnusableValueException;
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.json.JsonCodec;
+import java.util.Base64;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -75,26 +76,28 @@ public final class ValueCodec<V> {
    * lets old and new versions of a class update the same records: a read gives what was stored, and
    * an update stores exactly what its function changed, or the call fails and names the field.
    *
-   * <p><b>Reads.</b> A stored value that the library reads as null, such as a new enum constant,
-   * makes the record unreadable, also if the class then drops the null or puts a default in its
-   * place. A name that differs only in letter case, inner underscores or dashes is read, or the
-   * read fails. To see that, each read also writes the value, and each write reads it back. If the
-   * library omits nulls, the codec also looks at the object's fields, so open their package to the
-   * module {@code balsa.client}.
+   * <p><b>Writes.</b> The codec reads each value back, and compares the two field by field: times
+   * by instant, numbers by value, and no transient fields. At the first difference, the write fails
+   * with {@link IllegalArgumentException}. On the module path, open the package of your classes to
+   * {@code balsa.client}.
+   *
+   * <p><b>Reads.</b> The codec compares the stored JSON with what its object writes. The record is
+   * unreadable if the library or the class turns a value into null, drops an element, cuts off a
+   * fraction, or puts a default in the place of a new enum constant. A name that differs only in
+   * letter case, inner underscores or dashes is read, which takes a second pass.
    *
    * <p><b>Updates.</b> {@link SharedMap#compute}, {@link SharedMap#replace} and an {@code Stm}
    * write only what the update has changed. They keep the fields that the class does not know, at
-   * any depth and with exact numbers. A {@code put} or {@code putOp} replaces the whole record, and
-   * a copy under another ID has only the fields that the class knows.
+   * any depth and with exact numbers, for a value that stays under its field or map key and keeps
+   * its class. A {@code put} or {@code putOp} replaces the whole record, and a copy under another
+   * ID has only the fields that the class knows.
    *
-   * <p><b>Lists.</b> An element that stays equal keeps its unknown fields, wherever it moves. If
-   * none has moved and the length is the same, the others were edited in place. Otherwise they were
-   * removed or are new, and the update fails with {@link IllegalArgumentException} if a removed one
-   * with unknown fields shares a value with a new one, or has an equal one with other unknown
-   * fields. That holds across all lists and maps of the record, because a value may have moved and
-   * changed. In a map or an object, unknown fields stay with the key. A changed element counts as
-   * moved if it has a value that only another changed one had, and none that only the one in its
-   * place had.
+   * <p><b>Lists and sets.</b> An element that stays equal keeps its unknown fields, wherever in the
+   * record it moves. A changed one keeps them only if it stays in its list, and its class has a
+   * {@link ListKey}. Otherwise the update fails with {@link IllegalArgumentException} if it changes
+   * an element with unknown fields, or removes it and adds another. It also fails if it removes
+   * only some of several equal elements whose unknown fields differ, or if it removes a field or
+   * entry with unknown fields and adds an equal value elsewhere.
    *
    * <p><b>Aliases.</b> An update of a renamed field goes under the name that is stored, so old
    * instances see it. They cannot see a value that a new instance has first stored under the new
@@ -103,24 +106,22 @@ public final class ValueCodec<V> {
    */
   public static <V> ValueCodec<V> ofJson(
       Converter<? super V, String> format, Converter<String, ? extends V> parse) {
-    return of(
-        new JsonCodec<>(
-            new JsonCodec.Library<V>() {
-              @Override
-              public String write(V value) throws Exception {
-                return format.convert(value);
-              }
-
-              @Override
-              public V read(String text) throws Exception {
-                return parse.convert(text);
-              }
-            }));
+    return of(JsonCodec.<V>of(format::convert, parse::convert));
   }
 
-  static <V> ValueCodec<V> of(JsonCodec<V> json) {
-    ValueCodec<V> text = ofText(json::write, json::read);
-    return new ValueCodec<>(text.encoder, text.decoder, json);
+  /** Returns the codec with Balsa's own format. */
+  static <V> ValueCodec<V> of(Class<V> type) {
+    return of(
+        JsonCodec.of(
+            type,
+            Bytes.class,
+            bytes -> Base64.getEncoder().encodeToString(bytes.toByteArray()),
+            text -> Bytes.wrap(Base64.getDecoder().decode(text))));
+  }
+
+  private static <V> ValueCodec<V> of(JsonCodec<V> json) {
+    return new ValueCodec<>(
+        value -> utf8(json.write(value)), bytes -> json.read(textOf(bytes), false), json);
   }
 
   /** Returns a codec that stores values in a binary format. */
@@ -193,13 +194,25 @@ public final class ValueCodec<V> {
   }
 
   V decode(Bytes key, Bytes stored) {
+    return decode(key, stored, false);
+  }
+
+  /**
+   * Any error of the codec but a full heap makes the record unreadable, so that no cache, feed or
+   * listener skips it or stops.
+   *
+   * @param shared whether a cache will give the value to many readers
+   */
+  V decode(Bytes key, Bytes stored, boolean shared) {
     try {
-      V value = decoder.convert(stored);
+      V value = shared && json != null ? json.read(textOf(stored), true) : decoder.convert(stored);
       if (value == null) {
         throw new UnusableValueException("the codec returned null");
       }
       return value;
-    } catch (Exception e) {
+    } catch (OutOfMemoryError full) {
+      throw full;
+    } catch (Exception | Error e) {
       Exception cause = withoutValue(e);
       throw new InvalidRequestException(
               "cannot decode the value of the key " + key + ": " + cause.getMessage(), cause)
@@ -207,7 +220,7 @@ public final class ValueCodec<V> {
     }
   }
 
-  private static Exception withoutValue(Exception failure) {
-    return failure instanceof UnusableValueException ? failure : new RedactedException(failure);
+  private static Exception withoutValue(Throwable failure) {
+    return failure instanceof UnusableValueException own ? own : new RedactedException(failure);
   }
 }

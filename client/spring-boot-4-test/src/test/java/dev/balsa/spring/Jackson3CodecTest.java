@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.Bytes;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.embedded.EmbeddedBalsa;
 import org.junit.jupiter.api.Test;
@@ -71,16 +72,38 @@ class Jackson3CodecTest {
   }
 
   @Test
-  void aClassIsRefusedIfItsBuilderDoesNotReadAField() {
+  void aValueIsRefusedIfItsBuilderDoesNotReadAField() {
     String message =
         assertThrows(
                 IllegalArgumentException.class,
-                () -> Jackson3Codec.of(new JsonMapper(), HalfBuilt.class))
+                () ->
+                    stored(Jackson3Codec.of(new JsonMapper(), HalfBuilt.class), new HalfBuilt("a")))
             .getMessage();
-    assertTrue(message.contains("$HalfBuilt.lost,"), message);
+    assertTrue(message.contains("the field lost"), message);
     assertEquals(
         "{\"firstName\":\"Ada\"}",
         stored(Jackson3Codec.of(new JsonMapper(), Built.class), new Built("Ada")));
+  }
+
+  static final class Plan {
+    public String name;
+    public int limit = 100;
+
+    public Plan() {}
+
+    public Plan(String name, int limit) {
+      this.name = name;
+      this.limit = limit;
+    }
+  }
+
+  @Test
+  void aNewFieldKeepsItsDefaultBesideAConstructorWithAllArguments() {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.start()) {
+      ValueCodec<Plan> codec = Jackson3Codec.of(new JsonMapper(), Plan.class);
+      Bytes stored = Bytes.of("{\"name\":\"a\"}");
+      assertEquals(100, balsa.client().kv().map("a/", codec).decode("1", stored).limit);
+    }
   }
 
   record Item(String name) {}

@@ -1,7 +1,12 @@
 package dev.balsa.spring;
 
 import dev.balsa.client.ValueCodec;
+import dev.balsa.client.ValueCodec.Converter;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
@@ -24,6 +29,9 @@ final class JacksonCodecs {
   /** Tried first, because Spring Boot 4's mappers for XML and CBOR are ObjectMappers, too. */
   private static final String JACKSON_3_JSON = "tools.jackson.databind.json.JsonMapper";
 
+  /** These are stored as text, because a number has no zone. */
+  static final List<Class<?>> ZONED = List.of(ZonedDateTime.class, OffsetDateTime.class);
+
   private JacksonCodecs() {}
 
   static <V> ValueCodec<V> of(ApplicationContext context, Type type) {
@@ -43,6 +51,29 @@ final class JacksonCodecs {
         "JsonMaps needs a Jackson mapper, but the application has no ObjectMapper bean. Add"
             + " spring-boot-starter-json (Spring Boot 3) or spring-boot-starter-jackson (Spring"
             + " Boot 4), or define such a bean. In a test slice, add @AutoConfigureJson.");
+  }
+
+  /** Only as bytes does Jackson escape half of a surrogate pair. */
+  static <V> ValueCodec<V> of(
+      String format,
+      Converter<V, byte[]> write,
+      Converter<byte[], V> read,
+      Converter<String, V> parse) {
+    return "JSON".equals(format)
+        ? ValueCodec.ofJson(it -> new String(write.convert(it), StandardCharsets.UTF_8), parse)
+        : ValueCodec.ofBytes(write, read);
+  }
+
+  /**
+   * Returns the only constant of an enum with this name or {@code toString}. Jackson 2 writes the
+   * first by default and Jackson 3 the second, and neither reads the other.
+   */
+  static Optional<Object> constant(Class<?> type, String text) {
+    List<Object> found =
+        Arrays.stream(type.isEnum() ? type.getEnumConstants() : new Object[0])
+            .filter(it -> ((Enum<?>) it).name().equals(text) || text.equals(it.toString()))
+            .toList();
+    return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
   }
 
   private static boolean prefersJackson2(ApplicationContext context) {

@@ -25,23 +25,12 @@ import org.springframework.core.ParameterizedTypeReference;
  * <p>Whatever the mapper's settings, an enum is read by its name and by its {@code toString}, and
  * an unknown constant makes a record unreadable. So the records of Spring Boot 3 and 4 read alike.
  *
- * <p>Updates keep the fields that the class does not know; see {@link ValueCodec#ofJson}. If the
- * mapper would lose a field of the class that is not {@code transient}, each method throws an
- * {@link IllegalArgumentException} that names it. So does the write of a subclass that would not
- * read back whole.
+ * <p>The checks and updates are those of {@link ValueCodec#ofJson}. So a write fails and names the
+ * field if the mapper would hide, mask or round it, or would read a subclass back as another class.
  *
- * <p>A field must be named like its getter, and be read under the name that is written. A subclass
- * needs {@code JsonTypeInfo} to read back as that class. A field of the type {@code Object} reads
- * back as plain maps, lists, strings and numbers, and a collection class of your own keeps only its
- * elements.
- *
- * <p>Settings that leave values out of your HTTP responses do not leave them out of the store.
- * {@code JsonFilter} is ignored. {@code JsonInclude} leaves out only a null that would read back as
- * null; but if your setters refuse the values that it would leave out, it applies in full.
- *
- * <p>A primitive field that an older record lacks reads as 0 or false. A {@code ZonedDateTime} or
- * {@code OffsetDateTime} keeps its zone, unless you have chosen a pattern for the times of that
- * class.
+ * <p>{@code JsonFilter} and {@code JsonInclude} leave nothing out of the store, so setters must
+ * take the nulls that their getters return. A {@code ZonedDateTime} or {@code OffsetDateTime} keeps
+ * its zone.
  *
  * <p>An application needs Jackson only if it calls a method of this bean.
  */

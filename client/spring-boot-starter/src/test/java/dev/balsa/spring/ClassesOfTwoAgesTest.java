@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.annotations.SerializedName;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.Kv;
+import dev.balsa.client.ListKey;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.embedded.EmbeddedBalsa;
@@ -59,9 +60,9 @@ public class ClassesOfTwoAgesTest {
     AUDITOR
   }
 
-  record OldLine(String sku, long count, String removed) {}
+  record OldLine(@ListKey String sku, long count, String removed) {}
 
-  record NewLine(String sku, long count, BigDecimal price) {}
+  record NewLine(@ListKey String sku, long count, BigDecimal price) {}
 
   record Line(String sku, long count, String removed, BigDecimal price) {}
 
@@ -249,9 +250,7 @@ public class ClassesOfTwoAgesTest {
       case 6 -> Collections.rotate(order.lines, at);
       case 7 -> order.lines.replaceAll(edit);
       case 8 -> {
-        if (order.lines.size() > 1) { // the only element would be edited in place
-          order.lines.removeFirst();
-        }
+        order.lines.removeFirst();
         order.lines.add(line);
       }
       case 9 -> order.named.putIfAbsent("k" + at, line);

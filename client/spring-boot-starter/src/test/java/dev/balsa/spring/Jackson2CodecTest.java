@@ -71,13 +71,14 @@ class Jackson2CodecTest {
   }
 
   @Test
-  void aClassIsRefusedIfItsBuilderDoesNotReadAField() {
+  void aValueIsRefusedIfItsBuilderDoesNotReadAField() {
     String message =
         assertThrows(
                 IllegalArgumentException.class,
-                () -> Jackson2Codec.of(new JsonMapper(), HalfBuilt.class))
+                () ->
+                    stored(Jackson2Codec.of(new JsonMapper(), HalfBuilt.class), new HalfBuilt("a")))
             .getMessage();
-    assertTrue(message.contains("$HalfBuilt.lost,"), message);
+    assertTrue(message.contains("the field lost"), message);
     assertEquals(
         "{\"firstName\":\"Ada\"}",
         stored(Jackson2Codec.of(new JsonMapper(), Built.class), new Built("Ada")));

@@ -25,7 +25,6 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.autoconfigure.json.AutoConfigureJson;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.util.Assert;
 
 /** What {@link JsonMaps} stores reads back, whatever the application's mapper omits. */
 public class OmittedValuesTest {
@@ -74,7 +73,7 @@ public class OmittedValuesTest {
     }
 
     public void setOwner(String owner) {
-      this.owner = owner.strip();
+      this.owner = owner;
     }
   }
 
@@ -105,26 +104,13 @@ public class OmittedValuesTest {
           Arrays.asList(read.theme, read.tags, read.labels, read.limit, read.title, read.owner));
 
       SharedMap<Sparse> sparse = client.kv().map("sparse/", omitting.codec(Sparse.class));
-      assertEquals("{\"tags\":[]}", sparse.encode("1", new Sparse(null, List.of())).utf8());
+      assertEquals(
+          "{\"name\":null,\"tags\":[]}", sparse.encode("1", new Sparse(null, List.of())).utf8());
     }
   }
 
   @AutoConfigureJson
   static class JsonOnly {}
-
-  @JsonInclude(JsonInclude.Include.NON_DEFAULT)
-  static class Endpoint {
-    private int port;
-
-    public int getPort() {
-      return port;
-    }
-
-    public void setPort(int port) {
-      Assert.isTrue(port > 0, "not a port");
-      this.port = port;
-    }
-  }
 
   @JsonInclude(JsonInclude.Include.NON_NULL)
   static class Note {
@@ -145,34 +131,12 @@ public class OmittedValuesTest {
   }
 
   @Test
-  void aValueThatTheClassWouldRefuseToReadStaysOmitted() {
-    Map<String, Note> notes = client.kv().map("notes/", maps.codec(Note.class)).asMap();
-    notes.put("1", new Note("a"));
-    assertEquals("a", notes.get("1").title);
-
-    Map<String, Endpoint> endpoints =
-        client.kv().map("endpoints/", maps.codec(Endpoint.class)).asMap();
-    endpoints.put("1", new Endpoint());
-    assertEquals(0, endpoints.get("1").getPort());
-  }
-
-  @JsonInclude(JsonInclude.Include.NON_EMPTY)
-  static class TaggedNote extends Note {
-    public List<String> tags;
-
-    TaggedNote(@JsonProperty("title") String title) {
-      super(title);
-    }
-  }
-
-  @Test
-  void anObjectThatReadsBackNeitherWithNorWithoutItsOmittedValuesIsNotStored() {
-    TaggedNote note = new TaggedNote("a");
-    note.tags = List.of();
-    SharedMap<TaggedNote> notes = client.kv().map("a/", maps.codec(TaggedNote.class));
+  void aNullThatItsSetterRefusesIsNotStored() {
+    SharedMap<Note> notes = client.kv().map("a/", maps.codec(Note.class));
     String message =
-        assertThrows(IllegalArgumentException.class, () -> notes.put("1", note)).getMessage();
-    assertTrue(message.contains("$TaggedNote") && message.contains("@JsonInclude"), message);
+        assertThrows(IllegalArgumentException.class, () -> notes.put("1", new Note("a")))
+            .getMessage();
+    assertTrue(message.contains("is not readable"), message);
     assertEquals(0, notes.count().await());
   }
 }

@@ -116,10 +116,7 @@ public class StoredClassesTest {
 
   @Test
   void aFieldMustBeReadUnderTheNameThatIsWritten() {
-    String message =
-        assertThrows(IllegalArgumentException.class, () -> maps.of("a/", Misnamed.class))
-            .getMessage();
-    assertTrue(message.contains("$Misnamed.isLost,"), message);
+    assertNotStored(maps.of("a/", Misnamed.class), new Misnamed(true), "the field isLost");
 
     Map<String, Aliased> doors = maps.of("doors/", Aliased.class).asMap();
     doors.put("1", new Aliased(true));
@@ -140,25 +137,34 @@ public class StoredClassesTest {
   @JsonSubTypes(@JsonSubTypes.Type(Ignored.class))
   interface Shape {}
 
+  private static <V> void assertLost(Class<V> type, V value) {
+    assertNotStored(maps.of("a/", type), value, "lost would not read back", "transient");
+  }
+
   @Test
-  void aClassWithAFieldThatWouldBeLostIsRefusedWithItsNameAndTheRemedy() {
-    for (Class<?> type :
-        List.of(
-            Ignored.class,
-            WriteOnly.class,
-            ReadOnly.class,
-            ReadOnlyBean.class,
-            Listed.class,
-            NoGetter.class,
-            Inherited.class,
-            Nested.class,
-            Filtered.class,
-            Shape.class)) {
-      String message =
-          assertThrows(IllegalArgumentException.class, () -> maps.of("a/", type), type.getName())
-              .getMessage();
-      assertTrue(message.contains(".lost,") && message.contains("transient"), message);
-    }
+  void aValueWithAFieldThatWouldBeLostIsRefusedWithItsNameAndTheRemedy() {
+    Ignored ignored = new Ignored("a", "b");
+    Inherited inherited = new Inherited();
+    inherited.lost = "b";
+    ReadOnlyBean bean = new ReadOnlyBean();
+    bean.lost = List.of("b");
+    assertLost(Ignored.class, ignored);
+    assertLost(Shape.class, ignored);
+    assertLost(WriteOnly.class, new WriteOnly("a", "b"));
+    assertLost(ReadOnly.class, new ReadOnly("a", "b"));
+    assertLost(ReadOnlyBean.class, bean);
+    assertLost(Listed.class, new Listed("a", "b"));
+    assertLost(Inherited.class, inherited);
+    assertLost(
+        Nested.class, new Nested(Map.of("k", List.of(Optional.of(new Ignored[] {ignored})))));
+    assertLost(Filtered.class, new Filtered(List.of(new Plain("a", "b"))));
+  }
+
+  record Minutes(@JsonFormat(pattern = "yyyy-MM-dd HH:mmXXX") OffsetDateTime lost) {}
+
+  @Test
+  void aTimeThatItsPatternWouldCutIsRefused() {
+    assertLost(Minutes.class, new Minutes(PARIS.toOffsetDateTime().plusSeconds(1)));
   }
 
   static class Id {
@@ -189,18 +195,11 @@ public class StoredClassesTest {
     public Order next;
     @JsonManagedReference public Part part;
 
-    @JsonUnwrapped(prefix = "by_")
-    public Person buyer;
-
     @JsonProperty("remark")
     String note;
 
     public List<String> getLines() {
       return lines;
-    }
-
-    public int getSize() {
-      return lines.size();
     }
 
     public boolean isPaid() {
@@ -320,18 +319,18 @@ public class StoredClassesTest {
   @Test
   void aSubclassThatWouldReadBackAsItsSuperclassIsNotStored() {
     assertNotStored(
-        maps.of("a/", Animal.class), new Dog(), "$Dog would", "@JsonTypeInfo", "defaultImpl");
+        maps.of("a/", Animal.class), new Dog(), "the value would not", "with its class");
     Kennel kennel = new Kennel(new Dog(), Map.of("a", List.of(new Animal(), new Dog())));
-    assertNotStored(maps.of("a/", Kennel.class), kennel, "$Dog would");
+    assertNotStored(maps.of("a/", Kennel.class), kennel, "the field guests.*[] would");
     assertNotStored(
         maps.of("a/", new ParameterizedTypeReference<List<Animal>>() {}),
         List.of(new Dog()),
-        "$Dog would");
+        "would not read back");
     assertNotStored(
         maps.of("a/", new ParameterizedTypeReference<Box<String>>() {}),
         new Crate<>(),
-        "$Crate would");
-    assertNotStored(maps.of("a/", Unmarked.class), new Marker(), "$Marker would");
+        "would not read back");
+    assertNotStored(maps.of("a/", Unmarked.class), new Marker(), "is not readable");
 
     Map<String, Animal> animals = maps.of("animals/", Animal.class).asMap();
     animals.put("1", new Animal() {});
@@ -381,16 +380,16 @@ public class StoredClassesTest {
   @Test
   void aSubclassThatNoAnnotationListsIsCheckedWhenItIsStored() {
     SharedMap<Event> events = maps.of("events/", Event.class);
-    assertNotStored(events, new Secret("a"), "$Secret.lost,");
-    assertNotStored(events, new Login("ada", List.of(new Secret("a"))), "$Secret.lost,");
-    assertNotStored(events, new Timed(PARIS), "$Timed", "@JsonSubTypes");
-    Login login = new Login("ada", List.of(new Login("bob", List.of())));
+    assertNotStored(events, new Secret("a"), "the field lost");
+    assertNotStored(events, new Login("ada", List.of(new Secret("a"))), "the field causes[].lost");
+
+    Login login = new Login("ada", List.of(new Timed(PARIS)));
     events.put("1", login).await();
     assertEquals(login, events.asMap().get("1"));
 
     SharedMap<Pen> pens = maps.of("pens/", Pen.class);
-    assertNotStored(pens, new Pen(List.of(), new Ignored("a", "b")), "$Ignored.lost,");
-    pens.put("1", new Pen(List.of(new Dog()), new Animal())).await();
+    assertNotStored(pens, new Pen(List.of(), new Animal()), "the field anything");
+    pens.put("1", new Pen(List.of(new Dog()), Map.of("name", ""))).await();
     assertEquals(Dog.class, pens.asMap().get("1").all().get(0).getClass());
     assertEquals(Map.of("name", ""), pens.asMap().get("1").anything());
   }

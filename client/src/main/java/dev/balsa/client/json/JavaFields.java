@@ -1,127 +1,116 @@
 package dev.balsa.client.json;
 
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Finds the Java field behind a name in JSON. Only that shows a field that a library has left null
- * and then omits. Thread-safe.
+ * Reflection on the application's classes. Annotations are found by a pattern of their name,
+ * because an application may lack their library, and the test kit relocates the client's Gson.
  */
 final class JavaFields {
 
-  /** A field with one of its stored names. */
-  record Named(String name, Field field) {
-    Object valueIn(Object owner) {
-      try {
-        return field.get(owner);
-      } catch (IllegalAccessException checkedBefore) {
-        throw new IllegalStateException(checkedBefore);
-      }
-    }
+  static final String GSON = "com\\.google\\.gson\\.";
+  static final String SERIALIZED_NAME = GSON + "annotations\\.SerializedName";
+
+  interface Reflection<T> {
+    T call() throws ReflectiveOperationException;
   }
 
-  /** Both go by {@link FieldPath#stem}. */
-  private record Members(Map<String, Named> fields, Set<String> getters) {}
-
-  private final Map<Class<?>, Members> classes = new ConcurrentHashMap<>();
-
-  private final Map<Class<?>, Set<String>> constants = new ConcurrentHashMap<>();
+  private JavaFields() {}
 
   /** Returns the fields that hold the state of an object, those of a superclass first. */
   static List<Field> of(Class<?> type) {
-    List<Field> fields =
-        type.getSuperclass() == null ? new ArrayList<>() : of(type.getSuperclass());
-    Stream.of(type.getDeclaredFields())
+    List<Field> fields = isOfJdk(type) ? new ArrayList<>() : of(type.getSuperclass());
+    Stream.of(isOfJdk(type) ? new Field[0] : type.getDeclaredFields())
         .filter(it -> (it.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+        .filter(it -> !it.isSynthetic() && !isLazy(it))
         .forEach(fields::add);
     return fields;
   }
 
-  /** Returns the name under which a field is stored, and then its former names. */
+  /** Whether it only remembers a property of Kotlin that is declared {@code by lazy}. */
+  static boolean isLazy(Field field) {
+    return field.getType().getName().equals("kotlin.Lazy") && field.getName().contains("$");
+  }
+
+  static boolean isOfJdk(Class<?> type) {
+    return type.getClassLoader() == null
+        || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
+  }
+
+  /** Returns the name under which a field or constant is stored, and then its former names. */
   static List<String> namesOf(Field field) {
-    return GsonAnnotations.find(field, "SerializedName")
-        .map(
-            it ->
-                Stream.concat(
-                        Stream.of((String) JacksonNames.valueOf(it, "value")),
-                        Stream.of((String[]) JacksonNames.valueOf(it, "alternate")))
-                    .toList())
-        .orElse(List.of(field.getName()));
+    Stream<String> former = values(field, SERIALIZED_NAME, "alternate");
+    List<String> all = Stream.concat(values(field, SERIALIZED_NAME, "value"), former).toList();
+    return all.isEmpty() ? List.of(field.getName()) : all;
   }
 
-  /** Refuses a field of a class that only Jackson's annotations rename. */
-  static void requireClearName(Class<?> type, Field field) {
-    Set<String> stems = namesOf(field).stream().map(FieldPath::stem).collect(Collectors.toSet());
-    JacksonNames.requireClear(
-        type, field, stems, GsonAnnotations.find(field, "SerializedName").isPresent());
+  /** Returns the names that Jackson's annotations of these kinds give a field or its accessors. */
+  static List<String> jacksonNames(Class<?> type, Field field, String kinds) {
+    String accessors = "(?i)(get|is|set)?\\Q" + field.getName();
+    Stream<AnnotatedElement> methods =
+        hierarchyOf(type)
+            .flatMap(it -> Stream.of(it.getDeclaredMethods()))
+            .flatMap(it -> it.getName().matches(accessors) ? Stream.of(it) : Stream.empty());
+    return jacksonNames(Stream.concat(Stream.of(field), methods), kinds);
   }
 
-  /** Returns null if there is no owner, no such field, or no access to it. */
-  Named find(Object owner, String name) {
-    return owner == null ? null : findIn(owner.getClass(), name);
+  static List<String> jacksonNames(Stream<? extends AnnotatedElement> members, String kinds) {
+    String pattern = "(com\\.fasterxml|tools)\\.jackson\\..*\\.Json(" + kinds + ")";
+    return members.flatMap(it -> values(it, pattern, "value")).filter(it -> !it.isEmpty()).toList();
   }
 
-  Named findIn(Class<?> type, String name) {
-    return membersOf(type).fields().get(FieldPath.stem(name));
+  static Stream<Class<?>> hierarchyOf(Class<?> type) {
+    Stream<Class<?>> parents =
+        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+    return Stream.concat(Stream.of(type), parents.flatMap(JavaFields::hierarchyOf));
   }
 
-  /** Whether a property has only a getter, so that its stored value is not meant to be read. */
-  boolean isComputed(Object owner, String name) {
-    return owner != null
-        && find(owner, name) == null
-        && membersOf(owner.getClass()).getters().contains(FieldPath.stem(name));
+  /**
+   * Returns what names have in common that differ only in letter case, underscores or dashes. No
+   * naming style adds a leading underscore, so {@code _id} is not {@code id}.
+   */
+  static String stem(String name) {
+    return (name.startsWith("_") ? "_" : "")
+        + name.replace("_", "").replace("-", "").toLowerCase(Locale.ROOT);
   }
 
-  /** Whether a constant of an enum has this name or alias. */
-  boolean declares(Class<?> type, String name) {
-    return constants.computeIfAbsent(type, JavaFields::constantsOf).contains(name);
+  static boolean has(AnnotatedElement element, String pattern) {
+    return annotations(element, pattern).findAny().isPresent();
   }
 
-  private static Set<String> constantsOf(Class<?> type) {
-    Set<String> names = new HashSet<>();
-    for (Field each : type.getFields()) {
-      if (each.isEnumConstant()) {
-        names.addAll(namesOf(each));
-        names.addAll(JacksonNames.of(each));
-      }
+  static Stream<String> values(AnnotatedElement element, String pattern, String attribute) {
+    return annotations(element, pattern)
+        .map(it -> call(() -> it.annotationType().getMethod(attribute).invoke(it)))
+        .flatMap(it -> it instanceof String[] all ? Stream.of(all) : Stream.of((String) it));
+  }
+
+  private static Stream<Annotation> annotations(AnnotatedElement element, String pattern) {
+    return Stream.of(element.getAnnotations())
+        .filter(it -> it.annotationType().getName().matches(pattern));
+  }
+
+  static <T extends AccessibleObject> T opened(T member, Class<?> type) {
+    if (!member.trySetAccessible()) {
+      String reason = "is not accessible: add \"opens %s to balsa.client;\" to %s";
+      throw new UnfitException(reason, type.getPackageName(), type.getModule());
     }
-    return names;
+    return member;
   }
 
-  private Members membersOf(Class<?> type) {
-    return classes.computeIfAbsent(type, JavaFields::members);
-  }
-
-  private static Members members(Class<?> type) {
-    Members members = new Members(new HashMap<>(), new HashSet<>());
-    for (Field each : of(type)) {
-      if (each.trySetAccessible()) {
-        namesOf(each).forEach(it -> members.fields().put(FieldPath.stem(it), new Named(it, each)));
-        JacksonNames.of(each)
-            .forEach(it -> members.fields().putIfAbsent(FieldPath.stem(it), new Named(it, each)));
-      }
+  /** Runs reflection whose access was checked before. */
+  static <T> T call(Reflection<T> reflection) {
+    try {
+      return reflection.call();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e.getCause() == null ? e : e.getCause());
     }
-    for (Method each : type.getMethods()) {
-      if (each.getName().matches("(get|is).+")) {
-        members.getters().add(FieldPath.stem(each.getName().replaceFirst("get|is", "")));
-      }
-    }
-    for (String getter : members.getters()) {
-      Named behind = members.fields().get("_" + getter);
-      if (behind != null) {
-        members.fields().putIfAbsent(getter, new Named(behind.name().substring(1), behind.field()));
-      }
-    }
-    return members;
   }
 }

@@ -1,197 +1,131 @@
 package dev.balsa.client.json;
 
 import dev.balsa.api.HostLibrary;
-import dev.balsa.api.RedactedException;
-import dev.balsa.client.json.JsonTree.Fields;
-import dev.balsa.client.json.ReadCheck.Doubt;
-import java.io.IOException;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Reads, writes and updates JSON with a library, and refuses what that would lose. Thread-safe.
- *
- * <p>The library is opaque, so all knowledge of a class comes from what it writes after a read.
+ * Reads, writes and updates JSON, and refuses what that would lose. A mapper of the application is
+ * opaque, so it gets two checks: a write is compared with what reads back, and a stored text with
+ * what its object writes. Thread-safe.
  *
  * @param <V> the type of the values
  */
 public final class JsonCodec<V> {
 
-  /** Converts values to JSON and back. */
-  public interface Library<V> {
-    String write(V value) throws Exception;
-
-    V read(String text) throws Exception;
-
-    /** Whether all that it writes reads back the same. */
-    default boolean isExact() {
-      return false;
-    }
-
-    /** Like {@link #read}, but returns null unless the library knows that it has lost nothing. */
-    default V readIfCertain(String text) throws Exception {
-      return null;
-    }
+  /** One direction of a mapper. */
+  public interface Conversion<A, B> {
+    B convert(A value) throws Exception;
   }
 
-  /** A value, and what the library writes for it; null if that is not known. */
-  private record Reading<V>(V value, String written) {}
+  /** How Jackson and Gson end their messages. The key of a map may be a secret, and seldom fits. */
+  private static final Pattern FIELD_IN_MESSAGE =
+      Pattern.compile(
+          "(?s).*(?:(?:chain: |->)(?!java\\.)[\\w.$]+\\[\"| path \\$\\S*\\.)"
+              + "([\\p{L}_$-]{1,40}\\d{0,2})(?:\"]|\\[|\\s|$)");
 
-  private final Library<V> library;
-  private final JavaFields fields = new JavaFields();
+  /** Each pass respells the names of one more level of objects. */
+  private static final int MAX_PASSES = 50;
 
-  /** Creates a codec that checks a library of the application. */
-  public JsonCodec(Library<V> library) {
-    this.library = library;
+  private final Conversion<V, String> writer;
+  private final Function<String, V> reader;
+
+  /** Null for a mapper of the application. */
+  private final Schema schema;
+
+  private JsonCodec(Conversion<V, String> writer, Function<String, V> reader, Schema schema) {
+    this.writer = writer;
+    this.reader = reader;
+    this.schema = schema;
+  }
+
+  /** Returns a codec that checks a mapper of the application. */
+  public static <V> JsonCodec<V> of(Conversion<V, String> writer, Conversion<String, V> reader) {
+    return new JsonCodec<>(writer, text -> namingTheField(reader, text), null);
   }
 
   /**
    * Returns the codec with Balsa's own format.
    *
+   * @param bytes a class of the API, which this package cannot name, that is stored as a string
    * @throws IllegalArgumentException if the class would not read back
    */
-  public static <V> JsonCodec<V> of(Class<V> type) {
+  public static <V, B> JsonCodec<V> of(
+      Class<V> type, Class<B> bytes, Function<B, String> format, Function<String, B> parse) {
     HostLibrary.GSON.require();
-    return new JsonCodec<>(new RecordFormat<>(type));
+    Schema schema = Schemas.of(type, new Scalar(bytes, format.compose(bytes::cast), parse));
+    return new JsonCodec<>(
+        value -> RecordWriter.write(schema, value),
+        text -> RecordReader.read(schema, text, false),
+        schema);
+  }
+
+  private static <V> V namingTheField(Conversion<String, V> reader, String text) {
+    try {
+      return reader.convert(text);
+    } catch (Exception e) {
+      Matcher named = FIELD_IN_MESSAGE.matcher(String.valueOf(e.getMessage()));
+      String subject = named.lookingAt() ? "the field " + named.group(1) : "the value";
+      throw UnfitException.causedBy(subject + " is not readable", e);
+    }
   }
 
   /** Returns the JSON of a whole value, if that reads back. */
   public String write(V value) throws Exception {
-    String text = library.write(value);
-    if (!library.isExact()) {
-      Reading<V> _ = reading(text, true);
+    String text = writer.convert(value);
+    String path = schema == null ? ObjectDiff.between(value, reader.apply(text)) : null;
+    if (path != null) {
+      throw UnfitException.at(
+          path,
+          "would not read back as it is. Let the mapper write and read it unchanged and with its"
+              + " class, or mark it transient if it need not be stored");
     }
     return text;
   }
 
+  /** Returns the stored value. A cache's value is shared, and gets unmodifiable collections. */
+  public V read(String text, boolean shared) {
+    return schema == null ? readChecked(text, MAX_PASSES) : RecordReader.read(schema, text, shared);
+  }
+
+  private V readChecked(String text, int passes) {
+    V value = reader.apply(text);
+    Json stored;
+    Json written;
+    try {
+      String rewritten = value == null ? text : writer.convert(value);
+      if (rewritten.equals(text)) {
+        return value;
+      }
+      stored = Json.parse(text);
+      written = Json.parse(rewritten);
+    } catch (Exception onlyReadable) { // by its class or its syntax; an update reports that
+      return value;
+    }
+    Map<Json, String> respelled = ReadCheck.run(stored, new Part(null, written, value), reader);
+    UnfitException.require(passes > 0, "in a spelling that the mapper reads");
+    return respelled.isEmpty() ? value : readChecked(stored.with(respelled), passes - 1);
+  }
+
   /** Whether the text is all that the class writes for its value, so that it needs no merge. */
   public boolean isPlain(String text, V value) throws Exception {
-    return text.equals(library.write(value));
+    return text.equals(writer.convert(value));
   }
 
-  /** Returns the stored value. */
-  public V read(String text) throws Exception {
-    return reading(text, false).value();
-  }
-
-  /** Returns the stored text with the changes that lead to the updated one. */
+  /** Returns the stored text with the changes that lead to the updated one, if that reads back. */
   public String merge(String stored, String updated) throws Exception {
-    String before = rewrite(stored);
-    if (before.equals(updated)) {
-      return stored;
+    V old = read(stored, false);
+    String before = writer.convert(old);
+    if (before.equals(stored)) {
+      return updated;
     }
-    return before.equals(stored) ? updated : JsonMerge.merge(stored, before, updated, this);
-  }
-
-  /** Returns what the class writes after it has read the text. */
-  String rewrite(String text) throws Exception {
-    Reading<V> read = reading(text, false);
-    return read.written() == null ? library.write(read.value()) : read.written();
-  }
-
-  /** Returns the objects in a stored tree that the class reads as maps, if it has any null. */
-  Set<Fields> mapsIn(String text, JsonTree stored, JsonTree known) throws Exception {
-    return text.contains("null")
-        ? new ReadCheck(fields, false).findMaps(stored, known, read(text))
-        : Set.of();
-  }
-
-  private Reading<V> reading(String text, boolean justWritten) throws Exception {
-    V value = library.readIfCertain(text);
-    if (value != null) {
-      return new Reading<>(value, null);
-    }
-    value = parse(text);
-    String written;
-    try {
-      written = value == null ? null : library.write(value);
-    } catch (Exception onlyReadable) { // an update reports it
-      written = null;
-    }
-    if (written == null || written.equals(text)) {
-      return new Reading<>(value, written);
-    }
-    JsonTree stored;
-    JsonTree known;
-    try {
-      stored = JsonTree.parse(text, true);
-      known = JsonTree.parse(written, true);
-    } catch (IOException otherSyntax) { // the library has read it, and a merge would refuse it
-      return new Reading<>(value, written);
-    }
-    ReadCheck check = new ReadCheck(fields, justWritten);
-    check.compare(stored, known, value, FieldPath.ROOT);
-    if (!check.respelled.isEmpty()) {
-      return reading(stored.text(check.respelled), false);
-    }
-    for (Doubt each : check.doubts()) {
-      if (readsAs(known, stored.text(each.probe()), text) == each.lostIfAlike()) {
-        throw FieldPath.failure(
-            each.path(),
-            each.lostIfAlike() ? "has a stored constant that its enum lacks" : ReadCheck.LOST);
-      }
-    }
-    for (String reordered : check.inOtherOrders(stored)) {
-      requireOneValue(text, written, known, reordered);
-    }
-    return new Reading<>(value, written);
-  }
-
-  private boolean readsAs(JsonTree known, String probe, String source) {
-    try {
-      return difference(known, library.write(library.read(probe)), source) == null;
-    } catch (Exception unreadable) {
-      return false;
-    }
-  }
-
-  private V parse(String text) throws Exception {
-    try {
-      return library.read(text);
-    } catch (Exception e) {
-      String path = FieldPath.in(e);
-      if (path == null) {
-        throw e;
-      }
-      RedactedException cause = new RedactedException(e);
-      throw (Exception)
-          FieldPath.failure(path, "is not readable: " + cause.getMessage()).initCause(cause);
-    }
-  }
-
-  /** A class that reads a field under two names takes the last, which may be the older. */
-  private void requireOneValue(String text, String written, JsonTree known, String reordered)
-      throws Exception {
-    String other;
-    try {
-      other = library.write(library.read(reordered));
-    } catch (Exception needsItsOrder) {
-      return;
-    }
-    String path = other.equals(written) ? null : difference(known, other, text);
-    if (path != null) {
-      throw FieldPath.failure(
-          path,
-          "has different values under its present and its former name. Remove one of them, or"
-              + " replace the record with put");
-    }
-  }
-
-  /**
-   * Returns a path at which two results of {@link #rewrite} differ; null if there is none.
-   *
-   * @param source the text from which the expected tree was read
-   */
-  String difference(JsonTree expected, String actual, String source) throws Exception {
-    JsonTree tree = JsonTree.parse(actual, true);
-    if (tree.equals(expected) || tree.unordered().equals(expected.unordered())) {
-      return null;
-    }
-    // A class may write something like the time, which differs with each read.
-    JsonTree again = JsonTree.parse(library.write(library.read(source)), true);
-    Set<String> unstable = Leaf.differingPaths(expected, again);
-    return Leaf.differingPaths(expected, tree).stream()
-        .filter(path -> !unstable.contains(path))
-        .findFirst()
-        .orElse(unstable.isEmpty() ? FieldPath.ROOT : null);
+    V next = reader.apply(updated);
+    String after = writer.convert(next); // its sets have the order of this object
+    Part from = new Part(null, Json.parse(before), old);
+    Part to = new Part(null, Json.parse(after), next);
+    return JsonMerge.merge(
+        Json.parse(stored), from, to, it -> ObjectDiff.between(next, read(it, false)));
   }
 }

@@ -1,289 +1,267 @@
 package dev.balsa.client.json;
 
-import static dev.balsa.client.json.JsonTree.Literal.NULL;
-import static dev.balsa.client.json.JsonTree.isNull;
-
-import dev.balsa.client.json.JsonTree.Elements;
-import dev.balsa.client.json.JsonTree.Fields;
-import dev.balsa.client.json.JsonTree.Literal;
-import dev.balsa.client.json.JsonTree.Text;
-import java.util.ArrayDeque;
+import dev.balsa.api.UnusableValueException;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.SequencedMap;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A three-way merge that carries the fields which a class does not know through an update.
  *
  * <p>Its inputs are the <i>stored</i> JSON, what the class writes for that value <i>before</i> the
- * update, and what it writes <i>after</i> it. The difference between the last two is the update,
- * and everything else stays as it is stored. The result must read back as the updated value.
+ * update, and what it writes <i>after</i> it. An unknown field stays with the value that had it:
+ * the one of the same class under the same name, an equal element, or the element with its key.
  */
 final class JsonMerge {
 
   private static final String UNCLEAR =
-      "has elements or entries with fields that the class does not know, and it is unclear which"
-          + " has become which. Change, remove and add them in separate updates, or drop those"
-          + " fields with put or rewriteAll";
+      "has values with fields that the class does not know, and it is unclear what has become of"
+          + " them. Mark the unique key of a list's elements with @ListKey, remove and add in"
+          + " separate updates, or drop those fields with rewriteAll";
 
-  private final FormerNames formerNames;
+  /** A stored value with what the class writes for it. The list is null unless it is an element. */
+  private record Source(Json stored, Part before, Json list) {}
 
-  /** Whether to write all values that the class writes, and only its own nulls. */
-  private boolean literally;
+  /** Whether a changed object gets all that the class writes, under the class's own names. */
+  private final boolean literally;
 
-  /**
-   * The stored forms of removed values that have unknown fields, by what the class wrote. The form
-   * is null if an equal value in another place may be a different one.
-   */
-  private final Map<String, JsonTree> removed = new HashMap<>();
+  /** The values with unknown fields that have left their places, by identity. */
+  private final Map<String, List<Source>> departed = new LinkedHashMap<>();
 
-  private final Set<Leaf> removedLeaves = new HashSet<>();
+  /** The classes and keys of the new values, and the stored lists that have got one. */
+  private final Set<Object> arrivals = new HashSet<>();
 
-  /** Whether all removals are known, so that a new value can be compared with them. */
+  /** True in the second pass, which knows all departures, and so can tell what has moved. */
   private boolean findsMoves;
 
-  private JsonMerge(FormerNames formerNames) {
-    this.formerNames = formerNames;
+  private JsonMerge(boolean literally) {
+    this.literally = literally;
   }
 
-  /** Returns the text to store. */
-  static String merge(String stored, String before, String after, JsonCodec<?> codec)
-      throws Exception {
-    JsonTree base = JsonTree.parse(stored, false);
-    Version old = new Version(before, codec);
-    Version updated = new Version(after, codec);
-    JsonMerge merge =
-        new JsonMerge(new FormerNames(old, updated, codec.mapsIn(stored, base, old.tree)));
-    String merged = merge.record(base, old.tree, updated.tree);
-    if (updated.differenceTo(merged) == null) {
-      return merged;
+  /** Returns the text to store. The check returns a path at which a text is not the update. */
+  static String merge(Json stored, Part before, Part after, UnaryOperator<String> check) {
+    String merged = new JsonMerge(false).record(stored, before, after);
+    try {
+      if (check.apply(merged) == null) {
+        return merged;
+      }
+    } catch (UnusableValueException unreadable) {
+      // A setter may refuse a null. If that is not the cause, the next check throws again.
     }
-    merge.literally = true; // a default may depend on a changed field, or a setter refuse null
-    merged = merge.record(base, old.tree, updated.tree);
-    String path = updated.differenceTo(merged);
+    merged = new JsonMerge(true).record(stored, before, after); // a default may have changed
+    String path = check.apply(merged);
     if (path != null) {
-      String _ = codec.rewrite(merged); // if it is unreadable, that names the field
-      throw FieldPath.failure(path, "would not read back as the update has left it");
+      throw UnfitException.at(path, "would not read back as the update has left it");
     }
     return merged;
   }
 
-  private String record(JsonTree stored, JsonTree before, JsonTree after) {
-    JsonTree merged;
-    findsMoves = false;
-    do {
-      removed.clear();
-      removedLeaves.clear();
-      merged = value(stored, before, after, FieldPath.ROOT);
-    } while (formerNames.foundMore());
-    findsMoves = !removed.isEmpty();
-    return (findsMoves ? value(stored, before, after, FieldPath.ROOT) : merged).text();
-  }
-
-  private JsonTree value(JsonTree stored, JsonTree before, JsonTree after, String path) {
-    if (isSame(before, after)) {
-      return stored;
-    } else if (findsMoves && !before.equals(after) && removed.containsKey(after.unordered())) {
-      return added(after, path);
-    }
-    return switch (after) {
-      case Fields a when stored instanceof Fields s && before instanceof Fields b ->
-          object(s, b, a, path);
-      case Elements a when stored instanceof Elements s && before instanceof Elements b ->
-          list(s, b, a, path);
-      case Fields _, Elements _, Literal _, Text _ -> added(after, path);
-    };
-  }
-
-  /** Unlike {@code equals}, it sees the order of a map's entries. */
-  private static boolean isSame(JsonTree one, JsonTree other) {
-    return one != null
-        && one.equals(other)
-        && (!one.isContainer() || one.text().equals(other.text()));
-  }
-
-  /** Returns a new value, with the unknown fields of what has moved into it. */
-  private JsonTree added(JsonTree value, String path) {
-    if (!findsMoves || !value.isContainer()) {
-      return value;
-    }
-    JsonTree moved = removed.get(value.text());
-    if (moved != null) {
-      return moved;
-    } else if (Leaf.of(value).stream().anyMatch(removedLeaves::contains)) {
-      throw FieldPath.failure(path, UNCLEAR);
-    }
-    Fields none = new Fields(new LinkedHashMap<>());
-    return value instanceof Elements(var all)
-        ? new Elements(all.stream().map(it -> added(it, path)).toList())
-        : object(none, none, (Fields) value, path);
-  }
-
-  private void noteRemoval(JsonTree stored, JsonTree before, boolean mayMove) {
-    if (!findsMoves && Leaf.hasUnknownFields(stored, before)) {
-      String known = before.text();
-      boolean only = !removed.containsKey(known) || stored.equals(removed.get(known));
-      removed.put(known, mayMove && only ? stored : null);
-      removed.putIfAbsent(before.unordered(), null);
-      removedLeaves.addAll(Leaf.of(before));
-    }
-  }
-
-  private JsonTree object(Fields stored, Fields before, Fields after, String path) {
-    Set<String> known = new LinkedHashSet<>(after.byName().keySet());
-    known.addAll(before.byName().keySet());
-    List<String> order = List.copyOf(stored.byName().keySet());
-    List<String> unknown = order.stream().filter(name -> !known.contains(name)).toList();
-    boolean hasContainers = unknown.stream().map(stored::get).anyMatch(JsonTree::isContainer);
-    List<String> candidates = formerNames.candidates(unknown, stored);
-    Set<String> hiding = mayHideUnknown(stored, known);
-    SequencedMap<String, JsonTree> merged = new LinkedHashMap<>(stored.byName());
-    for (String name : known) {
-      JsonTree old = before.get(name);
-      JsonTree next = after.get(name);
-      if (isSame(old, next)) {
-        if (literally && !isNull(next)) {
-          merged.putIfAbsent(name, next);
-        }
-        continue;
-      }
-      List<String> places = formerNames.of(name, candidates, stored, before, after);
-      if (places.isEmpty() || stored.get(name) != null) {
-        places.add(name);
-      }
-      places.sort(Comparator.comparingInt(order::indexOf));
-      JsonTree value = field(stored.get(places.getLast()), old, next, FieldPath.field(path, name));
-      for (String place : places) {
-        if (value == null && (literally || (place.equals(name) && !hiding.contains(name)))) {
-          merged.remove(place);
-        } else if (value != null && (value.isContainer() ? !hasContainers : value.isSetScalar())) {
-          merged.put(place, value);
-        } else { // beside another name of the field, such a value counts only if it is the last
-          merged.putLast(place, value == null ? NULL : value);
-        }
+  private String record(Json stored, Part before, Part after) {
+    String merged = value(stored, before, after);
+    findsMoves = !departed.isEmpty();
+    arrivals.clear();
+    merged = findsMoves ? value(stored, before, after) : merged;
+    for (Source each : departed.values().stream().flatMap(List::stream).toList()) {
+      String key = each.before.key();
+      boolean isReplaced = arrivals.contains(each.list) || arrivals.contains(each.before.type);
+      if (each.list != null && (key == null ? isReplaced : arrivals.contains(key))) {
+        throw UnfitException.at(each.before.parent.path(), UNCLEAR);
       }
     }
-    if (unknown.stream().map(stored::get).allMatch(JsonTree::isNull)) { // it may be an ordered map
-      known.stream().filter(merged::containsKey).forEach(it -> merged.putLast(it, merged.get(it)));
-    }
-    return new Fields(merged);
+    return merged;
   }
 
-  /**
-   * Returns the fields that follow an unknown one of their kind. That may be their new name, whose
-   * outdated value would count again if they were omitted, so they are cleared with a null.
-   */
-  private static Set<String> mayHideUnknown(Fields stored, Set<String> known) {
-    Set<Class<?>> kinds = new HashSet<>();
-    Set<String> hiding = new HashSet<>();
-    for (var each : stored.byName().entrySet()) {
-      if (!known.contains(each.getKey()) && !isNull(each.getValue())) {
-        kinds.add(each.getValue().getClass());
-      } else if (kinds.contains(each.getValue().getClass())) {
-        hiding.add(each.getKey());
-      }
-    }
-    return hiding;
-  }
-
-  /** Each of the three is null if the field is absent, and so is the result. */
-  private JsonTree field(JsonTree stored, JsonTree before, JsonTree after, String path) {
+  /** The stored value and the one before are null if they are absent. */
+  private String value(Json stored, Part before, Part after) {
     if (stored == null || before == null) {
-      return after == null ? null : added(after, path);
-    } else if (!isNull(after)) {
-      return value(stored, before, after, path);
-    } else if (stored instanceof Elements s && before instanceof Elements b) {
-      JsonTree _ = list(s, b, new Elements(List.of()), path); // its elements may have moved
-    } else {
-      noteRemoval(stored, before, false); // its name was its identity
+      return added(after);
+    } else if (before.json.hasSameText(after.json)) {
+      return stored.text();
+    } else if (hasMoved(after) && !before.identity().equals(after.identity())) {
+      return added(after);
+    } else if (stored.isObject() && before.json.isObject() && after.json.isObject()) {
+      return object(stored, before, after);
+    } else if (after.isPair() && stored.children.size() == 2) {
+      String value = value(stored.children.getLast(), before.child(1), after.child(1));
+      return "[" + stored.children.getFirst().text() + "," + value + "]";
+    } else if (stored.isArray() && before.json.isArray() && after.json.isArray()) {
+      return list(stored, before, after);
     }
-    return after;
+    depart(new Source(stored, before, null));
+    return added(after);
   }
 
-  /**
-   * An element that is equal keeps its stored form, wherever it moves. If none has moved and the
-   * length is the same, the others were edited in place. Otherwise they are removed or new.
-   */
-  private JsonTree list(Elements stored, Elements before, Elements after, String path) {
-    boolean whole = stored.all().size() == before.all().size();
-    if (!whole && !after.all().isEmpty() && Leaf.hasUnknownFields(stored, before)) {
-      throw FieldPath.failure(path, UNCLEAR); // a set has taken different elements for one
+  private boolean hasMoved(Part value) {
+    return findsMoves && !departed.getOrDefault(value.identity(), List.of()).isEmpty();
+  }
+
+  /** Returns a new value, with the stored forms of the elements that have moved into it. */
+  private String added(Part after) {
+    if (!findsMoves || !after.json.isContainer()) {
+      return after.json.text();
+    } else if (hasMoved(after)) {
+      List<Source> equal = departed.get(after.identity());
+      if (differ(equal) || equal.stream().anyMatch(it -> it.list == null)) {
+        throw UnfitException.at(after.path(), UNCLEAR); // it may be another one, under its own name
+      }
+      Source moved = equal.removeLast();
+      return value(moved.stored, moved.before, after);
     }
-    List<JsonTree> sources = whole ? Leaf.aligned(stored, before) : before.all();
-    List<String> from = identities(before, after);
-    List<String> to = identities(after, before);
-    Map<String, Queue<Integer>> unused = new HashMap<>();
-    for (int i = 0; i < from.size(); i++) {
-      unused.computeIfAbsent(from.get(i), _ -> new ArrayDeque<>()).add(i);
+    Stream.of(after.type, after.key()).filter(Objects::nonNull).forEach(arrivals::add);
+    var all = after.json.joiner();
+    after.children().forEach(it -> all.add(it.json.label() + added(it)));
+    return all.toString();
+  }
+
+  private void depart(Source source) {
+    if (findsMoves || source.stored == null || !hasUnknown(source.stored, source.before)) {
+      return;
+    } else if (source.list == null && source.stored.isArray()) {
+      sources(source.stored, source.before).forEach(this::depart);
+    } else {
+      departed.computeIfAbsent(source.before.identity(), _ -> new ArrayList<>()).add(source);
     }
-    boolean inPlace = isEditedInPlace(from, to, sources, before, after, path);
-    List<JsonTree> merged = new ArrayList<>();
-    for (JsonTree each : after.all()) {
-      Queue<Integer> equal = unused.get(to.get(merged.size()));
-      if (inPlace || (equal != null && !equal.isEmpty())) {
-        int i = inPlace ? merged.size() : equal.remove();
-        merged.add(value(sources.get(i), before.all().get(i), each, FieldPath.element(path)));
-      } else {
-        merged.add(added(each, path));
+  }
+
+  /** Whether equal values cannot stand in for each other. */
+  private static boolean differ(List<Source> equal) {
+    return equal.stream().anyMatch(it -> !it.stored.hasSameText(equal.getFirst().stored))
+        && equal.stream().anyMatch(it -> hasUnknown(it.stored, it.before));
+  }
+
+  /** A former name counts, too, because old instances need it. What a mapper omits does not. */
+  private static boolean hasUnknown(Json stored, Part known) {
+    if (stored.hasSameText(known.json)) {
+      return false;
+    } else if (stored.isArray() && known.json.isArray()) {
+      return sources(stored, known).stream().anyMatch(it -> hasUnknown(it.stored, it.before));
+    }
+    for (Json each :
+        known.json.isObject() && stored.isObject() ? stored.children : List.<Json>of()) {
+      int index = known.json.indexOf(known.type == null ? known.ownName(each.name()) : each.name());
+      boolean isOmitted = !each.isSet() && (known.type == null || known.field(each.name()) != null);
+      if (index < 0 ? !isOmitted : hasUnknown(each, known.child(index))) {
+        return true;
       }
     }
-    Set<String> remaining = new HashSet<>(to);
-    for (int i = 0; i < from.size() && !inPlace; i++) {
-      String known = from.get(i);
-      Integer gone = unused.get(known).peek();
-      if (gone != null) {
-        noteRemoval(sources.get(gone), before.all().get(gone), true);
-        noteRemoval(sources.get(i), before.all().get(i), true);
-        // Of equal elements with different unknown fields, any may be the removed one.
-        if (remaining.contains(known)
-            && removed.containsKey(before.all().get(i).unordered())
-            && !sources.get(gone).equals(sources.get(i))) {
-          throw FieldPath.failure(path, UNCLEAR);
+    return false;
+  }
+
+  /** If the class has changed, only the values that keep their names have a stored form. */
+  private String object(Json stored, Part before, Part after) {
+    boolean sameClass = before.type == after.type;
+    Map<String, List<Json>> places = new LinkedHashMap<>();
+    Map<Object, String> merged = new LinkedHashMap<>(); // by stored member, or by a new name
+    List<Json> unknown = new ArrayList<>();
+    for (Json each : stored.children) {
+      String name = before.ownName(each.name());
+      name = name == null && sameClass ? after.ownName(each.name()) : name;
+      boolean isUnknown = name == null || (literally && !name.equals(each.name()));
+      (isUnknown ? unknown : places.computeIfAbsent(name, _ -> new ArrayList<>())).add(each);
+      merged.put(each, each.label() + each.text());
+    }
+    merged.keySet().removeIf(_ -> !sameClass);
+    boolean hasContainers = unknown.stream().anyMatch(Json::isContainer);
+    Map<String, Part> olds = before.members();
+    Map<String, Part> news = after.members();
+    Set<String> names = new LinkedHashSet<>(news.keySet());
+    names.addAll(olds.keySet());
+    for (String name : names) {
+      Part old = olds.get(name);
+      Part next = news.get(name);
+      List<Json> at = places.getOrDefault(name, List.of());
+      Json last = at.isEmpty() ? null : at.getLast();
+      boolean same = old != null && next != null && old.json.hasSameText(next.json);
+      String value = next == null ? "null" : value(last, old, next);
+      if (next == null) {
+        depart(new Source(last, old, null));
+      } else if (!sameClass || (last == null && (!same || (literally && !next.json.isNull())))) {
+        merged.put(name, next.json.label() + value);
+      }
+      for (Json each : sameClass ? at : List.<Json>of()) {
+        // The field may have another name that only a newer class knows. Then a cleared value or a
+        // container counts only as the last, and an omitted one not at all.
+        boolean isWeak =
+            next == null || !next.json.isSet() || (each.isContainer() && hasContainers);
+        boolean isPlain = unknown.isEmpty() && at.size() == 1 && each.name().equals(name);
+        if (isPlain || before.type == null || (isWeak && !same)) {
+          merged.remove(each); // a map also gets its order this way
+        }
+        Stream<Json> earlier = stored.children.stream().takeWhile(it -> it != each);
+        boolean hasTwoNames =
+            next == null
+                && before.type != null
+                && (!each.name().equals(name)
+                    || earlier.filter(unknown::contains).anyMatch(each::hasSameText));
+        if (next != null || (hasTwoNames && !literally)) {
+          merged.put(each, each.label() + (same ? each.text() : value));
         }
       }
     }
-    return new Elements(merged);
+    return "{" + String.join(",", merged.values()) + "}";
   }
 
-  /** The order within an element counts, unless the other list does not have it in that order. */
-  private static List<String> identities(Elements list, Elements other) {
-    Set<String> exact = new HashSet<>(other.all().stream().map(JsonTree::text).toList());
-    return list.all().stream()
-        .map(it -> exact.contains(it.text()) ? "=" + it.text() : it.unordered())
+  private static List<Source> sources(Json stored, Part before) {
+    int[] places = Alignment.of(stored.children, before.json.children);
+    return IntStream.range(0, places.length)
+        .mapToObj(i -> new Source(stored.children.get(i), before.child(places[i]), stored))
         .toList();
   }
 
-  private static boolean isEditedInPlace(
-      List<String> from,
-      List<String> to,
-      List<JsonTree> sources,
-      Elements before,
-      Elements after,
-      String path) {
-    if (from.size() != to.size()) {
-      return false;
+  private String list(Json stored, Part before, Part after) {
+    List<Source> sources = sources(stored, before);
+    List<Part> olds = sources.stream().map(Source::before).toList();
+    List<Part> news = after.children();
+    Source[] origins = new Source[news.size()];
+    Map<String, List<Integer>> oldKeys = indexes(olds, Part::key);
+    Map<String, List<Integer>> newKeys = indexes(news, Part::key);
+    Map<String, List<Integer>> wanted = indexes(news, Part::identity);
+    for (var equal : indexes(olds, Part::identity).entrySet()) {
+      List<Integer> from = equal.getValue();
+      List<Integer> to = wanted.getOrDefault(equal.getKey(), List.of());
+      List<Source> twins = from.stream().map(sources::get).toList();
+      String key = twins.getFirst().before.key();
+      if (to.isEmpty() && key != null && oldKeys.get(key).size() == 1) {
+        to = newKeys.getOrDefault(key, to).size() == 1 ? newKeys.get(key) : to;
+      } else if (!to.isEmpty() && to.size() < from.size() && differ(twins)) {
+        throw UnfitException.at(before.path(), UNCLEAR);
+      } else if (new HashSet<>(to).containsAll(from)) { // a copy does not take the original's form
+        to = from;
+      }
+      for (int i = 0; i < twins.size(); i++) {
+        if (i < to.size()) {
+          origins[to.get(i)] = twins.get(i);
+        } else {
+          depart(twins.get(i));
+        }
+      }
     }
-    List<Integer> changed =
-        IntStream.range(0, to.size()).filter(i -> !from.get(i).equals(to.get(i))).boxed().toList();
-    Set<String> replaced = new HashSet<>(changed.stream().map(from::get).toList());
-    if (changed.stream().map(to::get).anyMatch(replaced::contains)) {
-      return false;
+    var merged = stored.joiner();
+    for (int i = 0; i < origins.length; i++) {
+      Source origin = origins[i];
+      if (origin == null && !hasMoved(news.get(i))) {
+        arrivals.add(stored);
+      }
+      merged.add(
+          origin == null ? added(news.get(i)) : value(origin.stored, origin.before, news.get(i)));
     }
-    boolean mayHaveMoved = Leaf.haveMoved(changed, before, after);
-    if (mayHaveMoved
-        && changed.stream()
-            .anyMatch(i -> Leaf.hasUnknownFields(sources.get(i), before.all().get(i)))) {
-      throw FieldPath.failure(path, UNCLEAR); // the values may also coincide after edits in place
+    return merged.toString();
+  }
+
+  private static Map<String, List<Integer>> indexes(List<Part> all, Function<Part, String> key) {
+    Map<String, List<Integer>> indexes = new LinkedHashMap<>();
+    for (int i = 0; i < all.size(); i++) {
+      indexes.computeIfAbsent(key.apply(all.get(i)), _ -> new ArrayList<>()).add(i);
     }
-    return !mayHaveMoved;
+    return indexes;
   }
 }

@@ -1,72 +1,84 @@
 package dev.balsa.client.json;
 
-import com.google.gson.stream.JsonWriter;
-import dev.balsa.api.WellFormedText;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.Writer;
+import java.util.HexFormat;
 
-/** Collects JSON text. Unlike {@link java.io.StringWriter}, it takes no lock for each token. */
-final class JsonText extends Writer {
+/** Collects JSON text, with the escapes that Gson uses. */
+final class JsonText {
 
-  private final StringBuilder text = new StringBuilder();
+  /** What Gson reads. It also ends any cycle. */
+  private static final int MAX_DEPTH = 255;
 
-  static String quoted(String value) {
-    if (isPlain(value)) {
-      return '"' + value + '"';
-    }
-    JsonText quoted = new JsonText();
-    try {
-      new JsonWriter(quoted).value(value);
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
-    return quoted.toString();
+  private static final String SPECIAL = "\"\\\b\f\n\r\t/'\n";
+  private static final String ESCAPES = "\"\\bfnrt/'\n";
+
+  private final StringBuilder text = new StringBuilder(128);
+  private int depth;
+
+  static String label(String name) {
+    return new JsonText().string(name).append(":").toString();
   }
 
-  private static boolean isPlain(String value) {
-    for (int i = 0; i < value.length(); i++) {
-      char each = value.charAt(i);
-      if (each < ' ' || each > '~' || each == '"' || each == '\\') {
-        return false;
+  static String unescaped(String content) {
+    if (content.indexOf('\\') < 0) {
+      return content;
+    }
+    StringBuilder plain = new StringBuilder(content.length());
+    for (int i = 0; i < content.length(); ) {
+      char each = content.charAt(i++);
+      if (each == '\\' && content.charAt(i++) == 'u') {
+        each = (char) HexFormat.fromHexDigits(content, i, i + 4);
+        i += 4;
+      } else if (each == '\\') {
+        int escape = ESCAPES.indexOf(content.charAt(i - 1));
+        UnfitException.require(escape >= 0, "a string of JSON");
+        each = SPECIAL.charAt(escape);
+      }
+      plain.append(each);
+    }
+    return plain.toString();
+  }
+
+  JsonText append(String json) {
+    text.append(json);
+    return this;
+  }
+
+  /** Also escapes half of a surrogate pair, because UTF-8 cannot hold it. */
+  JsonText string(String value) {
+    text.append('"');
+    int copied = 0;
+    for (int i = 0, each; i < value.length(); i += Character.charCount(each)) {
+      each = value.codePointAt(i);
+      boolean unsafe = each == 0x2028 || each == 0x2029 || (each >= 0xd800 && each <= 0xdfff);
+      if (each < ' ' || each == '"' || each == '\\' || unsafe) {
+        int special = SPECIAL.indexOf(each);
+        text.append(value, copied, i).append('\\');
+        text.append(special < 0 ? "u%04x".formatted(each) : ESCAPES.charAt(special));
+        copied = i + 1;
       }
     }
-    return true;
+    text.append(copied == 0 ? value : value.substring(copied)).append('"');
+    return this;
   }
 
-  @Override
-  public void write(int character) {
-    text.append((char) character);
+  /** Begins an object or array, each of whose children must be followed by a comma. */
+  JsonText open(char bracket) {
+    if (++depth > MAX_DEPTH) {
+      throw new UnfitException("refers to itself, or is nested too deeply");
+    }
+    text.append(bracket);
+    return this;
   }
 
-  @Override
-  public void write(String part, int offset, int length) {
-    text.append(part, offset, offset + length);
+  JsonText close(char bracket) {
+    depth--;
+    text.setLength(text.length() - (text.charAt(text.length() - 1) == ',' ? 1 : 0));
+    text.append(bracket);
+    return this;
   }
 
-  @Override
-  public void write(char[] part, int offset, int length) {
-    text.append(part, offset, length);
-  }
-
-  @Override
-  public void flush() {}
-
-  @Override
-  public void close() {}
-
-  /** Escapes each half of a surrogate pair that stands alone, because UTF-8 cannot hold it. */
   @Override
   public String toString() {
-    String whole = text.toString();
-    if (WellFormedText.is(whole)) {
-      return whole;
-    }
-    StringBuilder escaped = new StringBuilder();
-    for (int each : whole.codePoints().toArray()) {
-      boolean half = Character.getType(each) == Character.SURROGATE;
-      escaped.append(half ? "\\u" + Integer.toHexString(each) : Character.toString(each));
-    }
-    return escaped.toString();
+    return text.toString();
   }
 }

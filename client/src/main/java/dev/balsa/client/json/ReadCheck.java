@@ -1,228 +1,177 @@
 package dev.balsa.client.json;
 
-import static dev.balsa.client.json.JsonTree.Literal.NULL;
-import static dev.balsa.client.json.JsonTree.isNull;
-
-import dev.balsa.client.json.JavaFields.Named;
-import dev.balsa.client.json.JsonTree.Elements;
-import dev.balsa.client.json.JsonTree.Fields;
-import dev.balsa.client.json.JsonTree.Literal;
-import java.util.Collection;
-import java.util.Collections;
+import dev.balsa.api.UnusableValueException;
+import java.lang.reflect.Field;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
-/** Compares stored JSON with what a class writes after reading it, to find what the read lost. */
-final class ReadCheck {
+/**
+ * Compares stored JSON with what its object writes, to find what a mapper's read has lost. Another
+ * form of a value, such as that of a time, is no loss. Its methods return the loss, or null.
+ *
+ * @param respelled the members that need the spelling of the class, each with its new text
+ */
+record ReadCheck(Json root, Function<String, ?> reader, Map<Json, String> respelled) {
 
-  static final String LOST = "has a stored value that the class reads as null";
+  static final String TWO_VALUES =
+      "has different values under its present and its former name. Remove one of them, or replace"
+          + " the record with put";
 
-  /**
-   * A value that may be lost. Only another read can tell.
-   *
-   * @param probe what to replace in the stored tree for that read
-   * @param lostIfAlike whether the loss shows in the same result, or in another one
-   */
-  record Doubt(String path, IdentityHashMap<JsonTree, JsonTree> probe, boolean lostIfAlike) {}
+  private static final String LOST = "has a stored value that the class reads as null, or drops";
 
-  /** The stored objects that the class reads as maps. */
-  private final Set<Fields> maps = Collections.newSetFromMap(new IdentityHashMap<>());
+  /** Hardly a type can hold it. A class that takes it only computes that member, or ignores it. */
+  private static final String UNFIT = "[[],\"?\"]";
 
-  /** The stored fields that are null in Java, which is no loss if the library ignores them. */
-  private final Map<Named, Doubt> unread = new LinkedHashMap<>();
-
-  private final UnknownConstants constants;
-
-  /** The objects that spell a field otherwise than the class, each with a copy that does not. */
-  final IdentityHashMap<Fields, Fields> respelled = new IdentityHashMap<>();
-
-  /** The objects with unknown fields, each with what the class writes for it. */
-  private final IdentityHashMap<Fields, Fields> withUnknown = new IdentityHashMap<>();
-
-  private final JavaFields fields;
-  private final boolean justWritten;
-  private boolean findsOnlyMaps;
-
-  ReadCheck(JavaFields fields, boolean justWritten) {
-    this.fields = fields;
-    this.justWritten = justWritten;
-    constants = new UnknownConstants(fields);
-  }
-
-  /** Returns the stored objects that are read as maps, without judging the read again. */
-  Set<Fields> findMaps(JsonTree stored, JsonTree known, Object read) {
-    findsOnlyMaps = true;
-    compare(stored, known, read, FieldPath.ROOT);
-    return maps;
-  }
-
-  private void fail(String path, String problem) {
-    if (!findsOnlyMaps) {
-      throw FieldPath.failure(path, problem);
+  /** Throws if a value is lost. Returns the members to respell for another read. */
+  static Map<Json, String> run(Json stored, Part known, Function<String, ?> reader) {
+    ReadCheck check = new ReadCheck(stored, reader, new HashMap<>());
+    RuntimeException loss = check.compare(stored, known);
+    if (loss != null && check.respelled.isEmpty()) {
+      throw loss;
     }
-  }
-
-  List<Doubt> doubts() {
-    return Stream.concat(constants.doubts(), unread.values().stream()).toList();
+    return check.respelled;
   }
 
   /**
-   * Throws if a value is lost.
-   *
-   * @param read the object for which the class has written the known tree; null if not found
+   * Of two names of a field, the last counts. Updates of 0.2.0 left a default, or the outdated
+   * collection of a former name, in front. Any other difference may be an old instance's update.
    */
-  void compare(JsonTree stored, JsonTree known, Object read, String path) {
-    Object value = read instanceof Optional<?> optional ? optional.orElse(null) : read;
-    if (isNull(known) && !isNull(stored)) {
-      fail(path, LOST);
+  static boolean conflict(Json earlier, Json later, String own) {
+    return earlier.isSet()
+        && !earlier.name().equals(later.name())
+        && !(later.isContainer() && later.name().equals(own))
+        && !earlier.with(Map.of()).equals(later.with(Map.of()));
+  }
+
+  private RuntimeException compare(Json stored, Part parent, int index) {
+    boolean same = stored.hasSameText(parent.json.children.get(index));
+    return same ? null : compare(stored, parent.child(index));
+  }
+
+  private RuntimeException compare(Json stored, Part known) {
+    if (known.json.isNull()) {
+      return stored.isNull() ? null : UnfitException.at(known.path(), LOST);
+    } else if (stored.isObject() && known.json.isObject()) {
+      return object(stored, known);
+    } else if (stored.isArray() && known.json.isArray()) {
+      return list(stored, known);
+    } else if (stored.isString() && known.value instanceof Enum<?> constant) {
+      // No name of any constant, so it is an alias only if nonsense would not give the same.
+      boolean isDefault =
+          !stored.string().equals(known.json.string())
+              && ClassNames.constant(constant, stored.string()) == null
+              && ObjectDiff.between(readWith(stored, stored.text()), readWith(stored, "\"?\""))
+                  == null;
+      return isDefault
+          ? UnfitException.at(known.path(), "has a constant that its enum lacks")
+          : null;
     }
-    switch (stored) {
-      case Fields object when known instanceof Fields other -> object(object, other, value, path);
-      case Elements list when known instanceof Elements other -> list(list, other, value, path);
-      case Literal(String number) when known instanceof Literal(String other) -> {
-        if (number.contains(".")
-            && other.matches("-?\\d+")
-            && Double.parseDouble(number) % 1 != 0) {
-          fail(path, "has a stored fraction that the class cuts off");
-        }
-      }
-      case Fields _, Elements _, Literal _, JsonTree.Text _ -> {}
+    boolean isFraction =
+        stored.isNumber() && known.json.isNumber() && Double.parseDouble(stored.text()) % 1 != 0;
+    return isFraction && known.json.text().chars().skip(1).allMatch(Character::isDigit)
+        ? UnfitException.at(known.path(), "has a stored fraction that the class cuts off")
+        : null;
+  }
+
+  /** Returns the record with another text for one value; null if the mapper refuses that. */
+  private Object readWith(Json value, String text) {
+    try {
+      return reader.apply(value == root ? text : root.with(Map.of(value, value.label() + text)));
+    } catch (UnusableValueException refused) {
+      return null;
     }
   }
 
-  private void list(Elements stored, Elements known, Object value, String path) {
-    int size = known.all().size();
-    if (known.all().contains(NULL) && !stored.all().contains(NULL)) {
-      fail(FieldPath.element(path), LOST);
-    } else if (stored.all().size() == size) {
-      Object[] read =
-          value instanceof Collection<?> all
-              ? all.toArray()
-              : value instanceof Object[] all ? all : new Object[0];
-      List<JsonTree> sources = Leaf.aligned(stored, known);
-      for (int i = 0; i < size; i++) {
-        Object element = read.length == size ? read[i] : null;
-        compare(sources.get(i), known.all().get(i), element, FieldPath.element(path));
+  private RuntimeException list(Json stored, Part known) {
+    List<Json> from = stored.children;
+    int size = known.json.children.size();
+    boolean isSet = known.value instanceof Set;
+    if (size < from.size() && (size == 0 || !isSet)) { // duplicates and nulls say nothing
+      long values = from.stream().filter(it -> !it.isNull()).map(Json::text).distinct().count();
+      return size < values ? UnfitException.at(known.path(), LOST) : null;
+    }
+    boolean inOrder = size == from.size() && !(isSet && size > 0 && from.getFirst().isContainer());
+    RuntimeException loss = null;
+    for (int i = 0; inOrder && i < size && loss == null; i++) {
+      loss = compare(from.get(i), known, i);
+    }
+    int[] places = inOrder && loss == null ? new int[0] : Alignment.of(from, known.json.children);
+    // A constructor may have sorted the list.
+    if (!inOrder || IntStream.range(0, places.length).anyMatch(i -> places[i] != i)) {
+      loss = null;
+      for (int i = 0; i < places.length && loss == null; i++) {
+        Json each = from.get(i);
+        loss = compare(each, known, places[i]);
+        if (loss != null && size < from.size()) { // it may be the duplicate of another element
+          loss =
+              IntStream.range(0, size).anyMatch(j -> compare(each, known, j) == null) ? null : loss;
+        }
       }
     }
+    return loss;
   }
 
-  private void object(Fields stored, Fields known, Object value, String path) {
-    if (value instanceof Map<?, ?> map) {
-      map(stored, known, map, path);
-      return;
-    }
-    constants.note(stored, known, value, path);
-    Map<String, String> unset = new HashMap<>();
-    for (String name : known.byName().keySet()) {
-      if (isNull(stored.get(name)) && !fields.isComputed(value, name)) {
-        unset.put(FieldPath.stem(name), name);
-        if (justWritten && stored.get(name) == null && !isNull(known.get(name))) {
-          fail(FieldPath.field(path, name), "is omitted, and would read back as its initial value");
-        }
-      }
-    }
-    Map<String, String> names = new HashMap<>();
-    for (var each : stored.byName().entrySet()) {
-      String name = each.getKey();
-      Named field = fields.find(value, name);
-      Object read = field == null ? null : field.valueIn(value);
-      if (known.get(name) != null) {
-        if (!fields.isComputed(value, name)) {
-          compare(each.getValue(), known.get(name), read, FieldPath.field(path, name));
-        }
-        continue;
-      }
-      String own = unset.remove(FieldPath.stem(name));
-      if (own == null && field != null && read == null && !isNull(each.getValue())) {
-        own = field.name();
-      }
-      if (own != null && stored.get(own) == null) {
-        names.put(name, own);
-      } else if (name.equals(own)) {
-        Doubt doubt = new Doubt(FieldPath.field(path, name), new IdentityHashMap<>(), false);
-        unread.computeIfAbsent(field, _ -> doubt).probe().put(stored, stored.withUnfit(name, true));
-        withUnknown.put(stored, known);
-      } else if (own != null && isNull(known.get(own)) && !isNull(each.getValue())) {
-        fail(FieldPath.field(path, name), LOST);
+  private RuntimeException object(Json stored, Part known) {
+    List<Json> written = known.json.children;
+    int next = 0; // most members come in the order in which the class writes them
+    for (Json each : stored.children) {
+      boolean isNext = next < written.size() && each.hasSameLabel(written.get(next));
+      int index = isNext ? next : known.json.indexOf(known.ownName(each.name()));
+      next = index < 0 ? next : index + 1;
+      RuntimeException loss;
+      if (index < 0) {
+        loss = unwritten(stored, each, known);
+      } else if (isNext || known.type == null || each.name().equals(written.get(index).name())) {
+        loss = compare(each, known, index);
       } else {
-        withUnknown.put(stored, known);
+        loss = renamed(stored, each, known, index);
+      }
+      if (loss != null && (known.type == null || readWith(each, UNFIT) == null)) {
+        return loss;
       }
     }
-    if (!names.isEmpty()) {
-      respelled.put(stored, stored.renamed(names));
-    }
+    return null;
   }
 
-  private void map(Fields stored, Fields known, Map<?, ?> map, String path) {
-    maps.add(stored);
-    Map<String, Object> values = new HashMap<>();
-    map.forEach((key, value) -> values.put(key == null ? null : key.toString(), value));
-    String entry = FieldPath.field(path, "*");
-    stored
-        .byName()
-        .forEach(
-            (key, value) -> {
-              if (known.get(key) != null || values.getOrDefault(key, key) == null) {
-                compare(value, known.get(key), values.get(key), entry);
-              } else if (values.containsKey(null)) {
-                fail(path, "has a stored key that the class reads as null");
-              }
-            });
-  }
-
-  /**
-   * Returns the stored text in orders in which another name of a field would win. The second ends
-   * as the stored one does, because Jackson ignores a name that follows a complete record.
-   */
-  List<String> inOtherOrders(JsonTree tree) {
-    IdentityHashMap<Fields, Fields> reversed = new IdentityHashMap<>();
-    IdentityHashMap<Fields, Fields> sameEnd = new IdentityHashMap<>();
-    withUnknown.forEach(
-        (stored, known) -> {
-          SequencedMap<String, JsonTree> order = reversed(stored, known);
-          reversed.put(stored, new Fields(new LinkedHashMap<>(order)));
-          stored.byName().reversed().keySet().stream()
-              .filter(name -> known.get(name) != null)
-              .findFirst()
-              .filter(
-                  last ->
-                      stored.get(last).isSetScalar()
-                          || stored.byName().lastEntry().getKey().equals(last))
-              .ifPresent(last -> order.putLast(last, stored.get(last)));
-          sameEnd.put(stored, new Fields(order));
-        });
-    return withUnknown.isEmpty() ? List.of() : List.of(tree.text(reversed), tree.text(sameEnd));
-  }
-
-  /**
-   * Reverses the order of the scalars that are set. Any other value comes first, and so counts only
-   * if it is stored last: 0.2.0 left the default or the outdated list of a former name in front.
-   * The class's own container stays behind, unless it is empty and another name has filled it.
-   */
-  private static SequencedMap<String, JsonTree> reversed(Fields stored, Fields known) {
-    SequencedMap<String, JsonTree> order = new LinkedHashMap<>(stored.byName().reversed());
-    for (boolean isKnown : List.of(false, true)) {
-      for (var each : stored.byName().entrySet()) {
-        JsonTree value = each.getValue();
-        boolean filled =
-            (value.equals(new Elements(List.of()))
-                    || value.equals(new Fields(new LinkedHashMap<>())))
-                && !value.equals(known.get(each.getKey()));
-        if (isKnown == (known.get(each.getKey()) != null)
-            && !value.isSetScalar()
-            && !(isKnown && value.isContainer() && !filled)) {
-          order.putFirst(each.getKey(), value);
-        }
+  /** Checks a member that the class writes in another spelling, or under a new name. */
+  private RuntimeException renamed(Json stored, Json member, Part known, int index) {
+    String name = known.json.children.get(index).name();
+    Json own = stored.get(name);
+    if (JavaFields.stem(name).equals(JavaFields.stem(member.name()))) {
+      if (own != null && own.isNull() && !member.isNull()) {
+        throw UnfitException.at(known.child(index).path(), LOST);
+      } else if (own == null) {
+        respelled.put(member, JsonText.label(name) + member.text());
       }
+      return null;
+    } else if (own == null) {
+      return compare(member, known, index);
     }
-    return order;
+    boolean isLast = stored.indexOf(member.name()) > stored.indexOf(name);
+    boolean conflicts = isLast ? conflict(own, member, name) : conflict(member, own, name);
+    return conflicts ? UnfitException.at(known.child(index).path(), TWO_VALUES) : null;
+  }
+
+  /** Checks a member that is unknown, or that the mapper omits for being null. */
+  private RuntimeException unwritten(Json stored, Json member, Part known) {
+    if (known.value instanceof Map) { // the key may only have another form
+      boolean isLost = known.json.children.size() < stored.children.size() && member.isSet();
+      return isLost || known.json.get("null") != null
+          ? UnfitException.at(known.path(), LOST)
+          : null;
+    }
+    Field field = known.field(member.name());
+    if (field == null || member.isNull() || known.valueOf(field) != null) {
+      return null;
+    }
+    String name = JavaFields.namesOf(field).getFirst();
+    if (stored.get(name) == null && readWith(member, UNFIT) != null) {
+      respelled.put(member, JsonText.label(name) + member.text());
+    }
+    return UnfitException.at(known.path() + "." + member.name(), LOST);
   }
 }

@@ -10,6 +10,7 @@ import com.google.gson.annotations.SerializedName;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.InvalidRequestException;
+import dev.balsa.client.ListKey;
 import dev.balsa.client.Reply;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
@@ -39,7 +40,7 @@ class ChangedClassTest {
   private BalsaClient client;
   private SharedMap<Old> old;
 
-  record Line(String sku, Integer count) implements Comparable<Line> {
+  record Line(@ListKey String sku, Integer count) implements Comparable<Line> {
     @Override
     public int compareTo(Line other) {
       return sku.compareTo(other.sku);
@@ -199,7 +200,7 @@ class ChangedClassTest {
               it.first = new Line("a", null);
               it.lines.set(0, it.first);
               it.named.put("k", it.first);
-              it.named.put("j", null);
+              it.named.remove("j");
             }));
     assertEquals("{'x':2}", updated("{'first':" + line + ",'x':2}", it -> it.first = null));
   }
@@ -391,7 +392,7 @@ class ChangedClassTest {
   }
 
   @Test
-  void allElementsOfAListCanChangeInTheirPlaces() {
+  void allElementsOfAListCanChangeIfTheyHaveAKey() {
     assertEquals(
         "{'lines':[{'sku':'a','count':2,'x':1},{'sku':'b','count':3,'x':2}]}",
         updated(
@@ -401,7 +402,7 @@ class ChangedClassTest {
 
   @Test
   void anUpdateFailsIfItIsUnclearWhichElementHasBecomeWhich() {
-    String stored = "{'lines':[{'sku':'a','count':1,'x':1},{'sku':'b','count':2,'x':2}]}";
+    String stored = "{'lines':[{'sku':'b','count':3,'x':1},{'sku':'b','count':2,'x':2}]}";
     Consumer<Old> change = it -> it.lines = List.of(new Line("b", 1));
     String message =
         assertThrows(IllegalArgumentException.class, () -> updated(stored, change)).getMessage();

@@ -14,6 +14,7 @@ import dev.balsa.client.Bytes;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.Kv;
 import dev.balsa.client.SharedMap;
+import dev.balsa.client.ValueCodec;
 import dev.balsa.testkit.BalsaTest;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -35,10 +36,10 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Currency;
-import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -268,28 +269,75 @@ class RecordFormatTest {
   }
 
   @Test
+  void bytesAreStoredInBase64() {
+    Bytes bytes = Bytes.of(new byte[] {1, -1});
+    assertEquals("\"Af8=\"", kv.map("a/", Bytes.class).encode("1", bytes).utf8());
+    assertEquals(bytes, readBack(Bytes.class, bytes));
+  }
+
+  record Member(List<String> roles) {}
+
+  @Test
+  void onlyTheValuesOfACacheHaveUnmodifiableCollections() {
+    SharedMap<Member> members = kv.map("a/", Member.class);
+    members.put("1", new Member(List.of("USER"))).await();
+    try (var cache = members.cache().await()) {
+      List<String> shared = cache.get("1").orElseThrow().roles();
+      assertThrows(UnsupportedOperationException.class, () -> shared.add("ADMIN"));
+    }
+    assertTrue(members.asMap().get("1").roles().add("ADMIN"));
+  }
+
+  @Test
+  void anErrorOfACodecMakesTheRecordUnreadableAndLeavesItsCacheRunning() {
+    Map<String, Error> errors =
+        Map.of(
+            "deep",
+            new StackOverflowError(),
+            "linked",
+            new NoClassDefFoundError(),
+            "any",
+            new Error("SECRET"));
+    ValueCodec<String> failing =
+        ValueCodec.ofText(
+            text -> text,
+            text -> {
+              if (errors.containsKey(text)) {
+                throw errors.get(text);
+              }
+              return text;
+            });
+    SharedMap<String> map = kv.map("a/", failing);
+    map.put("1", "old").await();
+    try (var cache = map.cache().await()) {
+      for (String each : errors.keySet()) {
+        map.put("1", each).await();
+        map.put("2", "after " + each).await();
+        cache.sync().await();
+        String message = assertFails(InvalidRequestException.class, () -> cache.get("1"), "a/1");
+        assertFalse(message.contains("SECRET"), message);
+        assertEquals(Optional.of("after " + each), cache.get("2"));
+      }
+    }
+  }
+
+  @Test
   void aNumberOfAnyLengthReadsBack() {
     BigDecimal number = new BigDecimal(BigInteger.TEN.pow(12_000).negate(), 20_000);
     assertEquals(number, readBack(BigDecimal.class, number));
   }
 
-  record WithObject(Map<String, Object> bad) {}
+  record WithObject(List<Object> bad) {}
 
   record WithInterface(List<Runnable> bad) {}
 
   record WithAbstract(Number bad) {}
 
-  record WithDate(Date bad) {}
+  record WithCalendar(Calendar bad) {}
 
   record WithNestedOptional(Optional<Optional<String>> bad) {}
 
   record WithRaw(Box<?> box) {}
-
-  sealed interface Shape {}
-
-  record Circle() implements Shape {}
-
-  record WithSealed(Shape bad) {}
 
   record WithTwins(@SerializedName("bad") int one, int bad) {}
 
@@ -305,9 +353,8 @@ class RecordFormatTest {
             WithObject.class,
             WithInterface.class,
             WithAbstract.class,
-            WithDate.class,
+            WithCalendar.class,
             WithNestedOptional.class,
-            WithSealed.class,
             WithTwins.class,
             WithInner.class)) {
       assertFails(IllegalArgumentException.class, () -> kv.map("a/", type), ".bad would not read");
@@ -326,7 +373,7 @@ class RecordFormatTest {
   void aValueThatWouldNotReadBackIsRefusedWithTheField() {
     Map.of(
             "Risky.animals", new Risky(null, List.of(new Dog()), null, null),
-            "Risky.sorted", new Risky(null, null, new TreeSet<>(Comparator.reverseOrder()), null),
+            "field sorted", new Risky(null, null, new TreeSet<>(Comparator.reverseOrder()), null),
             "Risky.map", new Risky(null, null, null, Collections.singletonMap(null, 1L)))
         .forEach(
             (field, value) ->

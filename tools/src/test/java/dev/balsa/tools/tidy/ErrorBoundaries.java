@@ -34,7 +34,7 @@ final class ErrorBoundaries implements Rule {
           // cannot.
           "Recovery Callbacks Dispatcher Probes Attempt DirectCall Reply QueueEntry",
           // The threads of recipes, and callers of an application's code.
-          "RecipeReporter Wakeup LeaderWork MapCache MemberStates",
+          "RecipeReporter Wakeup LeaderWork MapCache ValueCodec MemberStates",
           "LeaderElection BeanRebinder StoreConfigAutoConfiguration ReadyPublisher");
 
   /** The classes that may catch an error only to clean up, and then throw it. */

@@ -1,0 +1,80 @@
+package dev.balsa.client.json;
+
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The fields or constants of a class, by the names and aliases that Gson or Jackson may give them.
+ *
+ * @param key the field with {@code ListKey}; null if there is none
+ * @param isOpaque whether its fields say nothing about the equality of its objects
+ */
+record ClassNames(List<Field> fields, Map<String, Field> byName, Field key, boolean isOpaque) {
+
+  /** The classes of these libraries have fields for caches and factories. */
+  private static final String LIBRARY =
+      ".* (com\\.google\\.(gson|protobuf)|\\S+\\.jackson\\.databind|org\\.joda)\\..*";
+
+  private static final ClassValue<ClassNames> ALL =
+      new ClassValue<>() {
+        @Override
+        protected ClassNames computeValue(Class<?> type) {
+          return read(type);
+        }
+      };
+
+  static ClassNames of(Class<?> type) {
+    return ALL.get(type);
+  }
+
+  private static ClassNames read(Class<?> type) {
+    List<Field> fields =
+        type.isEnum()
+            ? Stream.of(type.getFields()).filter(Field::isEnumConstant).toList()
+            : JavaFields.of(type);
+    List<Creator> creators = type.isEnum() ? List.of() : Creator.allOf(type, fields);
+    Map<String, Field> byName = new HashMap<>();
+    for (Field each : fields.stream().filter(Field::trySetAccessible).toList()) {
+      var parameters =
+          creators.stream().flatMap(it -> it.parameterOf(fields.indexOf(each))).toList();
+      List<String> names = new ArrayList<>(JavaFields.jacksonNames(type, each, "Property"));
+      names.addAll(JavaFields.jacksonNames(parameters.stream(), "Property"));
+      if (names.isEmpty() || JavaFields.has(each, JavaFields.SERIALIZED_NAME)) {
+        names.addAll(JavaFields.namesOf(each));
+      }
+      names.addAll(JavaFields.jacksonNames(type, each, "Alias"));
+      names.addAll(JavaFields.jacksonNames(parameters.stream(), "Alias"));
+      names.forEach(name -> byName.put(name, each));
+      names.forEach(name -> byName.putIfAbsent(JavaFields.stem(name), each));
+    }
+    Stream<Field> keys =
+        fields.stream().filter(it -> JavaFields.has(it, "dev\\.balsa\\..*\\.ListKey"));
+    boolean isOpaque =
+        JavaFields.isOfJdk(type) || String.valueOf(type.getSuperclass()).matches(LIBRARY);
+    return new ClassNames(
+        fields, byName, keys.reduce(ClassNames::refuseKey).orElse(null), isOpaque);
+  }
+
+  private static Field refuseKey(Field first, Field second) {
+    throw UnfitException.about(second, new UnfitException("is a second @ListKey; combine them"));
+  }
+
+  /** Returns the field of a name in any spelling; null if there is none. */
+  Field find(String name) {
+    Field field = byName.get(name);
+    return field != null ? field : byName.get(JavaFields.stem(name));
+  }
+
+  /** Returns the constant of this name, alias or {@code toString}; null if the enum has none. */
+  static Object constant(Enum<?> any, String text) {
+    Field field = of(any.getDeclaringClass()).find(text);
+    Stream<?> all = Stream.of(any.getDeclaringClass().getEnumConstants());
+    return field != null
+        ? JavaFields.call(() -> field.get(null))
+        : all.filter(it -> text.equals(it.toString())).findAny().orElse(null);
+  }
+}

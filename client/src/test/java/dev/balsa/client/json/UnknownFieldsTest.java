@@ -1,0 +1,113 @@
+package dev.balsa.client.json;
+
+import static dev.balsa.client.json.Codecs.assertRefused;
+import static dev.balsa.client.json.Codecs.own;
+import static dev.balsa.client.json.Codecs.updated;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.gson.Gson;
+import com.google.gson.annotations.SerializedName;
+import dev.balsa.client.ListKey;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** An unknown field stays only with the value that had it; see also {@link TwoAgesTest}. */
+class UnknownFieldsTest {
+
+  private static final String TEAM =
+      "{'all':[{'name':'Alice','rank':0,'admin':true},{'name':'Bob','rank':1}],'left':[]}";
+
+  record Member(String name, int rank) {}
+
+  record Team(List<Member> all, List<Member> left) {}
+
+  record KeyedMember(@ListKey String name, int rank) {}
+
+  record KeyedTeam(List<KeyedMember> all, List<KeyedMember> left) {}
+
+  private static <V> List<JsonCodec<V>> both(Class<V> type) {
+    return List.of(own(type), Codecs.with(new Gson(), type));
+  }
+
+  @Test
+  void withoutAKeyNeitherRenumberingNorReplacingMakesAnotherMemberAdmin() {
+    Member bob = new Member("Bob", 1);
+    for (JsonCodec<Team> codec : both(Team.class)) {
+      for (Team next :
+          List.of(
+              new Team(List.of(new Member("Bob", 0), new Member("Alice", 1)), List.of()),
+              new Team(List.of(new Member("Carol", 0), bob), List.of()),
+              new Team(List.of(bob), List.of(new Member("Alice", 7))))) {
+        assertRefused(() -> updated(codec, TEAM, _ -> next), "field all", "@ListKey", "rewriteAll");
+      }
+    }
+  }
+
+  @Test
+  void withAKeyTheFieldFollowsItsMemberAndLeavesWithIt() throws Exception {
+    for (JsonCodec<KeyedTeam> codec : both(KeyedTeam.class)) {
+      var renumbered = List.of(new KeyedMember("Bob", 0), new KeyedMember("Alice", 1));
+      assertEquals(
+          "{'all':[{'name':'Bob','rank':0},{'name':'Alice','rank':1,'admin':true}],'left':[]}",
+          updated(codec, TEAM, it -> new KeyedTeam(renumbered, it.left)));
+      assertEquals(
+          "{'all':[{'name':'Carol','rank':0}],'left':[]}",
+          updated(codec, TEAM, it -> new KeyedTeam(List.of(new KeyedMember("Carol", 0)), it.left)));
+      assertRefused(() -> updated(codec, TEAM, it -> new KeyedTeam(it.left, renumbered)), "all");
+    }
+  }
+
+  @Test
+  void anEqualElementKeepsItsStoredFormInAnotherList() throws Exception {
+    for (JsonCodec<Team> codec : both(Team.class)) {
+      assertEquals(
+          "{'all':[],'left':[{'name':'Alice','rank':0,'admin':true},{'name':'Bob','rank':1}]}",
+          updated(codec, TEAM, it -> new Team(List.of(), it.all)));
+    }
+  }
+
+  sealed interface State {}
+
+  record Open(List<Member> all) implements State {}
+
+  record Closed(List<Member> all) implements State {}
+
+  @Test
+  void anotherSubtypeGetsNoUnknownFieldButItsListKeepsThoseOfItsElements() throws Exception {
+    assertEquals(
+        "{'@type':'Closed','all':[{'name':'a','rank':0,'y':2}]}",
+        updated(
+            own(State.class),
+            "{'all':[{'name':'a','rank':0,'y':2}],'@type':'Open','x':1}",
+            it -> new Closed(((Open) it).all)));
+  }
+
+  record Seats(Map<Member, Member> deputies) {}
+
+  @Test
+  void aValueKeepsItsUnknownFieldsUnderAKeyThatIsAnObject() throws Exception {
+    String form = "{'deputies':[[{'name':'a','rank':0,'x':1},{'name':'b','rank':%d,'y':2}]]}";
+    UnaryOperator<Seats> promote = _ -> new Seats(Map.of(new Member("a", 0), new Member("b", 1)));
+    assertEquals(form.formatted(1), updated(own(Seats.class), form.formatted(0), promote));
+  }
+
+  record User(@SerializedName(value = "count", alternate = "logins") int count, String name) {}
+
+  @Test
+  void theTwoNamesOfAFieldKeepTheirOrder() throws Exception {
+    for (JsonCodec<User> codec : both(User.class)) {
+      assertEquals(
+          "{'count':0,'logins':5,'name':'b'}",
+          updated(codec, "{'count':0,'logins':5,'name':'a'}", it -> new User(it.count, "b")));
+    }
+  }
+
+  record TwoKeys(@ListKey String one, @ListKey String other) {}
+
+  @Test
+  void aClassHasOnlyOneKey() {
+    assertRefused(() -> own(TwoKeys.class), "TwoKeys.other", "second @ListKey");
+  }
+}
