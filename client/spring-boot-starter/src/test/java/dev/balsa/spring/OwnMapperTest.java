@@ -312,7 +312,8 @@ class OwnMapperTest {
   void aLeadingUnderscoreMakesAnotherName() throws Exception {
     for (JsonCodec<Document> codec : List.of(codec(Document.class, true), own(Document.class))) {
       assertEquals(new Document(null), read(codec, "{'id':null,'_id':'a'}"));
-      assertEquals("{'_id':'a','id':'b'}", updated(codec, "{'_id':'a'}", _ -> new Document("b")));
+      assertEquals(
+          "{'_id':'a','id':'b'}", updated(codec, "{'_id':'a','id':null}", _ -> new Document("b")));
     }
   }
 

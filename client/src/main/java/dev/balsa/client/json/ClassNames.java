@@ -69,6 +69,16 @@ record ClassNames(List<Field> fields, Map<String, Field> byName, Field key, bool
     return field != null ? field : byName.get(JavaFields.stem(name));
   }
 
+  /** Refuses a record that has fields, but none of this class. An update would destroy it. */
+  void requireOwn(Json record) {
+    if (record.isObject()
+        && record.isSet()
+        && !fields.isEmpty()
+        && record.children.stream().allMatch(it -> find(it.name()) == null)) {
+      throw UnfitException.at("", "has fields, but none of its class. Is it another map's record?");
+    }
+  }
+
   /** Returns the constant of this name, alias or {@code toString}; null if the enum has none. */
   static Object constant(Enum<?> any, String text) {
     Field field = of(any.getDeclaringClass()).find(text);

@@ -202,7 +202,9 @@ final class JsonMerge {
                 && before.type != null
                 && (!each.name().equals(name)
                     || earlier.filter(unknown::contains).anyMatch(each::hasSameText));
-        if (next != null || (hasTwoNames && !literally)) {
+        // A record with only unknown fields would be unreadable.
+        boolean isLast = before.parent == null && news.isEmpty() && !unknown.isEmpty();
+        if (next != null || isLast || (hasTwoNames && !literally)) {
           merged.put(each, each.label() + (same ? each.text() : value));
         }
       }

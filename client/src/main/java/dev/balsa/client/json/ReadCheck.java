@@ -28,6 +28,10 @@ record ReadCheck(Json root, Function<String, ?> reader, Map<Json, String> respel
 
   /** Throws if a value is lost. Returns the members to respell for another read. */
   static Map<Json, String> run(Json stored, Part known, Function<String, ?> reader) {
+    if (known.type != null
+        && known.json.children.stream().allMatch(it -> stored.get(it.name()) == null)) {
+      ClassNames.of(known.type).requireOwn(stored);
+    }
     ReadCheck check = new ReadCheck(stored, reader, new HashMap<>());
     RuntimeException loss = check.compare(stored, known);
     if (loss != null && check.respelled.isEmpty()) {

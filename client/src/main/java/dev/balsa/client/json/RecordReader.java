@@ -26,7 +26,11 @@ record RecordReader(boolean shared) {
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the schema is that of V
   static <V> V read(Schema schema, String text, boolean shared) {
     try {
-      return (V) new RecordReader(shared).value(schema, Json.parse(text));
+      Json stored = Json.parse(text);
+      if (schema instanceof Schema.Fields it) {
+        ClassNames.of(it.type()).requireOwn(stored);
+      }
+      return (V) new RecordReader(shared).value(schema, stored);
     } catch (UnfitException e) {
       throw UnfitException.about("the value", e);
     }

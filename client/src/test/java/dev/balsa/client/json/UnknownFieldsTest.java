@@ -104,6 +104,18 @@ class UnknownFieldsTest {
     }
   }
 
+  record Settings(String theme) {}
+
+  @Test
+  void aRecordWithFieldsButNoneOfItsClassIsUnreadableAndNoUpdateLeavesOne() throws Exception {
+    for (JsonCodec<Settings> codec : both(Settings.class)) {
+      assertRefused(() -> Codecs.read(codec, "{'name':'Ada'}"), "none of its class");
+      assertEquals(new Settings(null), Codecs.read(codec, "{}"));
+      assertEquals(
+          "{'x':1,'theme':null}", updated(codec, "{'theme':'a','x':1}", _ -> new Settings(null)));
+    }
+  }
+
   record TwoKeys(@ListKey String one, @ListKey String other) {}
 
   @Test

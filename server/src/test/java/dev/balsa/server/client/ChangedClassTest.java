@@ -202,7 +202,8 @@ class ChangedClassTest {
               it.named.put("k", it.first);
               it.named.remove("j");
             }));
-    assertEquals("{'x':2}", updated("{'first':" + line + ",'x':2}", it -> it.first = null));
+    assertEquals(
+        "{'x':2,'first':null}", updated("{'first':" + line + ",'x':2}", it -> it.first = null));
   }
 
   @Test
@@ -214,7 +215,8 @@ class ChangedClassTest {
 
   @Test
   void anUnknownFieldOfTheSameValueIsNotTakenForAFormerName() {
-    assertEquals("{'x':'a'}", updated("{'email':'a','x':'a'}", it -> it.email = null));
+    assertEquals(
+        "{'x':'a','id':1}", updated("{'email':'a','x':'a','id':1}", it -> it.email = null));
     assertEquals("{'x':5,'id':0}", updated("{'id':5,'x':5}", it -> it.id = 0L));
   }
 
