@@ -419,7 +419,7 @@ public final class Kv {
     TxnRequest request = wire.request(txn);
     List<Put> expiringPuts = txn.expiringPuts();
     return expiringPuts.isEmpty()
-        ? calls.unary(KVGrpc.getTxnMethod(), request, safety(txn), wire::result)
+        ? calls.unary(KVGrpc.getTxnMethod(), request, safety(txn), wire.resultOf(txn))
         : new ExpiringWrite<>(
                 calls,
                 expiring,
@@ -432,13 +432,13 @@ public final class Kv {
   /** Like {@link #commit} without times to live, but does not wait for room in the queue. */
   private Reply<TxnResult> commitAtOnce(Txn txn) {
     return calls.unary(
-        KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, discarded -> {});
+        KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire.resultOf(txn), discarded -> {});
   }
 
   /** Like {@link #commit} without times to live; see {@link Calls#unaryNotingRepeats}. */
   Reply<TxnResult> commit(Txn txn, boolean inline, Runnable onRepeat) {
     return calls.unaryNotingRepeats(
-        KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, inline, onRepeat);
+        KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire.resultOf(txn), inline, onRepeat);
   }
 
   /** Like {@link #commit}; see {@link Calls#unaryInline}. */
@@ -450,7 +450,7 @@ public final class Kv {
   Reply<TxnResult> commitInline(Txn txn, Duration timeout) {
     return txn.expiringPuts().isEmpty()
         ? calls.unaryInline(
-            KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, timeout)
+            KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire.resultOf(txn), timeout)
         : commit(txn);
   }
 

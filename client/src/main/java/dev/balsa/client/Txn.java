@@ -19,9 +19,9 @@ import java.util.Set;
  *     .orElse(Get.key("state"))
  * }</pre>
  *
- * <p>Transactions are linearizable, with two exceptions: if all operations are serializable reads,
- * or there are none, the member that receives the transaction answers from its local state, which
- * may be stale.
+ * <p>Transactions are linearizable, also those with conditions alone. Only if all of its operations
+ * are {@linkplain Get#serializable serializable} reads, the member that receives a transaction
+ * checks the conditions and answers from its local state, which may be stale.
  */
 public final class Txn implements Op {
 

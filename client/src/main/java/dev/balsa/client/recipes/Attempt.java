@@ -143,6 +143,9 @@ abstract class Attempt {
         }
       }
     }
+    if (needsNoQuorum()) {
+      commit = commit.then(Get.key(reads.keySet().iterator().next()).countOnly().serializable());
+    }
     commit = commit.orElse(readAgain().stream().map(Get::key).toArray(Op[]::new));
     for (Compare each : required) {
       commit = commit.and(each);
@@ -150,7 +153,19 @@ abstract class Attempt {
     return required.isEmpty() ? commit : commit.orElse(Txn.when(required.toArray(Compare[]::new)));
   }
 
-  /** The keys that a failed commit reads. One without operations stays local to its member. */
+  /**
+   * Whether the attempt has only read, and its own linearizable reads already show what the
+   * isolation level promises. A member that lags can then cause a retry, but no wrong result.
+   */
+  private boolean needsNoQuorum() {
+    return writes.isEmpty()
+        && required.isEmpty()
+        && !reads.isEmpty()
+        && earlier.keys().isEmpty()
+        && (rules.oneRevision() || !rules.checksReads() || reads.size() == 1);
+  }
+
+  /** The keys that a failed commit reads. One that only checks reads may come from a stale member. */
   private List<Bytes> readAgain() {
     return !rules.checksReads() || (writes.isEmpty() && required.isEmpty())
         ? List.of()

@@ -54,6 +54,18 @@ class KvTest extends OnEachServer {
   }
 
   @Test
+  void aTransactionWithConditionsAloneHasAVerdictAndNoResults() {
+    long revision = client.kv().put("a", "1").await().revision();
+    TxnResult held = client.kv().commit(Txn.when(Compare.exists("a"))).await();
+    TxnResult missed = client.kv().commit(Txn.when(Compare.absent("a"))).await();
+    TxnResult nested = client.kv().commit(Txn.of(Txn.when(Compare.exists("a")))).await();
+    assertEquals(new TxnResult(held.header(), true, List.of()), held);
+    assertEquals(new TxnResult(missed.header(), false, List.of()), missed);
+    assertEquals(List.of(), nested.txn(0).results());
+    assertEquals(revision, held.revision());
+  }
+
+  @Test
   void rangesAreReadWithEveryOption() {
     putAll("c", "a", "b", "d");
     assertEquals(List.of("a", "b", "c", "d"), keys(client.kv().get(Get.prefix("")).await()));

@@ -277,9 +277,12 @@ final class KvService {
         && request.getFailureList().stream().allMatch(RequestOp::hasRequestRange);
   }
 
-  /** Whether every range is serializable, so that local state will do; true if there is none. */
+  /**
+   * Whether the caller has asked for local state: there are ranges, and all are serializable. etcd
+   * also answers from local state if there are none, which no caller has asked for.
+   */
   private static boolean isSerializable(TxnRequest request) {
-    return areSerializable(request.getSuccessList()) && areSerializable(request.getFailureList());
+    return request.getSuccessCount() + request.getFailureCount() > 0 && areSerializable(request.getSuccessList()) && areSerializable(request.getFailureList());
   }
 
   private static boolean areSerializable(List<RequestOp> ops) {

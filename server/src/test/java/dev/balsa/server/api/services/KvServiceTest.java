@@ -118,7 +118,7 @@ class KvServiceTest {
         RequestOp.newBuilder().setRequestRange(rangeOf("a").setSerializable(true)).build();
     RequestOp linear = RequestOp.newBuilder().setRequestRange(rangeOf("a")).build();
     assertEquals(2, kv.txn(txn(local, local)).getResponsesCount());
-    assertTrue(kv.txn(TxnRequest.getDefaultInstance()).getSucceeded());
+    fails(EtcdError.TIMEOUT, () -> kv.txn(TxnRequest.getDefaultInstance()));
     fails(EtcdError.TIMEOUT, () -> kv.txn(txn(local, linear)));
   }
 
