@@ -25,6 +25,8 @@ public enum GrpcError {
   WITHOUT_HTTP_2("Failed ALPN negotiation"),
   /** An HTTP response that was not gRPC. */
   PROXY_PAGE("HTTP status code"),
+  /** A member has not read the request, which is far above its limit. The text has both sizes. */
+  REQUEST_TOO_LARGE("grpc: received message larger than max"),
   /** The server has executed the request, and only its response was too large. */
   RESPONSE_TOO_LARGE("grpc: trying to send message|gRPC message exceeds maximum size"),
   /** A member lacks the whole service. */

@@ -98,7 +98,7 @@ record Retries(EndpointPool endpoints, TokenCache tokens, ClientEnvironment envi
         RetryDecision.isMissingRoute(status)
             || (call.request.isForTicket() && WriteTickets.mayBeUnrouted(status));
     if (!unrouted || !sent) {
-      return decision;
+      return decision.withSizeOf(call.request.message());
     }
     call.routes = call.routes == null ? new RouteCheck() : call.routes;
     return call.routes.judge(attempt.connection, decision.failure());

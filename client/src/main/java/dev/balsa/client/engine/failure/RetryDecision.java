@@ -1,11 +1,11 @@
 package dev.balsa.client.engine.failure;
 
+import com.google.protobuf.MessageLite;
 import dev.balsa.api.GrpcError;
 import dev.balsa.api.ServerError;
+import dev.balsa.api.TxnRequest;
 import dev.balsa.client.engine.failure.Failure.Kind;
 import io.grpc.Status;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -53,6 +53,8 @@ public record RetryDecision(Advice advice, Failure failure) {
         || GrpcError.WITHOUT_TLS.is(status)
         || GrpcError.WITHOUT_GRPC.is(status)) {
       return decide(Advice.ELSEWHERE, Kind.UNAVAILABLE, message(status, where), status);
+    } else if (GrpcError.REQUEST_TOO_LARGE.is(status)) {
+      return byCode(status, message(status, where) + LimitAdvice.REQUEST_BYTES);
     }
     return ServerError.of(status)
         .flatMap(error -> byError(error, status, where))
@@ -114,22 +116,22 @@ public record RetryDecision(Advice advice, Failure failure) {
 
   /** Adds the limit of a full store to etcd's message, if the member has named it. */
   public RetryDecision withQuota(OptionalLong quotaBytes) {
-    if (quotaBytes.isEmpty()) {
-      return this;
-    }
-    String message =
-        failure.getMessage()
-            + "; this member's quota is "
-            + sizeText(quotaBytes.getAsLong())
-            + ": delete keys or compact the history, or raise the flag quota-backend-bytes on"
-            + " every member";
-    return new RetryDecision(advice, new Failure(failure.kind(), message, failure.getCause()));
+    return quotaBytes.isEmpty() ? this : followedBy(LimitAdvice.ofQuota(quotaBytes.getAsLong()));
   }
 
-  private static String sizeText(long bytes) {
-    int power = Math.min(3, (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
-    String number = String.format(Locale.ROOT, "%.1f", bytes / (double) (1L << (10 * power)));
-    return number.replace(".0", "") + " " + List.of("bytes", "KiB", "MiB", "GiB").get(power);
+  /** Adds the size of a request to etcd's message, if the member has refused it for that. */
+  public RetryDecision withSizeOf(Object request) {
+    if (request instanceof TxnRequest txn && ServerError.TOO_MANY_OPS.is(failure)) {
+      return followedBy(LimitAdvice.ofOperations(txn));
+    }
+    return request instanceof MessageLite message && ServerError.REQUEST_TOO_LARGE.is(failure)
+        ? followedBy(LimitAdvice.ofSize(message))
+        : this;
+  }
+
+  private RetryDecision followedBy(String text) {
+    return new RetryDecision(
+        advice, new Failure(failure.kind(), failure.getMessage() + text, failure.getCause()));
   }
 
   /** Whether the cause lies with the server or the way to it, and not with the request. */
