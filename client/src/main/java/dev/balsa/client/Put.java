@@ -71,6 +71,9 @@ public final class Put implements Op {
    * and 60 s for long ones. If the way to the server repeatedly takes longer than that lease, the
    * client adds that time.
    *
+   * <p>On Balsa, the time also passes while the cluster is down or the key is in a backup. Members
+   * measure that with their wall clocks, so one that is ahead ends the key early after an outage.
+   *
    * <p>Up to 100 keys with nearly the same deadline share a lease, so do not revoke or renew it, or
    * attach other keys. Balsa revokes it when it has no keys left. etcd keeps it until it expires,
    * so there the leases of keys that you overwrite add up for as long as their time to live.

@@ -12,6 +12,9 @@ public record Lease(long id, long ttlSeconds, long remainingTtlSeconds) {
   /** The field of {@link LeaseTable#stamp}: the highest with a tag of one byte. etcd skips it. */
   private static final int STAMP_FIELD = 15;
 
+  /** The field of {@link LeaseTable#date}. etcd and release 0.3.0 skip it. */
+  private static final int DATE_FIELD = 14;
+
   static Lease parse(byte[] wire) {
     long id = 0;
     long ttl = 0;
@@ -31,10 +34,19 @@ public record Lease(long id, long ttlSeconds, long remainingTtlSeconds) {
 
   /** The stamp in the bytes of a lease; 0 if there is none. */
   static long stampIn(byte[] wire) {
+    return numberIn(wire, STAMP_FIELD);
+  }
+
+  /** The date in the bytes of a lease; 0 if there is none. */
+  static long dateIn(byte[] wire) {
+    return numberIn(wire, DATE_FIELD);
+  }
+
+  private static long numberIn(byte[] wire, int field) {
     ProtoEncoding.Cursor cursor = new ProtoEncoding.Cursor(wire);
     while (!cursor.atEnd()) {
       int tag = (int) cursor.varint();
-      if (tag == STAMP_FIELD << 3) {
+      if (tag == field << 3) {
         return cursor.varint();
       }
       cursor.skip(tag & 7);
@@ -43,16 +55,17 @@ public record Lease(long id, long ttlSeconds, long remainingTtlSeconds) {
   }
 
   /** The bytes of {@code leasepb.Lease}. */
-  byte[] wire(long stamp) {
+  byte[] wire(long stamp, long date) {
     byte[] wire =
         new byte
             [ProtoEncoding.fieldSize(id)
                 + ProtoEncoding.fieldSize(ttlSeconds)
                 + ProtoEncoding.fieldSize(remainingTtlSeconds)
-                + ProtoEncoding.fieldSize(stamp)];
+                + ProtoEncoding.fieldSize(date) + ProtoEncoding.fieldSize(stamp)];
     int at = ProtoEncoding.putField(wire, 0, 1, id);
     at = ProtoEncoding.putField(wire, at, 2, ttlSeconds);
     at = ProtoEncoding.putField(wire, at, 3, remainingTtlSeconds);
+    at = ProtoEncoding.putField(wire, at, DATE_FIELD, date);
     ProtoEncoding.putField(wire, at, STAMP_FIELD, stamp);
     return wire;
   }

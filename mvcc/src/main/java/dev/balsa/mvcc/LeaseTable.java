@@ -20,6 +20,8 @@ public final class LeaseTable {
   private final LeaseRows stamps = new LeaseRows(1);
   private int positiveStamps;
 
+  private final LeaseRows dates = new LeaseRows(1);
+
   /** Checkpoints of remaining times; few leases have one, if any. */
   private final Long2LongHashMap remaining = new Long2LongHashMap(0);
 
@@ -43,7 +45,7 @@ public final class LeaseTable {
 
   /** The heap that the leases take, without their keys. */
   long heapBytes() {
-    return rows.heapBytes() + stamps.heapBytes() + 2L * Long.BYTES * remaining.capacity();
+    return rows.heapBytes() + stamps.heapBytes() + dates.heapBytes() + 2L * Long.BYTES * remaining.capacity();
   }
 
   /** The heap that the leases and the index take. */
@@ -69,6 +71,14 @@ public final class LeaseTable {
     return stamps.find(id) ? stamps.get(0) : 0;
   }
 
+  /**
+   * The wall-clock time that the store's user keeps with a lease; 0 if there is none. A checkpoint
+   * of the lease removes it.
+   */
+  public long date(long id) {
+    return dates.find(id) ? dates.get(0) : 0;
+  }
+
   /** Whether any lease has a stamp above 0. */
   public boolean hasPositiveStamps() {
     return positiveStamps > 0;
@@ -83,11 +93,15 @@ public final class LeaseTable {
 
   private void setStamp(long id, long stamp) {
     positiveStamps += (stamp > 0 ? 1 : 0) - (stamp(id) > 0 ? 1 : 0);
-    if (stamp == 0) {
-      stamps.remove(id);
+    setUnlessZero(stamps, id, stamp);
+  }
+
+  private static void setUnlessZero(LeaseRows numbers, long id, long number) {
+    if (number == 0) {
+      numbers.remove(id);
     } else {
-      stamps.add(id);
-      stamps.set(0, stamp);
+      numbers.add(id);
+      numbers.set(0, number);
     }
   }
 
@@ -139,8 +153,9 @@ public final class LeaseTable {
   }
 
   /** Adds a lease, or replaces its data and keeps its keys. */
-  void set(Lease lease, long stamp) {
+  void set(Lease lease, long stamp, long date) {
     setStamp(lease.id(), stamp);
+    setUnlessZero(dates, lease.id(), date);
     rows.add(lease.id());
     rows.set(TTL, lease.ttlSeconds());
     if (lease.remainingTtlSeconds() != 0) {
@@ -156,6 +171,7 @@ public final class LeaseTable {
   List<byte[]> remove(long id) {
     rows.remove(id);
     setStamp(id, 0);
+    dates.remove(id);
     remaining.remove(id);
     return keysOf(id);
   }

@@ -30,7 +30,7 @@ final class LoadTarget {
       throw new MvccException(
           Kind.CORRUPT, "the record of lease " + PrintableBytes.of(key) + " is damaged");
     }
-    leases.set(lease, Lease.stampIn(value));
+    leases.set(lease, Lease.stampIn(value), Lease.dateIn(value));
     checkHeap(0);
     return true;
   }

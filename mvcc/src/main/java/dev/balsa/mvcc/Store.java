@@ -238,6 +238,11 @@ public final class Store implements AutoCloseable {
     leaseWriter().stamp(id, stamp);
   }
 
+  /** Sets the {@link LeaseTable#date} of a lease that exists; 0 removes it. */
+  public void dateLease(long id, long date) {
+    leaseWriter().date(id, date);
+  }
+
   private LeaseWriter leaseWriter() {
     checkInBatch();
     return new LeaseWriter(contents.leases, batch, contents.hash);

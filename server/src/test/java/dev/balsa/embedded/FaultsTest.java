@@ -195,6 +195,19 @@ class FaultsTest {
   }
 
   @Test
+  void timeThatPassesWhileAllAreDownEndsExpiringKeysButNoOtherLease() {
+    long lease = client.leases().grantUnattended(Duration.ofMinutes(10)).await();
+    client.kv().put(Put.of("mine", "1").withLease(lease)).await();
+    client.kv().put("token", "1", Duration.ofMinutes(10)).await();
+    balsa.members().forEach(faults::kill);
+    faults.advanceClock(Duration.ofHours(1));
+    faults.repair();
+    faults.advanceClock(Duration.ZERO);
+    assertEquals("nothing", get("token"));
+    assertEquals("1", get("mine"));
+  }
+
+  @Test
   void historyIsCompactedOnDemand() {
     long old = client.kv().put("a", "1").await().revision();
     put("a", "2");

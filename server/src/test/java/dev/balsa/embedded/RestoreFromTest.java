@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.LeaseInfo;
 import dev.balsa.programs.Eventually;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,6 +13,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -85,6 +88,26 @@ class RestoreFromTest {
   private static void assertRefused(EmbeddedBalsa.Builder builder, String words) {
     String why = assertThrows(UncheckedIOException.class, builder::start).getMessage();
     assertTrue(why.contains(words), why);
+  }
+
+  @Test
+  void anExpiringKeyAgesInASnapshotAndInTheArchivedLog() throws IOException {
+    Path file = directory.resolve("backup.db");
+    Instant aged;
+    try (EmbeddedBalsa balsa = withBackups("first").start()) {
+      Eventually.until("a backup", () -> !backups(".*\\.db").isEmpty());
+      balsa.client().kv().put("token", "", Duration.ofHours(1)).await();
+      aged = Instant.now().plusSeconds(3);
+      new ClusterAdmin(balsa.client()).saveSnapshot(file);
+    }
+    Eventually.until("the key's age", () -> Instant.now().isAfter(aged));
+    for (Path source : List.of(file, directory.resolve("backups"))) {
+      try (EmbeddedBalsa balsa = in("from-" + source.getFileName()).restoreFrom(source).start()) {
+        long lease = balsa.client().kv().get("token").await().orElseThrow().lease();
+        LeaseInfo info = balsa.client().leases().info(lease).await();
+        assertTrue(info.remainingSeconds() < info.grantedSeconds() - 1, source + ": " + info);
+      }
+    }
   }
 
   @Test

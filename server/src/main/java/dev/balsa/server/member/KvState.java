@@ -51,9 +51,12 @@ record KvState(
         config.auth().tokens().create(environment.clock(), environment.secrets("tokens"));
     AuthState auth = AuthState.load(store, tokens);
     NodeConfig node = config.node();
+    RevisionTimeRecorder times =
+        new RevisionTimeRecorder(store, environment.clock(), etcdMode.beganWithEtcd());
     LeaseTimekeeper leases =
         new LeaseTimekeeper(
             store,
+            times,
             new LeaseTimekeeper.Settings(
                 node.electionNanos(),
                 node.requestTimeoutNanos(),
@@ -74,7 +77,7 @@ record KvState(
             config.auth().bcryptCost(),
             config.auth().cachesPasswords(),
             environment.secrets("salts")),
-        new RevisionTimeRecorder(store, environment.clock(), etcdMode.beganWithEtcd()),
+        times,
         new WatchHub(store::view, config.watch()),
         new WatchAuthorizer(auth, config.auth().rechecksWatches()),
         leases);

@@ -22,10 +22,16 @@ final class LeaseProposer implements LeaseTimekeeper.Proposer {
     restored = ofMember;
   }
 
+  /** A new revision would cancel the jump of a restored cluster. */
+  @Override
+  public boolean canRevoke() {
+    return !restored.isPending();
+  }
+
   @Override
   public void revoke(
       long leaseId, long leaderTerm, Predicate<List<Entry>> isObsolete, Runnable whenDone) {
-    if (restored.isPending()) { // a new revision would cancel the jump; the expiry is repeated
+    if (!canRevoke()) { // the caller repeats it
       whenDone.run();
       return;
     }

@@ -9,7 +9,7 @@ import dev.balsa.api.PutRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.mvcc.LeaseTable;
-import dev.balsa.server.member.leases.PooledLeases;
+import dev.balsa.server.state.apply.PooledLeases;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;

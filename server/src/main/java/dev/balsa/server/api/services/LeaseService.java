@@ -20,7 +20,7 @@ import dev.balsa.server.api.calls.WriteCall;
 import dev.balsa.server.api.wire.LeaseResponse;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.member.leases.LeaseReply;
-import dev.balsa.server.member.leases.PooledLeases;
+import dev.balsa.server.state.apply.PooledLeases;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;

@@ -1,8 +1,8 @@
 package dev.balsa.server.member.leases;
 
-import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.LeaseTable;
 import dev.balsa.server.member.leases.LeaseTimekeeper.Proposer;
+import dev.balsa.server.state.apply.PooledLeases;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -127,9 +127,7 @@ final class EmptyLeaseCollector {
   }
 
   private boolean isPooledAndEmpty(long id) {
-    Lease lease = leases.get(id);
-    return lease != null
-        && PooledLeases.isPooled(id, lease.ttlSeconds())
+    return PooledLeases.isPooled(leases, id)
         && leases.keyCount(id) == 0;
   }
 

@@ -6,6 +6,7 @@ import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.PooledLeases;
 import dev.balsa.server.state.command.LeaseTimeProto.CheckpointExtension;
 import dev.balsa.server.state.command.LeaseTimeProto.LeaseProgress;
 import java.util.ArrayDeque;
@@ -209,7 +210,7 @@ final class LeaseCheckpointer {
   }
 
   /**
-   * Lets a lease be renewed in memory if the log has no checkpoint of it, and none is on its way.
+   * Lets a lease be renewed in memory if the log has no checkpoint or date of it, and none is on its way.
    * An entry whose outcome is unknown may have removed it, or a new leader has not added it yet.
    *
    * @return whether that is so
@@ -220,6 +221,7 @@ final class LeaseCheckpointer {
     if (clock.index() <= checkpointsMadeAt
         || lease == null
         || clock.hasCheckpoint(id)
+        || store.leases().date(id) != 0
         || lease.remainingTtlSeconds() != 0) {
       return false;
     }
@@ -421,6 +423,9 @@ final class LeaseCheckpointer {
   /** Adds a lease to the entry if it needs a checkpoint; otherwise it is examined again later. */
   private void examine(long id, Proposed next, long nowNanos) {
     if (clock.hasCheckpoint(id)) {
+      if (!next.renewed.contains(id) && PooledLeases.isPooled(store.leases(), id)) {
+        moveIfOutdated(id, next, nowNanos);
+      }
       return; // watched again when it is renewed
     } else if (next.renewed.contains(id)) {
       watch(id, nowNanos);
@@ -431,6 +436,19 @@ final class LeaseCheckpointer {
       next.idle.put(id, last.nanos());
     } else if (last != null) {
       watch(id, last.nanos());
+    }
+  }
+
+  /**
+   * Records that an outage has shortened an inherited lease, so that later leaders need no wall
+   * clock. A lease of release 0.3.0 gets its date in the same way.
+   */
+  private void moveIfOutdated(long id, Proposed next, long nowNanos) {
+    long idleNanos = (clock.millis() - clock.checkpointMillis(id)) * NANOS_PER_MILLI;
+    LeaseExpiryTracker.LastRenewal last = tracker.checkpointIfIdle(id, nowNanos);
+    if (last != null
+        && (store.leases().date(id) == 0 || countedNanos - last.nanos() - idleNanos > IDLE_NANOS)) {
+      next.idle.put(id, last.nanos());
     }
   }
 

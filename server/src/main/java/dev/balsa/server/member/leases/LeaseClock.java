@@ -9,6 +9,7 @@ import dev.balsa.server.state.command.LeaseTimeProto.CheckpointExtension;
 import dev.balsa.server.state.command.LeaseTimeProto.LeaseProgress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.agrona.collections.LongLongConsumer;
 
 /**
  * The replicated clock of leases: the sum of the intervals that leaders have measured on their
@@ -82,9 +83,10 @@ final class LeaseClock {
    * Applies Balsa's part of a checkpoint command. A checkpoint is skipped if its lease may have
    * been granted again since the leader made the entry.
    *
+   * @param onCheckpoint gets each lease whose checkpoint is set, and for how long it has been idle
    * @return false if the command has no such part
    */
-  boolean apply(long atIndex, byte[] data) throws InvalidProtocolBufferException {
+  boolean apply(long atIndex, byte[] data, LongLongConsumer onCheckpoint) throws InvalidProtocolBufferException {
     ByteString request = CommandCodec.decode(data).getLeaseCheckpoint().toByteString();
     CheckpointExtension extension = CheckpointExtension.parseFrom(request);
     if (!extension.hasProgress()) {
@@ -101,6 +103,7 @@ final class LeaseClock {
       id += progress.getIdleIds(i);
       if (store.leases().contains(id) && -store.leases().stamp(id) <= progress.getAppliedIndex()) {
         store.stampLease(id, millis - progress.getIdleMillis(i));
+        onCheckpoint.accept(id, progress.getIdleMillis(i));
       }
     }
     return true;

@@ -8,12 +8,14 @@ import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.AppliedEntry;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.history.RevisionTimeRecorder;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 
 /**
@@ -21,7 +23,8 @@ import java.util.function.Predicate;
  * drives the {@link LeaseExpiryTracker} and the {@link LeaseCheckpointer}. Apply thread only.
  *
  * <p>A new leader continues the time of a lease that has a checkpoint. Any other lease was renewed
- * within the last seconds, so it gets its full time, and a checkpoint at once.
+ * within the last seconds, so it gets its full time, and a checkpoint at once. After an outage, it
+ * also shortens the pooled leases by their {@link LeaseDates}.
  *
  * <p>etcd's own checkpoints are removed by a renewal, for the sake of later leaders, but never
  * used: earlier releases renewed leases without removing them.
@@ -30,6 +33,9 @@ public final class LeaseTimekeeper {
 
   /** Proposes commands that only count if this member still leads in the given term. */
   public interface Proposer {
+
+    /** Whether a revocation would be proposed now. */
+    boolean canRevoke();
 
     /** Proposes that a lease be revoked; the callback may run on any thread. */
     void revoke(
@@ -51,7 +57,10 @@ public final class LeaseTimekeeper {
   private final Settings settings;
   private final BooleanSupplier supported;
   private final Proposer proposer;
+  private final Clock time;
   private final LeaseClock clock;
+  private final LeaseDates dates;
+  private final OutageMonitor outages = new OutageMonitor();
   private final LeaseExpiryTracker tracker;
   private final LeaseCheckpointer checkpointer;
   private final RevocationPacer pacer = new RevocationPacer();
@@ -74,12 +83,14 @@ public final class LeaseTimekeeper {
    * @param supported whether every possible leader removes checkpoints and confirms its leadership
    */
   public LeaseTimekeeper(
-      Store store, Settings settings, BooleanSupplier supported, Proposer proposer, Clock time) {
+      Store store, RevisionTimeRecorder times, Settings settings, BooleanSupplier supported, Proposer proposer, Clock time) {
     this.store = store;
     this.settings = settings;
     this.supported = supported;
     this.proposer = proposer;
+    this.time = time;
     clock = new LeaseClock(store);
+    dates = new LeaseDates(store, clock, times);
     tracker = new LeaseExpiryTracker(settings.revokeRetryNanos());
     checkpointer = new LeaseCheckpointer(store, clock, tracker, proposer, this::addsCheckpoints);
     waiting = new LeaderWaitQueue(time);
@@ -102,6 +113,10 @@ public final class LeaseTimekeeper {
     return waiting;
   }
 
+  OutageMonitor outages() {
+    return outages;
+  }
+
   long electionNanos() {
     return settings.electionNanos();
   }
@@ -109,6 +124,7 @@ public final class LeaseTimekeeper {
   /** Adopts the contents of the store, after a snapshot has replaced them. */
   public void reload(long nowNanos) {
     clock.reload();
+    dates.reload();
     clockReadNanos = nowNanos;
     tracker.replaced(store.leases().all(), nowNanos);
   }
@@ -118,13 +134,17 @@ public final class LeaseTimekeeper {
    * meanwhile: a client that sees a lease revoked must not be able to renew it.
    */
   public void applied(Entry entry, AppliedEntry applied, long nowNanos) throws IOException {
+    dates.update();
     if (applied.kind() == CommandKind.LEASE_CHECKPOINT) {
-      clockReadNanos = clock.apply(entry.index(), entry.data()) ? nowNanos : clockReadNanos;
+      boolean advanced =
+          clock.apply(entry.index(), entry.data(), (id, idle) -> dates.date(id, entry.term(), idle));
+      clockReadNanos = advanced ? nowNanos : clockReadNanos;
     } else if (applied.kind() == CommandKind.LEASE_GRANT
         && applied.outcome() instanceof CommandOutcome.LeaseGranted granted) {
       if (supported.getAsBoolean()) {
         clock.granted(granted.id(), entry.index());
       }
+      dates.date(granted.id(), entry.term(), 0);
     } else if (applied.kind() == CommandKind.LEASE_REVOKE && applied.leaseId() != 0) {
       tracker.removeRevoked(applied.leaseId());
       pacer.remove(applied.leaseId());
@@ -147,6 +167,9 @@ public final class LeaseTimekeeper {
         checkpointer.watch(lease.id(), nowNanos);
         if (collector != null) {
           collector.granted(lease.id());
+        }
+        if (tracker.isPrimary() && store.leases().date(lease.id()) != 0) {
+          tracker.checkpointIfIdle(lease.id(), nowNanos); // a renewal has to remove the date
         }
       }
     } else if (applied.kind() == CommandKind.LEASE_REVOKE && applied.leaseId() != 0) {
@@ -177,7 +200,7 @@ public final class LeaseTimekeeper {
     // The old leader may have lived until just before its next tick.
     long uncountedNanos =
         Math.max(0, Math.min(nowNanos - clockReadNanos, LeaseCheckpointer.MAX_TICK_NANOS));
-    Takeover takeover = new Takeover(uncountedNanos);
+    Takeover takeover = new Takeover(uncountedNanos, outages.mayFollowOutage(nowNanos));
     tracker.promote(takeover, nowNanos, nowNanos + LeadershipCheck.OVERLAP_NANOS, electedTerm);
     checkpointer.promote(nowNanos, nowNanos - uncountedNanos, electedNanos);
     collector =
@@ -201,6 +224,9 @@ public final class LeaseTimekeeper {
 
   /** Proposes the revocation of expired leases, and returns their number. */
   public int expire(long nowNanos) {
+    if (!proposer.canRevoke()) {
+      return 0;
+    }
     LongConsumer revoke =
         id ->
             proposer.revoke(
@@ -228,8 +254,8 @@ public final class LeaseTimekeeper {
 
   /** When {@link #doWork} and {@link #expire} should be called next. */
   public long deadlineNanos() {
-    return Math.min(
-        pacer.deadlineNanos(), Math.min(tracker.deadlineNanos(), checkpointer.deadlineNanos()));
+    long expiryNanos = Math.min(pacer.deadlineNanos(), tracker.deadlineNanos());
+    return Math.min(proposer.canRevoke() ? expiryNanos : Long.MAX_VALUE, checkpointer.deadlineNanos());
   }
 
   /** Fails the requests that wait for the log or for a leader. */
@@ -248,16 +274,27 @@ public final class LeaseTimekeeper {
     private final long overlapNanos =
         Math.max(LeadershipCheck.OVERLAP_NANOS, continues ? 0 : settings.electionNanos());
 
-    Takeover(long uncountedNanos) {
+    private final LongUnaryOperator leftByDate;
+
+    Takeover(long uncountedNanos, boolean followsOutage) {
       this.uncountedNanos = uncountedNanos;
+      // Without checkpoints, only the dates remember an earlier outage.
+      leftByDate =
+          followsOutage || !continues
+              ? dates.leftAt(time.wallMillis(), electedTerm)
+              : _ -> Long.MAX_VALUE;
+    }
+
+    @Override
+    public long leftNanos(long id) {
+      return Math.min(leftByCheckpoint(id), leftByDate.applyAsLong(id));
     }
 
     /**
      * A lease that is about to expire lasts up to an election timeout longer, so that its holder
      * can find the new leader. That is not recorded, so it does not add up.
      */
-    @Override
-    public long leftNanos(long id) {
+    private long leftByCheckpoint(long id) {
       long ttlNanos = TimeUnit.SECONDS.toNanos(store.leases().get(id).ttlSeconds());
       if (!continues || !clock.hasCheckpoint(id)) {
         return ttlNanos + overlapNanos;
@@ -274,6 +311,7 @@ public final class LeaseTimekeeper {
     public boolean isCheckpointed(long id) {
       return continues
           || clock.hasCheckpoint(id)
+          || store.leases().date(id) != 0
           || store.leases().get(id).remainingTtlSeconds() != 0;
     }
 

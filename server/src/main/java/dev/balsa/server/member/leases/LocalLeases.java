@@ -2,6 +2,7 @@ package dev.balsa.server.member.leases;
 
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.Store;
+import dev.balsa.raft.node.NodeStatus;
 import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -34,6 +35,7 @@ public final class LocalLeases implements LeaseApi {
   private final LeadershipCheck leadership;
   private final LeaderWaitQueue waiting;
   private final LeaseRouter router;
+  private final OutageMonitor outages;
   private final long electionNanos;
   private final ReadBarrier barrier;
   private final LeaseForwarder peers;
@@ -57,6 +59,7 @@ public final class LocalLeases implements LeaseApi {
     this.checkpointer = timekeeper.checkpointer();
     this.leadership = new LeadershipCheck(node, environment.clock());
     this.waiting = timekeeper.waiting();
+    this.outages = timekeeper.outages();
     this.electionNanos = timekeeper.electionNanos();
     this.router = new LeaseRouter(node, peers, waiting, environment.clock(), electionNanos);
     this.barrier = barrier;
@@ -101,6 +104,10 @@ public final class LocalLeases implements LeaseApi {
   public void observeLeader(long nowNanos) {
     leadership.refuseUnlessLeading();
     router.observe(nowNanos);
+    NodeStatus status = node.status();
+    if (status.leaderId() != 0 && status.term() == store.view().appliedTerm()) {
+      outages.sawLeader(nowNanos);
+    }
   }
 
   /**

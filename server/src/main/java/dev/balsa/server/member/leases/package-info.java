@@ -4,7 +4,8 @@
  * other members forward renewals to it ({@link dev.balsa.server.member.leases.LocalLeases}). The
  * log carries enough of their time for the next leader to continue ({@link
  * dev.balsa.server.member.leases.LeaseTimekeeper}). The leader also revokes the shared leases of
- * expiring keys when they are empty ({@link dev.balsa.server.member.leases.EmptyLeaseCollector}).
+ * expiring keys when they are empty ({@link dev.balsa.server.member.leases.EmptyLeaseCollector}),
+ * and counts an outage against their time ({@link dev.balsa.server.member.leases.LeaseDates}).
  *
  * <p>The leader records a lease in the log once it has gone four seconds without a renewal, and
  * commits its next renewal before it answers. Such renewals share entries; more frequent ones stay

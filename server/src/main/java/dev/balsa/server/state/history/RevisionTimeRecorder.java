@@ -37,7 +37,6 @@ public final class RevisionTimeRecorder {
 
   private boolean moveFinished;
 
-  /** The term of the last time in the log. */
   private long loggedTerm;
 
   private long loggedSecond;
@@ -122,6 +121,19 @@ public final class RevisionTimeRecorder {
     }
     // A new leader may add a few entries without a time before it has applied the finish.
     second = term == loggedTerm || moveFinished ? loggedSecond : 0;
+  }
+
+  /** The term of the last time in the log. */
+  public long loggedTerm() {
+    return loggedTerm;
+  }
+
+  /**
+   * The end of the last second in the log, in milliseconds since 1970; 0 if there is none. By their
+   * leader's clock, the entries of {@link #loggedTerm} so far were made before it.
+   */
+  public long loggedMillis() {
+    return loggedSecond == 0 ? 0 : (loggedSecond + 1) * MILLIS_PER_SECOND;
   }
 
   /**

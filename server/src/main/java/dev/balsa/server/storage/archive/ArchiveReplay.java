@@ -13,6 +13,7 @@ import dev.balsa.server.state.apply.CommandCodec;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
+import dev.balsa.server.state.apply.PooledLeases;
 import dev.balsa.server.state.apply.RevisionRaise;
 import dev.balsa.server.state.auth.AuthConfig;
 import dev.balsa.server.state.auth.AuthState;
@@ -42,6 +43,9 @@ public final class ArchiveReplay {
 
   /** When the entries were applied, for entries without a time of their own. */
   private long wallMillis;
+
+  /** When the last entry of their chunk was applied. */
+  private long endMillis;
 
   private final long lastRevision;
   private final BiConsumer<Long, AppliedEntry> listener;
@@ -75,8 +79,8 @@ public final class ArchiveReplay {
   }
 
   /**
-   * Whether an entry changes nothing that a restore brings back. Leases get their full time again,
-   * and clients log in again.
+   * Whether an entry changes nothing that a restore brings back. Leases start again, from their dates or
+   * with their full time, and clients log in again.
    */
   static boolean ignores(Entry entry) {
     if (entry.type() != EntryType.NORMAL) {
@@ -123,6 +127,7 @@ public final class ArchiveReplay {
    */
   public void apply(ChunkHeader header, List<Entry> entries, long lastIndex) {
     wallMillis = header.marks().get(0).wallMillis();
+    endMillis = header.marks().getLast().wallMillis();
     int at = 0;
     while (at < entries.size() && entries.get(at).index() <= lastIndex && !isDone()) {
       store.beginBatch();
@@ -158,6 +163,10 @@ public final class ArchiveReplay {
       record(applied, auth.snapshot().isEnabled() ? next.data() : null);
       if (applied.kind() == CommandKind.AUTOPILOT) {
         cluster.resetAutopilotForRestore();
+      } else if (applied.kind() == CommandKind.LEASE_GRANT && !etcdMode.isOn()) {
+        // The time of an entry that follows its backup within a second is in an earlier entry.
+        boolean timed = times.loggedTerm() == next.term();
+        PooledLeases.date(store, applied.leaseId(), timed ? times.loggedMillis() : endMillis);
       }
       compacted = applied.kind() == CommandKind.COMPACTION || RevisionRaise.isCommand(next.data());
       listener.accept(index, applied);

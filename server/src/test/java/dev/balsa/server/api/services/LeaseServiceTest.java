@@ -13,7 +13,7 @@ import dev.balsa.api.LeaseLeasesRequest;
 import dev.balsa.api.LeaseLeasesResponse;
 import dev.balsa.api.WireExtension;
 import dev.balsa.server.api.transport.ServerFixture;
-import dev.balsa.server.member.leases.PooledLeases;
+import dev.balsa.server.state.apply.PooledLeases;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;

@@ -58,6 +58,9 @@ public final class ManualEnvironment implements Environment {
   /** Whether background tasks wait, as if all threads were busy. */
   public boolean backgroundStands;
 
+  /** What is added to the wall clock. */
+  public long wallOffsetMillis;
+
   private long nowNanos = 1_000_000_000L;
 
   public ManualEnvironment(Disk disk, long seed) {
@@ -117,7 +120,7 @@ public final class ManualEnvironment implements Environment {
 
       @Override
       public long wallMillis() {
-        return nowNanos / 1_000_000;
+        return nowNanos / 1_000_000 + wallOffsetMillis;
       }
     };
   }

@@ -1,8 +1,12 @@
-package dev.balsa.server.member.leases;
+package dev.balsa.server.state.apply;
+
+import dev.balsa.mvcc.Lease;
+import dev.balsa.mvcc.LeaseTable;
+import dev.balsa.mvcc.Store;
 
 /**
  * Marks the leases that the Java client shares among expiring keys, and that the leader therefore
- * revokes when they are empty.
+ * revokes when they are empty, or past their time by the wall clock.
  *
  * <p>The mark is in the ID, so it survives backups and earlier releases, which see an ordinary
  * lease: the lower 32 bits are a hash of the upper 31 and of the time to live. This is a format. A
@@ -18,8 +22,24 @@ public final class PooledLeases {
     return withMark(Math.max(1, mix(unique) >>> 33), ttlSeconds);
   }
 
-  /** Whether a lease has the mark. */
-  static boolean isPooled(long id, long ttlSeconds) {
+  /** Whether a lease exists and has the mark. */
+  public static boolean isPooled(LeaseTable leases, long id) {
+    Lease lease = leases.get(id);
+    return lease != null && isPooled(id, lease.ttlSeconds());
+  }
+
+  /**
+   * Stores from when the time of a lease counts, if it has the mark.
+   *
+   * @param wallMillis must not be too early; not positive if unknown
+   */
+  public static void date(Store store, long id, long wallMillis) {
+    if (isPooled(store.leases(), id)) {
+      store.dateLease(id, Math.max(0, wallMillis));
+    }
+  }
+
+  private static boolean isPooled(long id, long ttlSeconds) {
     return id >> 32 > 0 && id == withMark(id >> 32, ttlSeconds);
   }
 
