@@ -438,7 +438,12 @@ public final class Kv {
   /** Like {@link #commit} without times to live; see {@link Calls#unaryNotingRepeats}. */
   Reply<TxnResult> commit(Txn txn, boolean inline, Runnable onRepeat) {
     return calls.unaryNotingRepeats(
-        KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire.resultOf(txn), inline, onRepeat);
+        KVGrpc.getTxnMethod(),
+        wire.request(txn),
+        safety(txn),
+        wire.resultOf(txn),
+        inline,
+        onRepeat);
   }
 
   /** Like {@link #commit}; see {@link Calls#unaryInline}. */

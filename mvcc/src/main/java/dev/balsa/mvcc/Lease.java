@@ -61,7 +61,8 @@ public record Lease(long id, long ttlSeconds, long remainingTtlSeconds) {
             [ProtoEncoding.fieldSize(id)
                 + ProtoEncoding.fieldSize(ttlSeconds)
                 + ProtoEncoding.fieldSize(remainingTtlSeconds)
-                + ProtoEncoding.fieldSize(date) + ProtoEncoding.fieldSize(stamp)];
+                + ProtoEncoding.fieldSize(date)
+                + ProtoEncoding.fieldSize(stamp)];
     int at = ProtoEncoding.putField(wire, 0, 1, id);
     at = ProtoEncoding.putField(wire, at, 2, ttlSeconds);
     at = ProtoEncoding.putField(wire, at, 3, remainingTtlSeconds);

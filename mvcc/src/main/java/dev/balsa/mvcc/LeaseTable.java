@@ -45,7 +45,10 @@ public final class LeaseTable {
 
   /** The heap that the leases take, without their keys. */
   long heapBytes() {
-    return rows.heapBytes() + stamps.heapBytes() + dates.heapBytes() + 2L * Long.BYTES * remaining.capacity();
+    return rows.heapBytes()
+        + stamps.heapBytes()
+        + dates.heapBytes()
+        + 2L * Long.BYTES * remaining.capacity();
   }
 
   /** The heap that the leases and the index take. */

@@ -165,7 +165,9 @@ abstract class Attempt {
         && (rules.oneRevision() || !rules.checksReads() || reads.size() == 1);
   }
 
-  /** The keys that a failed commit reads. One that only checks reads may come from a stale member. */
+  /**
+   * The keys that a failed commit reads. One that only checks reads may come from a stale member.
+   */
   private List<Bytes> readAgain() {
     return !rules.checksReads() || (writes.isEmpty() && required.isEmpty())
         ? List.of()

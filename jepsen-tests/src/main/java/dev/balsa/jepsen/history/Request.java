@@ -17,13 +17,16 @@ public sealed interface Request {
   }
 
   /**
-   * Whether any member may answer from its local, possibly stale state: true if it consists of one or more
-   * serializable ranges.
+   * Whether any member may answer from its local, possibly stale state: true if it consists of one
+   * or more serializable ranges.
    */
   default boolean isSerializable() {
     return switch (this) {
       case Range range -> range.serializable();
-      case Txn txn -> txn.readOnly() && txn.parts().findAny().isPresent() && txn.parts().allMatch(Request::isSerializable);
+      case Txn txn ->
+          txn.readOnly()
+              && txn.parts().findAny().isPresent()
+              && txn.parts().allMatch(Request::isSerializable);
       case Put _, Delete _, Compact _, Grant _, Revoke _, KeepAlive _, TimeToLive _ -> false;
     };
   }

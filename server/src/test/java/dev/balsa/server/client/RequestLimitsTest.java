@@ -85,6 +85,7 @@ class RequestLimitsTest extends OnEachServer {
     assertCounts(129, () -> client.kv().commit(nested).await());
     assertCounts(
         130,
-        () -> Stm.with(client).execute(tx -> IntStream.range(0, 130).forEach(i -> tx.get("a" + i))));
+        () ->
+            Stm.with(client).execute(tx -> IntStream.range(0, 130).forEach(i -> tx.get("a" + i))));
   }
 }

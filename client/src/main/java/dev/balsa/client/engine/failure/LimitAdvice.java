@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Says what has exceeded a member's limit, and which flag sets it. Members use etcd's wording, which
- * has neither, so these texts follow theirs.
+ * Says what has exceeded a member's limit, and which flag sets it. Members use etcd's wording,
+ * which has neither, so these texts follow theirs.
  */
 final class LimitAdvice {
 

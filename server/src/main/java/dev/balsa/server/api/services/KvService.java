@@ -282,7 +282,9 @@ final class KvService {
    * also answers from local state if there are none, which no caller has asked for.
    */
   private static boolean isSerializable(TxnRequest request) {
-    return request.getSuccessCount() + request.getFailureCount() > 0 && areSerializable(request.getSuccessList()) && areSerializable(request.getFailureList());
+    return request.getSuccessCount() + request.getFailureCount() > 0
+        && areSerializable(request.getSuccessList())
+        && areSerializable(request.getFailureList());
   }
 
   private static boolean areSerializable(List<RequestOp> ops) {

@@ -127,8 +127,7 @@ final class EmptyLeaseCollector {
   }
 
   private boolean isPooledAndEmpty(long id) {
-    return PooledLeases.isPooled(leases, id)
-        && leases.keyCount(id) == 0;
+    return PooledLeases.isPooled(leases, id) && leases.keyCount(id) == 0;
   }
 
   long heapBytes() {

@@ -210,8 +210,9 @@ final class LeaseCheckpointer {
   }
 
   /**
-   * Lets a lease be renewed in memory if the log has no checkpoint or date of it, and none is on its way.
-   * An entry whose outcome is unknown may have removed it, or a new leader has not added it yet.
+   * Lets a lease be renewed in memory if the log has no checkpoint or date of it, and none is on
+   * its way. An entry whose outcome is unknown may have removed it, or a new leader has not added
+   * it yet.
    *
    * @return whether that is so
    */

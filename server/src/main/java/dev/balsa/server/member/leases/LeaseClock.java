@@ -86,7 +86,8 @@ final class LeaseClock {
    * @param onCheckpoint gets each lease whose checkpoint is set, and for how long it has been idle
    * @return false if the command has no such part
    */
-  boolean apply(long atIndex, byte[] data, LongLongConsumer onCheckpoint) throws InvalidProtocolBufferException {
+  boolean apply(long atIndex, byte[] data, LongLongConsumer onCheckpoint)
+      throws InvalidProtocolBufferException {
     ByteString request = CommandCodec.decode(data).getLeaseCheckpoint().toByteString();
     CheckpointExtension extension = CheckpointExtension.parseFrom(request);
     if (!extension.hasProgress()) {

@@ -83,7 +83,12 @@ public final class LeaseTimekeeper {
    * @param supported whether every possible leader removes checkpoints and confirms its leadership
    */
   public LeaseTimekeeper(
-      Store store, RevisionTimeRecorder times, Settings settings, BooleanSupplier supported, Proposer proposer, Clock time) {
+      Store store,
+      RevisionTimeRecorder times,
+      Settings settings,
+      BooleanSupplier supported,
+      Proposer proposer,
+      Clock time) {
     this.store = store;
     this.settings = settings;
     this.supported = supported;
@@ -137,7 +142,8 @@ public final class LeaseTimekeeper {
     dates.update();
     if (applied.kind() == CommandKind.LEASE_CHECKPOINT) {
       boolean advanced =
-          clock.apply(entry.index(), entry.data(), (id, idle) -> dates.date(id, entry.term(), idle));
+          clock.apply(
+              entry.index(), entry.data(), (id, idle) -> dates.date(id, entry.term(), idle));
       clockReadNanos = advanced ? nowNanos : clockReadNanos;
     } else if (applied.kind() == CommandKind.LEASE_GRANT
         && applied.outcome() instanceof CommandOutcome.LeaseGranted granted) {
@@ -255,7 +261,8 @@ public final class LeaseTimekeeper {
   /** When {@link #doWork} and {@link #expire} should be called next. */
   public long deadlineNanos() {
     long expiryNanos = Math.min(pacer.deadlineNanos(), tracker.deadlineNanos());
-    return Math.min(proposer.canRevoke() ? expiryNanos : Long.MAX_VALUE, checkpointer.deadlineNanos());
+    return Math.min(
+        proposer.canRevoke() ? expiryNanos : Long.MAX_VALUE, checkpointer.deadlineNanos());
   }
 
   /** Fails the requests that wait for the log or for a leader. */

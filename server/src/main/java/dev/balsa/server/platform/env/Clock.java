@@ -7,8 +7,8 @@ public interface Clock {
   long nanoTime();
 
   /**
-   * Returns the machine's time in milliseconds since 1970, which may jump. For log lines, ids
-   * and what has to outlast a restart; never for timeouts.
+   * Returns the machine's time in milliseconds since 1970, which may jump. For log lines, ids and
+   * what has to outlast a restart; never for timeouts.
    */
   long wallMillis();
 

@@ -79,8 +79,8 @@ public final class ArchiveReplay {
   }
 
   /**
-   * Whether an entry changes nothing that a restore brings back. Leases start again, from their dates or
-   * with their full time, and clients log in again.
+   * Whether an entry changes nothing that a restore brings back. Leases start again, from their
+   * dates or with their full time, and clients log in again.
    */
   static boolean ignores(Entry entry) {
     if (entry.type() != EntryType.NORMAL) {

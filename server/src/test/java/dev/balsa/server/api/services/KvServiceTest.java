@@ -7,7 +7,6 @@ import static dev.balsa.server.api.services.Calls.putOf;
 import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.Compare;
