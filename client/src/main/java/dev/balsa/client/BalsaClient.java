@@ -325,6 +325,16 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * that have it.
      */
     public Builder namespace(String prefix) {
+      KeyClaims.requireSeparator(
+          "namespace", prefix, "keep keys that are stored already with the builder's namespaceWithoutSeparator");
+      return namespaceWithoutSeparator(prefix);
+    }
+
+    /**
+     * Like {@link #namespace}, for a prefix that may end in a letter or digit. The namespace {@code
+     * "tenant1"} also has the keys of {@code "tenant10"}.
+     */
+    public Builder namespaceWithoutSeparator(String prefix) {
       namespace = Bytes.of(prefix);
       return this;
     }

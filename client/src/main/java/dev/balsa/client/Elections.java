@@ -43,8 +43,12 @@ public final class Elections {
         .acquire(WaitLimit.FOREVER, first -> new Leadership(queues.kv, first));
   }
 
-  private QueueTicket ticket(String election, Lease lease, Bytes proposal) {
+  private void claim(String election) {
     queues.kv.claims.addRecipe("election", election, election + "/");
+  }
+
+  private QueueTicket ticket(String election, Lease lease, Bytes proposal) {
+    claim(election);
     return new QueueTicket(queues, election, lease, QueuePolicy.exclusive(), proposal, false);
   }
 
@@ -64,6 +68,7 @@ public final class Elections {
 
   /** Returns the leader's key, whose value is its proposal; empty if there is no leader. */
   public Reply<Optional<KeyValue>> leader(String election) {
+    claim(election);
     return (Reply<Optional<KeyValue>>)
         QueueKeys.first(queues.kv, Bytes.of(election + "/")).thenApply(GetResult::first);
   }
@@ -73,6 +78,7 @@ public final class Elections {
    * changes; empty while there is no leader. Changes in quick succession may be reported as one.
    */
   public Observation observe(String election, Consumer<Optional<KeyValue>> observer) {
+    claim(election);
     return new Observation(queues.engine, this, queues.watches, election, observer).begin();
   }
 }

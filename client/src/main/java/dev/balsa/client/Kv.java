@@ -112,26 +112,25 @@ public final class Kv {
    *     message names the field
    */
   public <V> SharedMap<V> map(String prefix, Class<V> type) {
-    return map(prefix, ValueCodec.of(type));
+    return map(prefix, ValueCodec.of(type), type);
   }
 
   /**
    * Returns the records under a prefix, such as {@code "items/"}, as a typed map. Every key with
-   * the prefix is a record, so the client refuses a lock, election, counter, job or group whose
-   * keys would have it. For that, it remembers its first 10,000 maps, and as many of the others.
+   * the prefix is a record, so the client refuses a lock, election, counter, job, group or service whose keys would have it. One map may lie inside another only if both have the same class, or the same codec object; the same prefix may have several. For that, the client remembers its first 10,000 maps, and as many of the others.
    *
-   * @throws IllegalArgumentException if the prefix ends in a letter or digit, or if this client has
-   *     a lock, election, counter, job or group whose keys have the prefix
+   * @throws IllegalArgumentException if the prefix ends in a letter or digit, or overlaps with another of this client in such a way
    */
   public <V> SharedMap<V> map(String prefix, ValueCodec<V> codec) {
-    if (!prefix.isEmpty() && Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
-      throw new IllegalArgumentException(
-          ("the map \"%1$s\" would also count, read and clear keys such as \"%1$ss/1\": end its"
-                  + " prefix with a separator, as in \"%1$s/\", or keep records that are stored"
-                  + " already with kv().mapWithoutSeparator(\"%1$s\", codec)")
-              .formatted(prefix));
-    }
-    return mapWithoutSeparator(prefix, codec);
+    return map(prefix, codec, codec);
+  }
+
+  private <V> SharedMap<V> map(String prefix, ValueCodec<V> codec, Object format) {
+    KeyClaims.requireSeparator(
+        "map",
+        prefix,
+        "keep records that are stored already with kv().mapWithoutSeparator(\"%s\", codec)".formatted(prefix));
+    return claim(prefix, codec, format);
   }
 
   /**
@@ -139,8 +138,12 @@ public final class Kv {
    * {@code "user"} also has the key {@code users/1}, as the record {@code s/1}.
    */
   public <V> SharedMap<V> mapWithoutSeparator(String prefix, ValueCodec<V> codec) {
+    return claim(prefix, codec, codec);
+  }
+
+  private <V> SharedMap<V> claim(String prefix, ValueCodec<V> codec, Object format) {
     SharedMap<V> map = new SharedMap<>(this, Bytes.of(prefix), codec, 0);
-    claims.addMap(prefix);
+    claims.addMap(prefix, format);
     return map;
   }
 

@@ -40,6 +40,9 @@ public final class ValueCodec<V> {
     B convert(A value) throws Exception;
   }
 
+  /** One object, so that maps of text may lie inside each other. */
+  private static final ValueCodec<String> TEXT = ofText(value -> value, text -> text);
+
   private final Converter<V, Bytes> encoder;
   private final Converter<Bytes, V> decoder;
 
@@ -61,7 +64,7 @@ public final class ValueCodec<V> {
 
   /** Returns a codec that stores strings in UTF-8. */
   public static ValueCodec<String> text() {
-    return ofText(value -> value, text -> text);
+    return TEXT;
   }
 
   /** Returns a codec that stores values as text in UTF-8. For JSON, use {@link #ofJson}. */

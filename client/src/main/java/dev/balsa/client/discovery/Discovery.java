@@ -1,5 +1,6 @@
 package dev.balsa.client.discovery;
 
+import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>The services {@code shop} and {@code shop/cart} are independent here, although etcd's own
  * clients find the endpoints of both under {@code shop}. For that, the name of an endpoint has no
- * slash, unless it is its address.
+ * slash, unless it is its address. A service whose keys would lie inside a map of this client, or among those of a lock or an election, is refused with an {@link IllegalArgumentException}.
  *
  * <pre>{@code
  * Discovery discovery = new Discovery(client);
@@ -53,12 +54,12 @@ public final class Discovery {
                   + " without a slash, or its address as its name")
               .formatted(endpoint.name(), service));
     }
-    return new Registration(client, prefix(service) + endpoint.name(), endpoint, ttl).begin();
+    return new Registration(client, claim(service) + endpoint.name(), endpoint, ttl).begin();
   }
 
   /** Returns the currently registered endpoints, sorted by name. */
   public CompletionStage<List<ServiceEndpoint>> list(String service) {
-    String prefix = prefix(service);
+    String prefix = claim(service);
     return client
         .kv()
         .get(Get.prefix(prefix))
@@ -85,7 +86,13 @@ public final class Discovery {
   }
 
   KeyRangeCache follow(String service) {
-    return KeyRangeCache.follow(client, KeyRange.prefix(prefix(service)));
+    return KeyRangeCache.follow(client, KeyRange.prefix(claim(service)));
+  }
+
+  /** Returns the prefix of a service, unless this client has given it another owner. */
+  private String claim(String service) {
+    KeyClaims.of(client).addRecipe("service", service, prefix(service));
+    return prefix(service);
   }
 
   static String prefix(String service) {

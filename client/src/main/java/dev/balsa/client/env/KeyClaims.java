@@ -1,15 +1,14 @@
 package dev.balsa.client.env;
 
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Keeps the keys of a client's locks, elections, counters, jobs and groups out of its maps, which
- * would count, read and clear them as records. Thread-safe.
+ * Gives each prefix of a client one owner. A map counts, reads and clears every key with its prefix,
+ * so only a map of the same format may lie inside it. Thread-safe.
  */
 public final class KeyClaims {
 
@@ -19,7 +18,13 @@ public final class KeyClaims {
    */
   private static final int MAX_REMEMBERED = 10_000;
 
-  private final Set<String> maps = new HashSet<>();
+  /** Their keys have the same layout, so one name may serve both. */
+  private static final Set<String> QUEUES = Set.of("lock", "election");
+
+  /** Stands for the formats of a prefix that has several, as during a migration. */
+  private static final Object MIXED = new Object();
+
+  private final NavigableMap<String, Object> mapFormats = new TreeMap<>();
   private final BitSet mapLengths = new BitSet();
   private final NavigableMap<String, Recipe> recipes = new TreeMap<>();
 
@@ -31,18 +36,51 @@ public final class KeyClaims {
   }
 
   /**
-   * Notes a map.
+   * Refuses a prefix that ends in a letter or digit, because longer names begin with it, too.
    *
-   * @throws IllegalArgumentException if it would contain the keys of a recipe
+   * @param owner such as "map"
+   * @param remedy how to keep the keys that are stored already
+   * @throws IllegalArgumentException if it has no separator
    */
-  public synchronized void addMap(String prefix) {
+  public static void requireSeparator(String owner, String prefix, String remedy) {
+    if (!prefix.isEmpty() && Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
+      throw new IllegalArgumentException(
+          ("the %1$s \"%2$s\" would also have keys such as \"%2$ss/1\": end its prefix with a"
+                  + " separator, as in \"%2$s/\", or %3$s")
+              .formatted(owner, prefix, remedy));
+    }
+  }
+
+  /**
+   * Notes a map. Several with the same prefix are views of the same records, in any format.
+   *
+   * @param format its class or codec
+   * @throws IllegalArgumentException if it would contain the keys of a recipe, or if it and a map of
+   *     another format would lie one inside the other
+   */
+  public synchronized void addMap(String prefix, Object format) {
     Map.Entry<String, Recipe> next = recipes.ceilingEntry(prefix);
     if (next != null && next.getKey().startsWith(prefix)) {
       throw overlap(next.getValue(), prefix);
     }
-    if (maps.size() < MAX_REMEMBERED) {
+    Object known = mapFormats.get(prefix);
+    if (format.equals(known)) {
+      return;
+    }
+    String outer = mapAround(prefix, prefix.length() - 1);
+    if (outer != null && !format.equals(mapFormats.get(outer))) {
+      throw nested(outer, prefix);
+    }
+    for (Map.Entry<String, Object> inner : mapFormats.tailMap(prefix, false).entrySet()) {
+      if (!inner.getKey().startsWith(prefix)) {
+        break;
+      } else if (!format.equals(inner.getValue())) {
+        throw nested(prefix, inner.getKey());
+      }
+    }
+    if (known != null || mapFormats.size() < MAX_REMEMBERED) {
       mapLengths.set(prefix.length());
-      maps.add(prefix);
+      mapFormats.put(prefix, known == null ? format : MIXED);
     }
   }
 
@@ -51,20 +89,45 @@ public final class KeyClaims {
    *
    * @param kind such as "lock"
    * @param prefix of all its keys
-   * @throws IllegalArgumentException if they would lie inside a map
+   * @throws IllegalArgumentException if they would lie inside a map, or among those of another kind
    */
   public synchronized void addRecipe(String kind, String name, String prefix) {
-    for (int length = mapLengths.previousSetBit(prefix.length());
+    String map = mapAround(prefix, prefix.length());
+    if (map != null) {
+      throw overlap(new Recipe(kind, name), map);
+    }
+    Recipe known = recipes.get(prefix);
+    if (known == null && recipes.size() < MAX_REMEMBERED) {
+      recipes.put(prefix, new Recipe(kind, name));
+    } else if (known != null
+        && !known.kind().equals(kind)
+        && !(QUEUES.contains(kind) && QUEUES.contains(known.kind()))) {
+      throw new IllegalArgumentException(
+          ("the %1$s \"%2$s\" would share the prefix \"%3$s\" with the %4$s \"%5$s\": give it another"
+                  + " name, such as \"%1$ss/%2$s\"")
+              .formatted(kind, name, prefix, known.kind(), known.name()));
+    }
+  }
+
+  /** Returns the longest map of at most this length that has a key; null if there is none. */
+  private String mapAround(String key, int maxLength) {
+    for (int length = mapLengths.previousSetBit(maxLength);
         length >= 0;
         length = mapLengths.previousSetBit(length - 1)) {
-      String start = prefix.substring(0, length);
-      if (maps.contains(start)) {
-        throw overlap(new Recipe(kind, name), start);
+      String start = key.substring(0, length);
+      if (mapFormats.containsKey(start)) {
+        return start;
       }
     }
-    if (recipes.size() < MAX_REMEMBERED) {
-      recipes.putIfAbsent(prefix, new Recipe(kind, name));
-    }
+    return null;
+  }
+
+  private static IllegalArgumentException nested(String outer, String inner) {
+    return new IllegalArgumentException(
+        ("the map \"%2$s\" would lie inside the map \"%1$s\", which would read, rewrite and clear its"
+                + " records as its own: give both the same class or codec object, or move one so that"
+                + " neither prefix begins with the other")
+            .formatted(outer, inner));
   }
 
   private static IllegalArgumentException overlap(Recipe recipe, String map) {
