@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import dev.balsa.api.HostLibrary;
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.EngineEndpoints;
@@ -230,6 +231,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
    */
   @Override
   public void close() {
+    RetriedFunction.runOutside(this::shutDown); // what it releases is no write of the caller
+  }
+
+  private void shutDown() {
     boolean interrupted = Thread.interrupted();
     try {
       if (!engine.isClosed()) {

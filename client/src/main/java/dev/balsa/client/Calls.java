@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.Engine;
@@ -134,6 +135,9 @@ record Calls(
   }
 
   private <Q, A, R> Reply<R> send(Request<Q, A> request, ReplyDelivery<A, R> delivery) {
+    if (request.safety() != RetrySafety.READ) {
+      RetriedFunction.refuseWrite();
+    }
     Reply<R> reply = delivery.reply();
     if (engine.settings().channels().isPresent()) {
       reply.direct(immediateReplies);

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.ClientError;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.ExpiryLeasePool.SharedLease;
@@ -67,6 +68,7 @@ final class ExpiringWrite<T> implements Reservation.Holder {
   }
 
   Reply<T> send() {
+    RetriedFunction.refuseWrite();
     chain.reply().completesIn(calls.context());
     chain.reply().onEnd(() -> Recovery.guard(ExpiringWrite::leave, this, false, abort));
     chain.reply().logIfIgnored(calls.ignoredFailures(), Bytes.from(puts.get(0).request().getKey()));

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
@@ -212,6 +213,7 @@ public final class FencedLock implements Lock {
   private Hold countDown() {
     Hold hold = hold();
     if (hold.count == 1) {
+      RetriedFunction.refuseWrite();
       holds.remove(owner());
     }
     hold.count--;

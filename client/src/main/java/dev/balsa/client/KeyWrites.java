@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.QueuedWrite.Addition;
 import dev.balsa.client.QueuedWrite.Plain;
@@ -15,7 +16,6 @@ import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -49,9 +49,6 @@ final class KeyWrites {
   /** It learns of each change before the change's caller does. */
   final OwnWrites ownWrites = new OwnWrites();
 
-  /** The threads that run functions of updates. */
-  final Set<Thread> computing;
-
   final StmScope stm;
 
   private final Calls calls;
@@ -64,7 +61,6 @@ final class KeyWrites {
     this.calls = calls;
     this.kv = kv;
     context = calls.context();
-    computing = context.environment().newConcurrentSet();
     timeouts = new WriteTimeouts(context);
     functions = new FunctionMonitor(context);
   }
@@ -88,28 +84,15 @@ final class KeyWrites {
     if (!writes.isEmpty() && !(writes.get(0) instanceof Addition)) {
       stm.requireOutside("tx.put(map, id, value) or tx.delete(map, id)");
     }
+    RetriedFunction.refuseWrite();
     for (int i = 0; i < writes.size(); i += WRITES_AT_ONCE) {
-      RuntimeException refusal = admit(writes.get(i), i == 0);
-      if (refusal != null) {
+      if (!awaitRoom(i == 0)) {
+        RuntimeException refusal = new RetryLaterException("too many queued requests", null);
         writes.subList(i, writes.size()).forEach(it -> it.reply.completeExceptionally(refusal));
         return;
       }
       enqueue(writes.subList(i, Math.min(writes.size(), i + WRITES_AT_ONCE)));
     }
-  }
-
-  /**
-   * Returns why a write is refused; null if it has room.
-   *
-   * @param mayRefuse false for the rest of a call whose first writes have found room
-   */
-  private RuntimeException admit(QueuedWrite<?> write, boolean mayRefuse) {
-    if (computing.contains(Thread.currentThread()) && !(write instanceof Addition)) {
-      // Two functions could wait for each other.
-      String text = "the function of an update must not write to a map, as it does to the key ";
-      return new IllegalStateException(text + write.key());
-    }
-    return awaitRoom(mayRefuse) ? null : new RetryLaterException("too many queued requests", null);
   }
 
   /** Queues writes, and only then sends any, so that they share transactions. */
@@ -130,6 +113,8 @@ final class KeyWrites {
   /**
    * Returns false if the caller is refused. It waits only while writes end, because it may be the
    * very thread that they need.
+   *
+   * @param mayRefuse false for the rest of a call whose first writes have found room
    */
   private boolean awaitRoom(boolean mayRefuse) {
     for (CompletableFuture<Void> room = roomIfFull(); room != null; room = roomIfFull()) {

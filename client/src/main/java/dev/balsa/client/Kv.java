@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.GrpcError;
 import dev.balsa.api.KVGrpc;
@@ -313,6 +314,7 @@ public final class Kv {
    * @param recentSeconds for how long a call that repeats this one will probably find the key
    */
   private Reply<Boolean> create(Bytes key, Put put, long recentSeconds) {
+    RetriedFunction.refuseWrite();
     ReplyChain<Boolean> chain = new ReplyChain<>();
     Reply<Boolean> reply = chain.reply();
     reply.completesIn(calls.context());
@@ -395,6 +397,9 @@ public final class Kv {
 
   /** Executes a transaction. */
   public Reply<TxnResult> commit(Txn txn) {
+    if (!txn.readsOnly()) {
+      RetriedFunction.refuseWrite();
+    }
     List<Compare.Holder> owners = txn.deletedLocks();
     return owners.isEmpty() ? send(txn) : sendAndTell(txn, owners);
   }

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.Recovery;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,7 @@ public final class Leadership {
 
   /** Gives up the leadership. The lease stays alive. */
   public Reply<@Nullable Void> resign() {
+    RetriedFunction.refuseWrite();
     try {
       return ticket.leave();
     } catch (Throwable thrown) { // the caller is unlikely to try again

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.engine.restore.RestoreDetector;
@@ -165,6 +166,7 @@ public final class Lease implements AutoCloseable {
    * @throws IllegalStateException if the lease remembers 10,000 other keys
    */
   public Reply<PutResult> put(Bytes key, Bytes value) {
+    RetriedFunction.refuseWrite();
     synchronized (put) {
       if (put.size() == MAX_KEYS && !put.containsKey(key)) {
         throw new IllegalStateException(
@@ -185,6 +187,7 @@ public final class Lease implements AutoCloseable {
 
   /** Deletes a key and forgets it, so that {@link #regrant} does not bring it back. */
   public Reply<DeleteResult> delete(Bytes key) {
+    RetriedFunction.refuseWrite();
     synchronized (put) {
       put.remove(key);
     }
@@ -244,6 +247,7 @@ public final class Lease implements AutoCloseable {
 
   /** Revokes the lease, which deletes its keys. Succeeds if the lease no longer exists. */
   public Reply<@Nullable Void> revoke() {
+    RetriedFunction.refuseWrite();
     detach();
     Reply<Void> revoked = new Reply<>();
     revoked.completesIn(renewer.engine);

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.LeaseGrantResponse;
 import dev.balsa.api.LeaseGrpc;
@@ -46,6 +47,7 @@ public final class Leases {
    *     may grant more
    */
   public Reply<Lease> grant(Duration ttl) {
+    RetriedFunction.refuseWrite();
     return renewer.request(requested -> grant(ttl, requested));
   }
 

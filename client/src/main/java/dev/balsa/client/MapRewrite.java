@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.QueuedWrite.Change;
 import dev.balsa.client.QueuedWrite.Update;
 import dev.balsa.client.env.Recovery;
@@ -36,6 +37,7 @@ final class MapRewrite<V> {
   }
 
   Reply<Long> start() {
+    RetriedFunction.refuseWrite();
     chain.reply().completesIn(map.calls.context());
     chain.reply().logIfIgnored(map.calls.ignoredFailures(), map.prefix());
     read(request(Pager.of(Get.range(map.range()).request(), false, PAGE_KEYS)));
@@ -72,7 +74,8 @@ final class MapRewrite<V> {
 
   private Bytes rewritten(Bytes key, Bytes stored) {
     String id = map.id(key);
-    return map.encode(id, function.apply(id, map.decode(id, stored)));
+    V old = map.decode(id, stored);
+    return map.encode(id, RetriedFunction.run("rewriteAll", () -> function.apply(id, old)));
   }
 
   private void rewrite(List<KeyValue> page, Page next) {

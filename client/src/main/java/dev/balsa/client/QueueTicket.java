@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.Recovery;
@@ -168,6 +169,7 @@ final class QueueTicket implements QueueWatches.Monitored {
    * @param result receives this ticket when it may proceed, or null if the limit has passed
    */
   <T> Reply<T> acquire(WaitLimit limit, Function<QueueTicket, T> result) {
+    RetriedFunction.refuseWrite();
     Reply<T> acquired = new Reply<>();
     acquired.completesIn(engine);
     acquired.cancelHasNoEffect();

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
 import java.util.function.Consumer;
@@ -44,6 +45,7 @@ final class SessionAcquisition<T> {
   }
 
   SessionAcquisition<T> begin() {
+    RetriedFunction.refuseWrite();
     acquired.completesIn(engine);
     left.completesIn(engine);
     acquired.cancelHasNoEffect();

@@ -416,8 +416,7 @@ public final class SharedMap<V> {
    * ScopedValue}s or {@code ThreadLocal}s</b>, such as a Spring transaction: read them before the
    * call. If it needs a lock that the caller holds, or a class that the caller is initializing, use
    * {@link #asMap} instead. Other writes of the key wait for it, and may then time out. So it
-   * should be quick, wait for no request, and have no side effects. Writing a record through a map
-   * of this client fails there with {@link IllegalStateException}.
+   * should be quick, wait for no request, and have no side effects. There, any write through a client throws {@link IllegalStateException}.
    *
    * <p>One client's waiting updates of a key are applied in turn and share one write, for which
    * watchers see one event with the last value. There is no write if the bytes stay the same.

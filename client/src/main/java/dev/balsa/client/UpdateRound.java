@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.QueuedWrite.Change;
 import dev.balsa.client.QueuedWrite.Update;
 import dev.balsa.client.engine.ClientContext;
@@ -217,12 +218,8 @@ final class UpdateRound extends Turn<Update<?>> {
     }
 
     private void run() {
-      host.computing.add(Thread.currentThread());
-      try {
-        change = update.function.apply(value, isUnchanged() ? base.revision() : 0);
-      } finally {
-        host.computing.remove(Thread.currentThread());
-      }
+      long revision = isUnchanged() ? base.revision() : 0;
+      change = RetriedFunction.run("a map's update", () -> update.function.apply(value, revision));
     }
 
     @Override

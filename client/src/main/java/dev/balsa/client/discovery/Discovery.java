@@ -1,5 +1,6 @@
 package dev.balsa.client.discovery;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
@@ -48,6 +49,7 @@ public final class Discovery {
    */
   public CompletionStage<Registration> register(
       String service, ServiceEndpoint endpoint, Duration ttl) {
+    RetriedFunction.refuseWrite();
     if (!isOwn(endpoint)) {
       throw new IllegalArgumentException(
           ("the endpoint \"%s\" would look like one of another service below \"%s\": give it a name"

@@ -1,5 +1,6 @@
 package dev.balsa.client.discovery;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.ClientClosedException;
@@ -206,6 +207,7 @@ public final class Registration implements AutoCloseable {
    */
   @Override
   public void close() {
+    RetriedFunction.refuseWrite();
     stop().ifPresent(Lease::close);
   }
 }

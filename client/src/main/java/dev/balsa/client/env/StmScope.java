@@ -14,24 +14,17 @@ public final class StmScope {
 
   /** Runs a transaction's function on this thread. */
   public <T> T run(Supplier<T> function) {
-    boolean outermost = threads.add(Thread.currentThread());
+    threads.add(Thread.currentThread());
     try {
       return function.get();
     } finally {
-      if (outermost) {
-        threads.remove(Thread.currentThread());
-      }
+      threads.remove(Thread.currentThread());
     }
-  }
-
-  /** Whether this thread is in such a function. */
-  public boolean isInside() {
-    return threads.contains(Thread.currentThread());
   }
 
   /** Throws if this thread is in such a function, and names the call to use there. */
   public void requireOutside(String replacement) {
-    if (isInside()) {
+    if (threads.contains(Thread.currentThread())) {
       throw new IllegalStateException(
           "a map's own call inside an Stm function is not part of the transaction: use "
               + replacement

@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.ClientClosedException;
@@ -107,6 +108,7 @@ public final class LeaderWork implements AutoCloseable {
    */
   public static LeaderWork start(
       BalsaClient client, String election, String proposal, Duration ttl, Work work) {
+    RetriedFunction.refuseWrite();
     RecipeRules.checkTtl(ttl);
     KeyClaims.of(client).addRecipe("election", election, election + "/");
     LeaderWork started = new LeaderWork(client, election, proposal, ttl, work);
@@ -264,6 +266,7 @@ public final class LeaderWork implements AutoCloseable {
   /** Like {@link #close(Duration)}, with a timeout of 30 s. */
   @Override
   public void close() {
+    RetriedFunction.refuseWrite();
     if (!close(RecipeRules.CLOSE_TIMEOUT) && Thread.currentThread() != thread) {
       System.getLogger(LeaderWork.class.getName())
           .log(

@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.env.KeyClaims;
 import java.time.Duration;
@@ -145,6 +146,7 @@ public final class PartitionGroup implements AutoCloseable {
      * returns.
      */
     public PartitionGroup start(Listener listener) {
+    RetriedFunction.refuseWrite();
       return join(new PartitionCalls.Target(null, Objects.requireNonNull(listener, "listener")));
     }
 
@@ -189,12 +191,14 @@ public final class PartitionGroup implements AutoCloseable {
 
   /** Begins to leave the group, without waiting. Call it on several before you close each. */
   public void shutdown() {
+    RetriedFunction.refuseWrite();
     thread.shutdown();
   }
 
   /** Like {@link #close(Duration)}, with a timeout of 30 s. */
   @Override
   public void close() {
+    RetriedFunction.refuseWrite();
     if (!close(RecipeRules.CLOSE_TIMEOUT) && !thread.isCalledByWork()) {
       String message = "is still at work, and is handed over when that has ended";
       thread.reporter.log(System.Logger.Level.WARNING, message, null);

@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.KeyClaims;
@@ -128,6 +129,7 @@ public final class ScheduledJob implements AutoCloseable {
      *     argument
      */
     public ScheduledJob start(Task task) {
+    RetriedFunction.refuseWrite();
       return startWith(Objects.requireNonNull(task, "task"));
     }
 
@@ -182,12 +184,14 @@ public final class ScheduledJob implements AutoCloseable {
 
   /** Begins to close the job, without waiting. Call it on several jobs before you close each. */
   public void shutdown() {
+    RetriedFunction.refuseWrite();
     runner.shutdown();
   }
 
   /** Like {@link #close(Duration)}, with a timeout of 30 s. */
   @Override
   public void close() {
+    RetriedFunction.refuseWrite();
     if (!close(RecipeRules.CLOSE_TIMEOUT) && !runner.isCalledByTask()) {
       String message = "is still at work, and is handed over when that has ended";
       runner.reporter.log(System.Logger.Level.WARNING, message, null);

@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The function runs on the calling thread. It must have no side effects, because it may run many
  * times. The number of different keys that it reads or writes is limited by the servers' maximum of
  * operations per transaction (default: 128). It reaches records through {@link Tx}; a map's own
- * reads and writes throw there.
+ * reads throw {@link IllegalStateException} there, and so does any other write through a client, or another {@code Stm}.
  *
  * <p>A transaction that has conflicted queues behind the client's others on those keys, and so does
  * one that is about to write a key for which others wait. Its turn lasts for one attempt, which
@@ -127,14 +128,15 @@ public final class Stm {
 
   /** Like {@link #run}, and also returns the revision. */
   public <T extends @Nullable Object> Committed<T> commit(Function<Tx, T> body) {
+    RetriedFunction.refuseWrite();
     StmScope scope = ClientEnvironment.shared(client, StmScope.class, StmScope::new);
-    try (StmTurns turns = new StmTurns(client, !scope.isInside())) {
+    try (StmTurns turns = new StmTurns(client)) {
       StmSnapshot known = StmSnapshot.NONE;
       for (int attempt = 1; attempt <= maxAttempts; attempt++) {
         AttemptTx tx = new AttemptTx(client.kv(), rules(), known);
         try {
           turns.beforeFunction();
-          T result = scope.run(() -> body.apply(tx));
+          T result = scope.run(() -> RetriedFunction.run("an Stm", () -> body.apply(tx)));
           known = turns.afterFunction(tx);
           if (!tx.isOutdatedBy(known)) {
             turns.beforeCommit();

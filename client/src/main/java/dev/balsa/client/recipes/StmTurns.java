@@ -30,9 +30,6 @@ final class StmTurns implements AutoCloseable {
   private final long timeoutNanos;
   private final Shared shared;
 
-  /** False for a call inside the function of another, for whose turn it would wait. */
-  private final boolean queues;
-
   /** Null while the call has no turn. */
   private StmQueues.Ticket ticket;
 
@@ -45,8 +42,7 @@ final class StmTurns implements AutoCloseable {
   private long sentNanos;
   private long quickestNanos = Long.MAX_VALUE;
 
-  StmTurns(BalsaClient client, boolean queues) {
-    this.queues = queues;
+  StmTurns(BalsaClient client) {
     environment = ClientEnvironment.of(client);
     timeoutNanos = RequestTimeout.of(client).nanos();
     shared =
@@ -125,9 +121,6 @@ final class StmTurns implements AutoCloseable {
   }
 
   private StmSnapshot await(Set<Bytes> keys, StmSnapshot known) {
-    if (!queues) {
-      return known;
-    }
     ticket = shared.queues().new Ticket(keys);
     StmSnapshot start = ticket.await(known);
     long now = environment.nanoTime();

@@ -1,5 +1,7 @@
 package dev.balsa.client.engine.threads;
 
+import dev.balsa.client.env.RetriedFunction;
+
 /** Marks the threads that deliver responses. They must not wait for room, which responses free. */
 public final class Deliveries {
 
@@ -12,7 +14,7 @@ public final class Deliveries {
     boolean before = RUNNING.get();
     RUNNING.set(true);
     try {
-      task.run();
+      RetriedFunction.runOutside(task);
     } finally {
       RUNNING.set(before);
     }
