@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import java.util.concurrent.CompletableFuture;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.concurrent.Future;
@@ -8,15 +9,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A barrier that other clients wait at until it is lifted. Only its holder lifts it. If that dies
- * or loses its lease, its work may be half done, so {@link #pass} fails until another holder has
- * closed and lifted the barrier. Thread-safe.
+ * A barrier that other clients wait at until it is lifted. Only its holder lifts it, and only by {@link #lift}. If that dies, loses its lease, or closes its hold without lifting it, its work may be half done. Then {@link #pass} fails until another holder has
+ * lifted the barrier. Thread-safe.
  *
  * <pre>{@code
  * Barrier ready = client.locks().barrier("schema/migrated");
- * HeldLock closed = ready.hold(Duration.ofSeconds(10)).await();
- * migrate(closed.fence());
- * closed.close();                                   // not reached if the migration throws
+ * try (HeldLock hold = ready.hold(Duration.ofSeconds(10)).await()) {
+ *   migrate(hold.fence());
+ *   ready.lift(hold).await();                       // not reached if the migration throws
+ * }
  * ready.pass().await();                             // in other clients: waits for the migration
  * }</pre>
  */
@@ -37,8 +38,8 @@ public final class Barrier {
   }
 
   /**
-   * Closes the barrier until the returned {@link HeldLock} is closed. Several clients may hold it;
-   * it opens when the last one releases it.
+   * Closes the barrier until the result is passed to {@link #lift}. Several clients may hold it;
+   * it opens when all have lifted it.
    *
    * @param ttl after how long the waiters learn that its holder has died
    */
@@ -62,50 +63,78 @@ public final class Barrier {
         },
         thrown ->
             giveUp(
-                acquisition.state() == Future.State.SUCCESS ? acquisition.join() : null,
+                () -> {
+                  if (acquisition.state() == Future.State.SUCCESS) {
+                    acquisition.join().unlockAfter(null).seen();
+                  }
+                },
                 held,
                 thrown));
     return held;
   }
 
   private void mark(HeldLock holder, Reply<HeldLock> held) {
-    HeldLock lifting = holder.releasedAfter(() -> marks.remove(holder));
+    Runnable lift = () -> holder.unlockAfter(() -> marks.remove(holder)).seen();
     Recovery.whenDone(
         marks.put(holder),
         (abandoned, failure) -> {
           if (failure != null) {
-            giveUp(lifting, held, Reply.reason(failure));
+            giveUp(lift, held, Reply.reason(failure));
             return;
           }
           // A hold that its caller never gets must not repair the barrier.
-          HeldLock unwanted = abandoned.isEmpty() ? lifting : holder;
+          Runnable unwanted = abandoned.isEmpty() ? lift : () -> holder.unlockAfter(null).seen();
           Recovery.whenDone(
               marks.takeOver(holder, abandoned),
               (done, lost) -> {
                 if (lost != null) {
                   giveUp(unwanted, held, Reply.reason(lost));
-                } else if (!held.complete(lifting)) {
-                  var unused = unwanted.unlock();
+                } else if (!held.complete(holder)) {
+                  unwanted.run();
                 }
               },
               thrown -> giveUp(unwanted, held, thrown));
         },
-        thrown -> giveUp(lifting, held, thrown));
+        thrown -> giveUp(lift, held, thrown));
   }
 
-  /**
-   * @param holder null if the barrier was not closed
-   */
-  private static void giveUp(HeldLock holder, Reply<HeldLock> held, Throwable failure) {
+  private static void giveUp(Runnable release, Reply<HeldLock> held, Throwable failure) {
     held.completeExceptionally(Failures.toException(failure));
-    if (holder != null && held.isCompletedExceptionally()) {
-      var unused = holder.unlock();
+    if (held.isCompletedExceptionally()) {
+      release.run();
     }
   }
 
   /**
+   * Declares the holder's work finished, and releases its hold. During an outage, the client keeps
+   * trying for as long as the hold lasts.
+   *
+   * @return fails with {@link LeaseLostException} if the hold was lost; the barrier is not lifted then
+   * @throws IllegalArgumentException if this is no hold of this barrier
+   * @throws IllegalStateException if the hold was released before
+   */
+  public Reply<@Nullable Void> lift(HeldLock hold) {
+    if (!hold.name().equals(name)) {
+      throw new IllegalArgumentException(
+          "a hold of \"%s\" cannot lift the barrier \"%s\"".formatted(hold.name(), name));
+    } else if (hold.isUnlocked()) {
+      throw new IllegalStateException("the hold of the barrier " + name + " was released before");
+    }
+    Reply<Void> lifted = new Reply<>();
+    lifted.completesIn(queues.engine);
+    lifted.logIfIgnored(queues.kv.calls.ignoredFailures(), Bytes.of(name));
+    Reply<Void> released = hold.unlockAfter(() -> marks.remove(hold));
+    Reply<?> removal = hold.lastStep();
+    Recovery.whenDone(
+        removal == null ? Reply.<Void>failed(hold.loss()) : CompletableFuture.allOf(removal, released),
+        (_, failure) -> lifted.settle(null, failure),
+        thrown -> lifted.completeExceptionally(Failures.toException(thrown)));
+    return lifted;
+  }
+
+  /**
    * Waits until the barrier is open. The reply fails with {@link LeaseLostException} if a holder
-   * has died or lost its lease, and no later one has lifted the barrier.
+   * has died, lost its lease or not called {@link #lift}, and no later one has lifted the barrier.
    */
   public Reply<@Nullable Void> pass() {
     Reply<Void> open = new Reply<>();

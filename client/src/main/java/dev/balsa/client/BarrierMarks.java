@@ -63,7 +63,7 @@ record BarrierMarks(QueueWatches queues, String name) {
         : whileHeld(holder, abandoned.stream().<Op>map(Delete::key).toList());
   }
 
-  /** Deletes a holder's mark, and keeps trying while it holds the barrier. Never fails. */
+  /** Deletes a holder's mark, and keeps trying while it holds the barrier. */
   Reply<Void> remove(HeldLock holder) {
     Reply<Void> over = new Reply<>();
     remove(holder, over);
@@ -71,7 +71,7 @@ record BarrierMarks(QueueWatches queues, String name) {
   }
 
   private void remove(HeldLock holder, Reply<Void> over) {
-    Consumer<Throwable> giveUp = thrown -> over.complete(null);
+    Consumer<Throwable> giveUp = thrown -> over.completeExceptionally(Failures.toException(thrown));
     Recovery.whenDone(
         whileHeld(holder, List.of(Delete.key(markOf(holder.fence())))),
         (done, failure) -> {
@@ -83,7 +83,7 @@ record BarrierMarks(QueueWatches queues, String name) {
             queues.engine.pause(
                 RETRY_NANOS, () -> Recovery.guard(again -> remove(again, over), holder, giveUp));
           } else {
-            over.complete(null);
+            over.settle(null, reason);
           }
         },
         giveUp);
@@ -106,8 +106,9 @@ record BarrierMarks(QueueWatches queues, String name) {
     return new LeaseLostException(
         "the holder of the barrier "
             + name
-            + " has died or lost its lease before it lifted the barrier, so its work may be"
-            + " unfinished: hold the barrier again, finish the work and release it, or delete the"
+            + " has died or lost its lease before it lifted the barrier, or has closed its hold without"
+            + " calling lift, so its work may be unfinished: hold the barrier again, finish the work"
+            + " and lift it, or delete the"
             + " keys with the prefix "
             + prefix(),
         null);

@@ -186,7 +186,7 @@ public final class FencedLock implements Lock {
       throw e;
     }
     if (hold.count == 0) {
-      Reply<Void> released = hold.lock.unlock(); // even if lost: the server may not know yet
+      Reply<Void> released = hold.lock.unlockAfter(null); // even if lost: the server may not know yet
       if (hold.lock.wasLost()) {
         throw hold.lock.loss();
       }
@@ -223,7 +223,7 @@ public final class FencedLock implements Lock {
   private void releaseAgain(Throwable thrown) {
     Hold hold = countDown();
     if (hold.count == 0) {
-      var unused = hold.lock.unlock();
+      var unused = hold.lock.unlockAfter(null);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * try (HeldLock lock = client.locks().acquire("jobs/nightly", Duration.ofSeconds(10)).await()) {
  *   client.kv().commit(Txn.when(lock.held()).then(Put.of("jobs/state", "running"))).await();
- * }
+ * }                                       // throws LeaseLostException if the lock was lost
  * }</pre>
  */
 public final class HeldLock implements AutoCloseable {
@@ -24,26 +25,30 @@ public final class HeldLock implements AutoCloseable {
   /** Null if the lease is the caller's. */
   private final SessionUse session;
 
-  /** A request that has to end before the release; null for none. */
-  private final Supplier<Reply<?>> lastStep;
-
   private final Consumer<Throwable> releaseAgain = this::releaseAgain;
   private volatile boolean unlocked;
   private volatile boolean lostBeforeUnlock;
+  private volatile boolean closed;
+
+  /** A request that has to end before the release; null for none. */
+  private volatile Reply<?> lastStep;
 
   HeldLock(QueueTicket ticket, SessionUse session) {
-    this(ticket, session, null);
-  }
-
-  private HeldLock(QueueTicket ticket, SessionUse session, Supplier<Reply<?>> lastStep) {
     this.ticket = ticket;
     this.session = session;
-    this.lastStep = lastStep;
   }
 
-  /** Returns another handle, whose release begins when a request has ended in any way. */
-  HeldLock releasedAfter(Supplier<Reply<?>> step) {
-    return new HeldLock(ticket, session, step);
+  String name() {
+    return ticket.name();
+  }
+
+  boolean isUnlocked() {
+    return unlocked;
+  }
+
+  /** Returns the request that {@link #unlockAfter} has sent; null for none. */
+  Reply<?> lastStep() {
+    return lastStep;
   }
 
   /** Returns the key that represents this owner in the lock's queue. */
@@ -96,15 +101,16 @@ public final class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Releases the lock. If the reply fails because no server answers, the client keeps trying until
-   * the lease is over.
+   * Releases the lock. The reply fails with {@link LeaseLostException} if it was lost before, so that
+   * another owner may have run at the same time. If it fails because no server answers, the client
+   * keeps trying until the lease is over.
    */
   public Reply<@Nullable Void> unlock() {
-    return unlockAfter(lastStep);
+    return ticket.failingIfLost(unlockAndCheck(), () -> wasLost() ? loss() : null);
   }
 
   /**
-   * Like {@link #unlock}, and lets {@link #wasLost} tell of a loss that only the cluster knew of.
+   * Releases the lock, and lets {@link #wasLost} tell of a loss that only the cluster knew of.
    * Deleting the key shows that; revoking a lease that the owner has seen does not.
    */
   Reply<Void> unlockAndCheck() {
@@ -126,13 +132,21 @@ public final class HeldLock implements AutoCloseable {
         lost.isCompletedExceptionally() ? null : lost.getNow(null));
   }
 
-  private Reply<Void> unlockAfter(Supplier<Reply<?>> step) {
+  /**
+   * Releases the lock, whether or not it was lost.
+   *
+   * @param step sends a request that has to end first, unless the release has begun; null for none
+   */
+  Reply<Void> unlockAfter(Supplier<Reply<?>> step) {
+    RetriedFunction.refuseWrite();
     try {
       if (!unlocked) {
         unlocked = true;
         lostBeforeUnlock = !ticket.isHeld();
+        lastStep = step == null || lostBeforeUnlock ? null : step.get();
       }
-      return step == null || !ticket.isHeld() ? release() : releaseAfter(step.get());
+      Reply<?> pending = lastStep;
+      return pending == null || pending.isDone() ? release() : releaseAfter(pending);
     } catch (Throwable thrown) { // the caller is unlikely to try again
       Recovery.run(releaseAgain, thrown);
       throw thrown;
@@ -166,22 +180,24 @@ public final class HeldLock implements AutoCloseable {
 
   /**
    * Releases the lock and waits up to a second for that. If the servers do not answer, the client
-   * keeps trying; otherwise the lock ends with its lease. Unlike {@link Locks#withLock}, this does
-   * not throw if the lock was lost; {@link #isHeld} and {@link #lost} tell that.
+   * keeps trying; otherwise the lock ends with its lease.
+   *
+   * @throws LeaseLostException from the first call, if the lock was lost before, so that another
+   *     owner may have run at the same time
    */
   @Override
   public void close() {
-    awaitBriefly(unlock());
-  }
-
-  /**
-   * Like {@link #close}, for an owner whose work has succeeded only if it had the lock throughout.
-   */
-  void closeOrThrowIfLost() {
-    awaitBriefly(unlockAndCheck());
-    if (wasLost()) {
+    closeQuietly();
+    boolean first = !closed;
+    closed = true;
+    if (first && wasLost()) {
       throw loss();
     }
+  }
+
+  /** Like {@link #close}, but leaves it to the caller to ask {@link #wasLost}. */
+  void closeQuietly() {
+    awaitBriefly(unlockAndCheck());
   }
 
   private static void awaitBriefly(Reply<Void> release) {

@@ -19,6 +19,8 @@ public final class Leadership {
   private final Kv kv;
   private final QueueTicket ticket;
   private final Consumer<Throwable> leaveAgain = this::leaveAgain;
+  private volatile boolean resigned;
+  private volatile boolean lostBeforeResigning;
 
   Leadership(Kv kv, QueueTicket ticket) {
     this.kv = kv;
@@ -71,7 +73,7 @@ public final class Leadership {
             .<Void>thenApply(
                 result -> {
                   if (!result.succeeded()) {
-                    throw new LeaseLostException("leadership lost: " + key(), null);
+                    throw loss();
                   }
                   return null;
                 });
@@ -82,15 +84,27 @@ public final class Leadership {
     return proclaim(Bytes.of(proposal));
   }
 
-  /** Gives up the leadership. The lease stays alive. */
+  /**
+   * Gives up the leadership. The lease stays alive. The reply fails with {@link LeaseLostException} if
+   * the leadership was lost before, so that another leader may have run at the same time.
+   */
   public Reply<@Nullable Void> resign() {
     RetriedFunction.refuseWrite();
     try {
-      return ticket.leave();
+      if (!resigned) {
+        resigned = true;
+        lostBeforeResigning = !ticket.isHeld();
+      }
+      return ticket.failingIfLost(
+          ticket.leave(), () -> lostBeforeResigning || ticket.wasGone() ? loss() : null);
     } catch (Throwable thrown) { // the caller is unlikely to try again
       Recovery.run(leaveAgain, thrown);
       throw thrown;
     }
+  }
+
+  private LeaseLostException loss() {
+    return new LeaseLostException("leadership lost: " + key(), null);
   }
 
   private void leaveAgain(Throwable thrown) {

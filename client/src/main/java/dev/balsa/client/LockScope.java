@@ -64,7 +64,7 @@ final class LockScope<T> {
   private void aborted(Throwable thrown) {
     HeldLock lock = idle;
     if (lock != null) {
-      var unused = lock.unlock();
+      var unused = lock.unlockAfter(null);
     }
     reply.completeExceptionally(
         new OutcomeUnknownException("the client failed: " + thrown, thrown));

@@ -49,17 +49,16 @@ public final class NamedLock {
       Duration ttl, Function<? super HeldLock, ? extends T> work) {
     refuseDeadlock();
     HeldLock lock = acquire(ttl).await();
-    boolean returned = false;
+    T result;
     try {
-      T result = threads.run(name, policy, lock, work);
-      returned = true;
-      lock.closeOrThrowIfLost();
-      return result;
+      result = threads.run(name, policy, lock, work);
     } finally {
-      if (!returned) {
-        lock.close();
-      }
+      lock.closeQuietly();
     }
+    if (lock.wasLost()) {
+      throw lock.loss();
+    }
+    return result;
   }
 
   /** See {@link ThreadLocks#refuseDeadlock}. */

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import java.util.function.Supplier;
 import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.threads.ClientTimer;
@@ -146,6 +147,24 @@ final class QueueTicket implements QueueWatches.Monitored {
     Reply<Void> reply = new Reply<>();
     reply.completesIn(engine);
     queues.kv.calls.pendingWrites().add(reply);
+    return reply;
+  }
+
+  /**
+   * Returns the owner's reply to a departure.
+   *
+   * @param loss is asked when the departure has ended, and returns null if the place was not lost
+   */
+  Reply<Void> failingIfLost(Reply<Void> departure, Supplier<LeaseLostException> loss) {
+    Reply<Void> reply = new Reply<>();
+    reply.completesIn(engine);
+    Recovery.whenDone(
+        departure,
+        (_, failure) -> {
+          LeaseLostException reason = loss.get();
+          reply.settle(null, reason != null ? reason : failure);
+        },
+        thrown -> reply.completeExceptionally(Failures.toException(thrown)));
     return reply;
   }
 
