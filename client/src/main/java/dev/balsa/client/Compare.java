@@ -126,6 +126,11 @@ public final class Compare {
             || (request.getResult() == CompareResult.EQUAL && revision > 0));
   }
 
+  /** Returns the only revision of the key's last change for which this is true; otherwise 0. */
+  long requiredModRevision() {
+    return request.getResult() == CompareResult.EQUAL ? request.getModRevision() : 0;
+  }
+
   dev.balsa.api.Compare request() {
     return request;
   }

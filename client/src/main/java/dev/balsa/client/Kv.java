@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.GrpcError;
@@ -401,7 +403,7 @@ public final class Kv {
       RetriedFunction.refuseWrite();
     }
     List<Compare.Holder> owners = txn.deletedLocks();
-    return owners.isEmpty() ? send(txn) : sendAndTell(txn, owners);
+    return owners.isEmpty() ? update(txn) : sendAndTell(txn, owners);
   }
 
   /** The owners learn the outcome before the caller, who may then release their locks. */
@@ -414,13 +416,29 @@ public final class Kv {
     chain.step(
         () -> {
           owners.forEach(each -> each.deleting(succeeded));
-          return send(txn);
+          return update(txn);
         },
         result -> {
           succeeded.complete(result.succeeded());
           chain.complete(result);
         });
     return chain.reply();
+  }
+
+  /** Lets the puts of records keep what an update keeps. */
+  private Reply<TxnResult> update(Txn txn) {
+    Set<Bytes> toMerge = new LinkedHashSet<>();
+    Txn updating =
+        txn.withUpdates(
+            (put, _) -> {
+              if (put.merges()) {
+                toMerge.add(put.key());
+              }
+              return put.asUpdate();
+            });
+    return toMerge.isEmpty()
+        ? send(updating)
+        : writes.functions.call(call -> new MergingCommit(calls, updating, toMerge, this::send, call).start());
   }
 
   private Reply<TxnResult> send(Txn txn) {

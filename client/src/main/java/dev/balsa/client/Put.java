@@ -1,9 +1,9 @@
 package dev.balsa.client;
 
-import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 import dev.balsa.api.PutRequest;
 import java.time.Duration;
-import java.util.Set;
 
 /**
  * A request to store a value under a key. Immutable: each method returns a new instance.
@@ -23,7 +23,11 @@ public final class Put implements Op {
   /** Whether it keeps the lease in a transaction that requires the key to exist. */
   private final boolean ofRecord;
 
-  private Put(PutRequest request, boolean idempotent, long ttlSeconds, boolean ofRecord) {
+  /** Adds to this value what an update keeps of a stored one; null if it keeps nothing. */
+  private final @Nullable UnaryOperator<Bytes> merge;
+
+  private Put(PutRequest request, boolean idempotent, long ttlSeconds, boolean ofRecord, @Nullable UnaryOperator<Bytes> merge) {
+    this.merge = merge;
     if (ttlSeconds > 0 && (request.getLease() != 0 || request.getIgnoreLease())) {
       throw new IllegalArgumentException("a put cannot have both a lease and a time to live");
     }
@@ -44,7 +48,7 @@ public final class Put implements Op {
         PutRequest.newBuilder().setKey(key.toByteString()).setValue(value.toByteString()).build(),
         false,
         0,
-        false);
+        false, null);
   }
 
   /** Attaches the key to a lease: it is deleted when the lease ends. */
@@ -54,7 +58,7 @@ public final class Put implements Op {
 
   /** Attaches the key to the lease with this id; 0 for none. */
   public Put withLease(long lease) {
-    return new Put(request.toBuilder().setLease(lease).build(), idempotent, ttlSeconds, false);
+    return new Put(request.toBuilder().setLease(lease).build(), idempotent, ttlSeconds, false, merge);
   }
 
   /**
@@ -86,23 +90,37 @@ public final class Put implements Op {
   }
 
   Put withTtlSeconds(long seconds) {
-    return new Put(request, idempotent, seconds, false);
+    return new Put(request, idempotent, seconds, false, merge);
   }
 
   /** Marks the put as that of {@link SharedMap#putOp}. */
-  Put ofRecord() {
-    return new Put(request, idempotent, ttlSeconds, ttlSeconds == 0);
+  Put ofRecord(@Nullable UnaryOperator<Bytes> merge) {
+    return new Put(request, idempotent, ttlSeconds, ttlSeconds == 0, merge);
   }
 
   /** Returns the transaction that runs this put unless its key exists, and succeeds only then. */
   Txn ifAbsent() {
-    return Txn.when(Compare.createRevision(KeyRange.key(Bytes.from(request.getKey()))).equalTo(0))
+    return Txn.when(Compare.createRevision(KeyRange.key(key())).equalTo(0))
         .then(this);
   }
 
-  /** Returns the put to run if these keys exist. Only a key that exists can keep its lease. */
-  Put given(Set<ByteString> existing) {
-    return ofRecord && existing.contains(request.getKey()) ? keepingLease() : this;
+  /** Returns the put to run if its key exists. Only such a key can keep its lease. */
+  Put asUpdate() {
+    return ofRecord ? keepingLease() : this;
+  }
+
+  Bytes key() {
+    return Bytes.from(request.getKey());
+  }
+
+  boolean merges() {
+    return merge != null;
+  }
+
+  /** Returns the put that replaces this stored value. */
+  Put mergedInto(Bytes stored) {
+    PutRequest merged = request.toBuilder().setValue(merge.apply(stored).toByteString()).build();
+    return new Put(merged, idempotent, ttlSeconds, ofRecord, null);
   }
 
   /** Replaces the time to live by a lease that lasts as long. */
@@ -116,19 +134,19 @@ public final class Put implements Op {
 
   /** Includes the previous value in the result. */
   public Put returningPrevious() {
-    return new Put(request.toBuilder().setPrevKv(true).build(), idempotent, ttlSeconds, ofRecord);
+    return new Put(request.toBuilder().setPrevKv(true).build(), idempotent, ttlSeconds, ofRecord, merge);
   }
 
   /** Keeps the current value of the key. The given value must be empty. */
   public Put keepingValue() {
     return new Put(
-        request.toBuilder().setIgnoreValue(true).build(), idempotent, ttlSeconds, ofRecord);
+        request.toBuilder().setIgnoreValue(true).build(), idempotent, ttlSeconds, ofRecord, merge);
   }
 
   /** Keeps the current lease of the key. {@link #withLease} must not be set. */
   public Put keepingLease() {
     return new Put(
-        request.toBuilder().setIgnoreLease(true).build(), idempotent, ttlSeconds, ofRecord);
+        request.toBuilder().setIgnoreLease(true).build(), idempotent, ttlSeconds, ofRecord, merge);
   }
 
   /**
@@ -138,7 +156,7 @@ public final class Put implements Op {
    * <p>You need this only where writes do not take effect exactly once; see {@link Kv}.
    */
   public Put idempotent() {
-    return new Put(request, true, ttlSeconds, ofRecord);
+    return new Put(request, true, ttlSeconds, ofRecord, merge);
   }
 
   boolean isIdempotent() {

@@ -487,16 +487,17 @@ public final class SharedMap<V> {
   // --- Parts of transactions. ---
 
   /**
-   * Returns the put of a record, for a {@link Txn} of the same client. The record keeps its time to
-   * live if that transaction has the condition {@link #unchanged} or {@link #exists} for it.
-   * Otherwise it is like {@link #put}.
+   * Returns the put of a record, for a {@link Txn} of the same client. If that transaction has the condition {@link #unchanged} or {@link #exists} for it, this is an update: as with {@link #replace}, the record keeps its time to live and the fields that its class does not know. For those fields, the client first reads the record, so a later request can overtake a commit that you do not await. With {@code exists} alone, such a record counts twice towards the limit of operations. Without either condition, this is like {@link #put}.
    *
    * <pre>{@code
    * Txn.when(lock.held(), items.unchanged("sku-1", read.revision())).then(items.putOp("sku-1", item))
    * }</pre>
    */
   public Put putOp(String id, V value) {
-    return Put.of(key(id), encode(id, value)).withTtlSeconds(ttlSeconds).ofRecord();
+    Bytes encoded = encode(id, value);
+    return Put.of(key(id), encoded)
+        .withTtlSeconds(ttlSeconds)
+        .ofRecord(codec.merges() ? stored -> merge(id, stored, encoded) : null);
   }
 
   /** Returns the removal of a record, for a {@link Txn}. */

@@ -1,12 +1,13 @@
 package dev.balsa.client;
 
+import java.util.function.BiFunction;
+import java.util.Map;
+import java.util.HashMap;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 
 /**
  * An atomic transaction: if all conditions are true, it executes the operations of {@code then},
@@ -135,19 +136,42 @@ public final class Txn implements Op {
     return conditions;
   }
 
-  List<Op> success() {
-    if (conditions.isEmpty()) {
-      return success;
-    }
-    Set<ByteString> existing = new HashSet<>();
+  /**
+   * Replaces each put, at any depth, that runs only if its key exists.
+   *
+   * @param replace also gets the strictest condition that ensures that
+   */
+  Txn withUpdates(BiFunction<Put, Compare, Put> replace) {
+    return withUpdates(replace, Map.of());
+  }
+
+  private Txn withUpdates(BiFunction<Put, Compare, Put> replace, Map<ByteString, Compare> outer) {
+    Map<ByteString, Compare> inner = new HashMap<>(outer);
     for (Compare each : conditions) {
       if (each.requiresKey()) {
-        existing.add(each.request().getKey());
+        inner.merge(each.request().getKey(), each, (a, b) -> a.requiredModRevision() > 0 ? a : b);
       }
     }
-    List<Op> steps = new ArrayList<>(success);
-    steps.replaceAll(step -> step instanceof Put put ? put.given(existing) : step);
+    return new Txn(
+        conditions, withUpdates(success, replace, inner), withUpdates(failure, replace, outer), idempotent);
+  }
+
+  private static List<Op> withUpdates(
+      List<Op> branch, BiFunction<Put, Compare, Put> replace, Map<ByteString, Compare> required) {
+    List<Op> steps = new ArrayList<>(branch);
+    steps.replaceAll(
+        step ->
+            switch (step) {
+              case Put put when required.containsKey(put.request().getKey()) ->
+                  replace.apply(put, required.get(put.request().getKey()));
+              case Txn inner -> inner.withUpdates(replace, required);
+              case Put _, Get _, Delete _ -> step;
+            });
     return steps;
+  }
+
+  List<Op> success() {
+    return success;
   }
 
   List<Op> failure() {

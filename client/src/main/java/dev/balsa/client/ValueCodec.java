@@ -176,6 +176,11 @@ public final class ValueCodec<V> {
     return encoded;
   }
 
+  /** Whether an update may keep something of the stored bytes. */
+  boolean merges() {
+    return json != null;
+  }
+
   /** Whether an update has nothing to keep of these bytes. It spares a merge their second parse. */
   boolean isPlain(Bytes stored, V decoded) {
     try {
