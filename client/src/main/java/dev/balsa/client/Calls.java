@@ -18,14 +18,15 @@ record Calls(
     Engine engine,
     ImmediateReplies immediateReplies,
     PendingWrites pendingWrites,
-    IgnoredFailures ignoredFailures) {
+    IgnoredFailures ignoredFailures,
+    OwnWrites ownWrites) {
 
   Calls(Engine engine) {
     this(engine, new PendingWrites(engine.environment()));
   }
 
   private Calls(Engine engine, PendingWrites pending) {
-    this(engine, new ImmediateReplies(engine), pending, new IgnoredFailures(engine, pending));
+    this(engine, new ImmediateReplies(engine), pending, new IgnoredFailures(engine, pending), new OwnWrites(Bytes.from(engine.settings().namespace())));
   }
 
   ClientContext context() {
@@ -146,6 +147,7 @@ record Calls(
       reply.readsOnly();
     } else {
       reply.logIfIgnored(ignoredFailures, request.message());
+      delivery.onResponse(it -> ownWrites.answered(request.message(), it, engine.epoch()));
       if (!(request.message() instanceof LeaseGrantRequest)) { // of no use to a closed client
         pendingWrites.add(reply);
       }

@@ -46,9 +46,6 @@ final class KeyWrites {
   final WinStreaks<Bytes> streaks = new WinStreaks<>();
   final CounterRound.LastCells lastCells = new CounterRound.LastCells();
 
-  /** It learns of each change before the change's caller does. */
-  final OwnWrites ownWrites = new OwnWrites();
-
   final StmScope stm;
 
   private final Calls calls;
@@ -168,10 +165,6 @@ final class KeyWrites {
       core.offered(turn);
     }
     Recovery.run(PROCEED, this);
-  }
-
-  void changed(Bytes key, long revision) {
-    ownWrites.changed(key, context.epoch(), revision);
   }
 
   /** Never throws. */
@@ -339,12 +332,6 @@ final class KeyWrites {
 
     @Override
     void succeeded(OpResult result, long revision) {
-      boolean noChange =
-          (result instanceof TxnResult conditional && !conditional.succeeded())
-              || (result instanceof DeleteResult delete && delete.deleted() == 0);
-      if (!noChange) {
-        host.changed(key, revision);
-      }
       first.succeed(first.result.apply(result, revision));
       end(null);
     }

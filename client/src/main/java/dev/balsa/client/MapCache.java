@@ -74,7 +74,7 @@ public final class MapCache<V> implements AutoCloseable {
     this.map = map;
     this.loading = loading;
     context = map.calls.context();
-    ownWrites = map.writes.ownWrites;
+    ownWrites = map.calls.ownWrites();
     skipsUnreadable = false;
     var form =
         new FollowerCore.Form<CacheEntry<V>>(
@@ -223,14 +223,15 @@ public final class MapCache<V> implements AutoCloseable {
   }
 
   /**
-   * Completes when the cache shows the changes that any map of this client has made so far. A call
-   * that found nothing to change may not count. It sends no request. After a {@link Txn} or {@code
-   * Stm}, use {@link #awaitRevision} or {@link #sync}.
+   * Completes when the cache shows all writes of this client that have completed, by any of its calls. One that found nothing to change may not count. It sends no request, unless the last such write has revoked a lease or deleted a range that reaches beyond the map; then it takes as long as {@link #sync}.
    */
   public Reply<@Nullable Void> awaitOwnWrites() {
-    long restores = context.epoch();
-    long revision = ownWrites.revision(map.prefix(), restores);
-    return follower.inTime(follower.awaitChange(restores, revision), revision);
+    OwnWrites.LastWrite last = ownWrites.last(map.prefix(), context.epoch());
+    Reply<Void> shown =
+        last.changedPrefix()
+            ? follower.awaitChange(last.epoch(), last.revision())
+            : follower.awaitRevision(last.epoch(), last.revision());
+    return follower.inTime(shown, last.revision());
   }
 
   /**

@@ -104,7 +104,6 @@ final class MapRewrite<V> {
         result -> {
           if (result.succeeded()) {
             changed += batch.keys.size();
-            batch.keys.forEach(key -> map.writes.changed(key, result.revision()));
           } else {
             unwritten.addAll(batch.keys);
           }

@@ -121,10 +121,7 @@ final class MapView<V> extends AbstractMap<String, V> implements ConcurrentMap<S
   }
 
   private void delete(KeyRange records) {
-    DeleteResult result = map.kv.delete(Delete.range(records)).await();
-    if (result.deleted() > 0) {
-      map.writes.ownWrites.cleared(map.prefix(), map.calls.context().epoch(), result.revision());
-    }
+    map.kv.delete(Delete.range(records)).await();
   }
 
   @Override

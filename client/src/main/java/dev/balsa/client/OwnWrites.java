@@ -1,61 +1,149 @@
 package dev.balsa.client;
 
+import com.google.protobuf.ByteString;
+import dev.balsa.api.DeleteRangeRequest;
+import dev.balsa.api.DeleteRangeResponse;
+import dev.balsa.api.LeaseRevokeResponse;
+import dev.balsa.api.PutRequest;
+import dev.balsa.api.PutResponse;
+import dev.balsa.api.RequestOp;
+import dev.balsa.api.ResponseOp;
+import dev.balsa.api.TxnRequest;
+import dev.balsa.api.TxnResponse;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
- * The revision of a client's last write under each prefix that has a {@link MapCache}. A write
- * looks up only the prefixes of its key. Thread-safe.
+ * The revision of a client's last write under each prefix that has a {@link MapCache}. It sees the
+ * response to every write before the caller does. A put looks up only the prefixes of its key.
+ * Thread-safe.
  */
 final class OwnWrites {
 
-  private static final class LastWrite {
+  /**
+   * A revision that a cache has to reach; 0 for none.
+   *
+   * @param changedPrefix false if that is unknown, so that no event may tell the cache of it
+   */
+  record LastWrite(long epoch, long revision, boolean changedPrefix) {}
+
+  private static final class Prefix {
     private int caches;
-    private long epoch;
-    private long revision;
+    private LastWrite last = new LastWrite(-1, 0, true);
 
-    private void note(long restores, long at) {
-      revision = epoch == restores ? Math.max(revision, at) : at;
-      epoch = restores;
-    }
-  }
-
-  // Guarded by this.
-  private final Map<Bytes, LastWrite> prefixes = new LinkedHashMap<>();
-
-  /** The lengths that prefixes have had. */
-  private final BitSet lengths = new BitSet();
-
-  synchronized void add(Bytes prefix) {
-    lengths.set(prefix.size());
-    prefixes.computeIfAbsent(prefix, any -> new LastWrite()).caches++;
-  }
-
-  synchronized void remove(Bytes prefix) {
-    prefixes.computeIfPresent(prefix, (any, last) -> --last.caches == 0 ? null : last);
-  }
-
-  /** Returns 0 if there has been no write since this many restores were noticed. */
-  synchronized long revision(Bytes prefix, long epoch) {
-    LastWrite last = prefixes.get(prefix);
-    return last != null && last.epoch == epoch ? last.revision : 0;
-  }
-
-  synchronized void changed(Bytes key, long epoch, long revision) {
-    for (int n = lengths.nextSetBit(0); n >= 0 && n <= key.size(); n = lengths.nextSetBit(n + 1)) {
-      LastWrite last = prefixes.get(Bytes.from(key.toByteString().substring(0, n)));
-      if (last != null) {
-        last.note(epoch, revision);
+    private void note(long epoch, long revision, boolean changedPrefix) {
+      if (epoch != last.epoch()
+          || revision > last.revision()
+          || (revision == last.revision() && changedPrefix)) {
+        last = new LastWrite(epoch, revision, changedPrefix);
       }
     }
   }
 
-  /** Notes the deletion of all keys under a prefix. */
-  synchronized void cleared(Bytes prefix, long epoch, long revision) {
-    changed(prefix, epoch, revision);
-    prefixes.entrySet().stream()
-        .filter(each -> each.getKey().startsWith(prefix))
-        .forEach(each -> each.getValue().note(epoch, revision));
+  private final Bytes namespace;
+
+  // Guarded by this. The prefixes are as they are stored, with the namespace.
+  private final Map<Bytes, Prefix> prefixes = new LinkedHashMap<>();
+
+  /** The lengths that prefixes have had. */
+  private final BitSet lengths = new BitSet();
+
+  /** Spares a client without caches the monitor. */
+  private volatile boolean hasCaches;
+
+  OwnWrites(Bytes namespace) {
+    this.namespace = namespace;
+  }
+
+  synchronized void add(Bytes prefix) {
+    Bytes stored = namespace.plus(prefix);
+    lengths.set(stored.size());
+    prefixes.computeIfAbsent(stored, _ -> new Prefix()).caches++;
+    hasCaches = true;
+  }
+
+  synchronized void remove(Bytes prefix) {
+    prefixes.computeIfPresent(namespace.plus(prefix), (_, it) -> --it.caches == 0 ? null : it);
+    hasCaches = !prefixes.isEmpty();
+  }
+
+  /** Counts only the writes since this many restores were noticed. */
+  synchronized LastWrite last(Bytes prefix, long epoch) {
+    Prefix found = prefixes.get(namespace.plus(prefix));
+    return found != null && found.last.epoch() == epoch ? found.last : new LastWrite(epoch, 0, true);
+  }
+
+  /** Notes the revision of a record that an update has found as it wanted it. */
+  void found(Bytes key, long epoch, long revision) {
+    if (hasCaches) {
+      changed(namespace.plus(key).toByteString(), epoch, revision);
+    }
+  }
+
+  /** Notes the response to a write of any kind. */
+  void answered(Object request, Object response, long epoch) {
+    if (!hasCaches) {
+      return;
+    }
+    switch (response) {
+      case PutResponse put when request instanceof PutRequest sent ->
+          changed(sent.getKey(), epoch, put.getHeader().getRevision());
+      case DeleteRangeResponse delete when request instanceof DeleteRangeRequest sent ->
+          deleted(sent, delete, epoch, delete.getHeader().getRevision());
+      case TxnResponse txn when request instanceof TxnRequest sent ->
+          committed(sent, txn, epoch, txn.getHeader().getRevision());
+      case LeaseRevokeResponse revoke -> // it does not name its keys
+          mayHaveChanged(KeyRange.all(), epoch, revoke.getHeader().getRevision());
+      default -> {}
+    }
+  }
+
+  private void committed(TxnRequest sent, TxnResponse result, long epoch, long revision) {
+    List<RequestOp> steps = result.getSucceeded() ? sent.getSuccessList() : sent.getFailureList();
+    for (int i = 0; i < result.getResponsesCount(); i++) {
+      RequestOp step = steps.get(i);
+      ResponseOp outcome = result.getResponses(i);
+      switch (step.getRequestCase()) {
+        case REQUEST_PUT -> changed(step.getRequestPut().getKey(), epoch, revision);
+        case REQUEST_DELETE_RANGE ->
+            deleted(step.getRequestDeleteRange(), outcome.getResponseDeleteRange(), epoch, revision);
+        case REQUEST_TXN -> committed(step.getRequestTxn(), outcome.getResponseTxn(), epoch, revision);
+        case REQUEST_RANGE, REQUEST_NOT_SET -> {}
+      }
+    }
+  }
+
+  private void deleted(DeleteRangeRequest sent, DeleteRangeResponse result, long epoch, long revision) {
+    if (result.getDeleted() > 0 && sent.getRangeEnd().isEmpty()) {
+      changed(sent.getKey(), epoch, revision);
+    } else if (result.getDeleted() > 0) {
+      KeyRange range = KeyRange.between(Bytes.from(sent.getKey()), Bytes.from(sent.getRangeEnd()));
+      mayHaveChanged(range, epoch, revision);
+    }
+  }
+
+  private synchronized void changed(ByteString key, long epoch, long revision) {
+    for (int n = lengths.nextSetBit(0); n >= 0 && n <= key.size(); n = lengths.nextSetBit(n + 1)) {
+      Prefix prefix = prefixes.get(Bytes.from(key.substring(0, n)));
+      if (prefix != null) {
+        prefix.note(epoch, revision, true);
+      }
+    }
+  }
+
+  /** Notes that some key of a range has changed. */
+  private synchronized void mayHaveChanged(KeyRange range, long epoch, long revision) {
+    prefixes.forEach(
+        (start, prefix) -> {
+          KeyRange cached = KeyRange.prefix(start);
+          if (cached.contains(range.key()) || range.contains(cached.key())) {
+            boolean inside =
+                cached.contains(range.key())
+                    && (range.end().equals(cached.end()) || range.end().startsWith(start));
+            prefix.note(epoch, revision, inside && !range.equals(KeyRange.all()));
+          }
+        });
   }
 }

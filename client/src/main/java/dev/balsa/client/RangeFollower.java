@@ -153,7 +153,7 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
 
   /** Like {@link #awaitRevision(long)}, but a later restore ends the wait, too. */
   Reply<@Nullable Void> awaitRevision(long epoch, long revision) {
-    Reply<Void> reply = content.await(epoch, revision, false);
+    Reply<Void> reply = awaitChange(epoch, revision);
     prompt(reply, revision, false, FIRST_PROMPT_NANOS);
     return reply;
   }

@@ -22,6 +22,7 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
 
   // Set before the request is sent.
   private Consumer<R> onDiscard = made -> {};
+  private Consumer<A> onResponse = response -> {};
   private Runnable onRepeat = () -> {};
   private boolean inline;
 
@@ -44,6 +45,11 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
   ReplyDelivery<A, R> onDiscard(Consumer<R> action) {
     onDiscard = action;
     return this;
+  }
+
+  /** Sets what to do with a successful response before the reply completes. */
+  void onResponse(Consumer<A> action) {
+    onResponse = action;
   }
 
   /** Sets what to do before the reply completes if the write may have been executed twice. */
@@ -93,6 +99,7 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
 
   private void complete(A response) {
     try {
+      onResponse.accept(response);
       if (!reply.isDone()) { // else the caller cancelled while the response waited for a thread
         R made = result.apply(response);
         if (!reply.complete(made)) {

@@ -295,7 +295,6 @@ final class UpdateRound extends Turn<Update<?>> {
     if (compared.succeeded()) {
       State stored = new State(value, value == null ? 0 : revision, leased);
       host.streaks.won(key, base.revision(), stored.revision(), sentNanos, context.nanoTime());
-      host.changed(key, revision);
       succeed(stored);
     } else {
       conflict(State.of(compared.get(0)));
@@ -334,7 +333,7 @@ final class UpdateRound extends Turn<Update<?>> {
 
   private void succeed(State now) {
     policy.won(context.nanoTime());
-    host.changed(key, now.revision());
+    host.kv.calls.ownWrites().found(key, context.epoch(), now.revision());
     outcomes.forEach(Runnable::run);
     end(now);
   }
