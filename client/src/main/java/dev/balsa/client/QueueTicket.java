@@ -158,10 +158,14 @@ final class QueueTicket implements QueueWatches.Monitored {
   Reply<Void> failingIfLost(Reply<Void> departure, Supplier<LeaseLostException> loss) {
     Reply<Void> reply = new Reply<>();
     reply.completesIn(engine);
+    reply.logIfIgnored(queues.kv.calls.ignoredFailures(), key());
     Recovery.whenDone(
         departure,
         (_, failure) -> {
           LeaseLostException reason = loss.get();
+          if (reason == null) {
+            reply.seen(); // after any other failure, the client keeps trying
+          }
           reply.settle(null, reason != null ? reason : failure);
         },
         thrown -> reply.completeExceptionally(Failures.toException(thrown)));

@@ -1,5 +1,6 @@
 package dev.balsa.jepsen.apps;
 
+import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Locks;
@@ -101,7 +102,11 @@ final class LockWorkload implements Workload {
     if (actor.random.nextBoolean()
         || actor.call("unlock", lock::unlock).failure() instanceof InjectedError) {
       actor.note("closes the lock");
-      actor.persist(lock::close);
+      try {
+        actor.persist(lock::close);
+      } catch (LeaseLostException told) {
+        actor.note("hears of the loss");
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.server.client;
 
+import dev.balsa.client.discovery.Discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,6 +45,10 @@ class KeyOverlapTest {
           },
           "leader's work",
           (client, name) -> LeaderWork.start(client, name, "me", _ -> {}).close(),
+          "observer",
+          (client, name) -> client.elections().observe(name, _ -> {}).close(),
+          "service",
+          (client, name) -> new Discovery(client).list(name).toCompletableFuture().join(),
           "counter",
           (client, name) -> client.kv().counter(name),
           "job",
@@ -90,6 +95,44 @@ class KeyOverlapTest {
       client.kv().counter("orders").incrementAndGet().await();
       assertEquals(
           0L, client.locks().<Long>withLock("locks/orders", TTL, _ -> orders.count().await()));
+    }
+  }
+
+  record User(String name) {}
+
+  record Setting(String value) {}
+
+  @Test
+  void aMapLiesInsideAnotherOnlyWithTheSameClassOrCodec(EmbeddedBalsa balsa) {
+    try (BalsaClient client = balsa.clientBuilder().build()) {
+      var unused = client.kv().map("users/", User.class);
+      assertRefused(() -> client.kv().map("users/settings/", Setting.class), "\"users/settings/\"", "\"users/\"");
+      assertRefused(() -> map(client, ""), "\"users/\"");
+      unused = client.kv().map("users/admins/", User.class);
+      assertRefused(() -> client.kv().map("users/", Setting.class), "\"users/admins/\"");
+
+      var text = map(client, "notes/old/");
+      text = map(client, "notes/");
+      text = map(client, "migrated/");
+      unused = client.kv().map("migrated/", User.class);
+      assertRefused(() -> map(client, "migrated/more/"), "\"migrated/\"");
+    }
+  }
+
+  @Test
+  void aServiceDoesNotShareItsPrefixWithALock(EmbeddedBalsa balsa) {
+    try (BalsaClient client = balsa.clientBuilder().build()) {
+      var unused = client.locks().lock("cart");
+      assertRefused(() -> new Discovery(client).balance("cart"), "service \"cart\"", "lock \"cart\"");
+    }
+  }
+
+  @Test
+  void aNamespaceWithoutASeparatorHasToBeAskedFor(EmbeddedBalsa balsa) {
+    assertRefused(() -> balsa.clientBuilder().namespace("tenant1"), "tenant1/", "namespaceWithoutSeparator");
+    try (BalsaClient client = balsa.clientBuilder().namespaceWithoutSeparator("tenant1").build()) {
+      client.kv().put("key", "").await();
+      assertTrue(balsa.client().kv().get("tenant1key").await().isPresent());
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.balsa.server.client;
 
+import dev.balsa.client.Leadership;
+import dev.balsa.client.Lease;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -57,6 +59,46 @@ class LostLockTest extends OnEachServer {
               LeaseLostException.class, () -> client.locks().withLock("job", TTL, workThat(loss)));
       assertTrue(thrown.getMessage().contains("the lock job was lost"), thrown.getMessage());
     }
+  }
+
+  @Test
+  void closeAndUnlockTellOfTheLossToo() {
+    for (Consumer<HeldLock> loss : losses()) {
+      HeldLock closed = client.locks().acquire("job", TTL).await();
+      loss.accept(closed);
+      assertThrows(LeaseLostException.class, closed::close);
+      closed.close();
+      HeldLock unlocked = client.locks().acquire("job", TTL).await();
+      loss.accept(unlocked);
+      assertThrows(LeaseLostException.class, () -> unlocked.unlock().await());
+    }
+  }
+
+  @Test
+  void aLeaderThatResignsTooLateIsTold() {
+    try (Lease lease = client.leases().grant(TTL).await()) {
+      Leadership kept = client.elections().campaign("boss", lease, "me").await();
+      kept.resign().await();
+      kept.resign().await();
+      Leadership lost = client.elections().campaign("boss", lease, "me").await();
+      client.kv().delete(Delete.key(lost.key())).await();
+      assertThrows(LeaseLostException.class, () -> lost.resign().await());
+    }
+  }
+
+  @Test
+  void aBarrierThatIsClosedWithoutBeingLiftedFailsItsWaiters() {
+    Barrier barrier = client.locks().barrier("migrated");
+    HeldLock hold = barrier.hold(TTL).await();
+    Reply<Void> waiting = barrier.pass();
+    hold.close();
+    String message = assertThrows(LeaseLostException.class, waiting::await).getMessage();
+    assertTrue(message.contains("lift"), message);
+    assertThrows(IllegalStateException.class, () -> barrier.lift(hold));
+    try (HeldLock again = barrier.hold(TTL).await()) {
+      var unused = barrier.lift(again); // close must not overtake it
+    }
+    barrier.pass().await();
   }
 
   @Test
@@ -174,13 +216,13 @@ class LostLockTest extends OnEachServer {
     Reply<Void> waiting = barrier.pass();
 
     client.leases().revoke(leaseOf(dying)).await();
-    dying.close();
+    assertThrows(LeaseLostException.class, () -> barrier.lift(dying).await());
 
     assertThrows(LeaseLostException.class, waiting::await);
     assertThrows(LeaseLostException.class, () -> barrier.pass().await());
     HeldLock next = barrier.hold(TTL).await();
     Reply<Void> later = barrier.pass();
-    next.unlock().await();
+    barrier.lift(next).await();
     later.await();
     assertEquals(0, client.kv().get(Get.prefix("migrated/")).await().count());
   }
@@ -192,7 +234,7 @@ class LostLockTest extends OnEachServer {
     HeldLock other = barrier.hold(TTL).await();
 
     client.leases().revoke(leaseOf(dying)).await();
-    other.unlock().await();
+    barrier.lift(other).await();
 
     assertThrows(LeaseLostException.class, () -> barrier.pass().await());
   }

@@ -136,9 +136,9 @@ class NamedLockTest {
     HeldLock two = barrier.hold(TTL).await();
     assertTrue(two.fence() > one.fence());
     Reply<Void> passing = barrier.pass();
-    one.close();
+    barrier.lift(one).await();
     isWaiting(passing);
-    two.close();
+    barrier.lift(two).await();
     passing.await(TIMEOUT);
     assertEquals(0, client.kv().get(Get.prefix("ready/")).await().count());
   }

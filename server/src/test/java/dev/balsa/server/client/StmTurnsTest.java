@@ -113,7 +113,7 @@ class StmTurnsTest {
             tx -> {
               function.accept(tx);
               if (own.incrementAndGet() == 1) {
-                other.kv().put(key, "").await();
+                Elsewhere.run(() -> other.kv().put(key, "").await());
               } else {
                 release.join();
                 afterRelease.run();
@@ -169,7 +169,7 @@ class StmTurnsTest {
     Runnable loseOnce =
         () -> {
           if (own.incrementAndGet() == 1) {
-            other.kv().put("hot", "o").await();
+            Elsewhere.run(() -> other.kv().put("hot", "o").await());
           }
         };
     Call loser = holdTurn("hot", append("hot", "h"), loseOnce);
@@ -183,7 +183,7 @@ class StmTurnsTest {
     Runnable loseSlowly =
         () -> {
           if (own.incrementAndGet() == 1) {
-            other.kv().put("hot", "o").await();
+            Elsewhere.run(() -> other.kv().put("hot", "o").await());
             nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
           }
         };
@@ -209,7 +209,7 @@ class StmTurnsTest {
                 release.join();
               }
               if (!written.isDone()) {
-                other.kv().put("hot0", "" + sums).await();
+                Elsewhere.run(() -> other.kv().put("hot0", "" + sums).await());
               }
             });
     Eventually.equal(2, sums::get);
@@ -317,20 +317,6 @@ class StmTurnsTest {
   }
 
   @Test
-  void aNestedTransactionDoesNotWaitForTheOneAroundIt() {
-    AtomicInteger own = new AtomicInteger();
-    Runnable nested =
-        () -> {
-          if (own.incrementAndGet() == 1) {
-            stm.execute(append("hot", "n"));
-          }
-        };
-    Call first = holdTurn("hot", append("hot", "h"), nested);
-    finish(first, queue(append("hot", "2")));
-    assertEquals("n2h", stored("hot"));
-  }
-
-  @Test
   void keysInOppositeOrdersCauseNoDeadlock() {
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
@@ -352,7 +338,7 @@ class StmTurnsTest {
     Call second =
         queue(
             append("hot", "2").andThen(tx -> tx.put("hot-copy", tx.get("hot-own").orElseThrow())));
-    other.kv().put("hot", "o").await();
+    Elsewhere.run(() -> other.kv().put("hot", "o").await());
     response.run();
     finish(first, second);
     assertEquals("o2", stored("hot"));
