@@ -100,18 +100,18 @@ class RecordsPageTest {
 
   @Test
   void anStmChangesTwoRecordsAndTheCacheWaitsForIt() {
-    Stm.Committed<Item> moved =
+    Item moved =
         Stm.with(client)
-            .commit(
+            .run(
                 tx -> {
                   Item left = tx.get(items, "sku-1").orElseThrow().add(-5);
                   tx.put(items, "sku-1", left);
                   tx.put(items, "sku-2", tx.get(items, "sku-2").orElseThrow().add(5));
                   return left;
                 });
-    inventory.cache.awaitRevision(moved.revision()).await();
+    inventory.cache.awaitOwnWrites().await();
 
-    assertEquals(5, moved.value().stock());
+    assertEquals(5, moved.stock());
     assertEquals(5, inventory.cache.get("sku-2").orElseThrow().stock());
   }
 
