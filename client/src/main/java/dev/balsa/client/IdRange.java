@@ -96,14 +96,17 @@ public final class IdRange {
     return descending ? to(limit) : from(limit);
   }
 
-  /** Returns the read of these IDs in a map; empty if no ID can be in this range. */
-  Optional<Get> in(Bytes prefix) {
+  /** Returns the keys of these IDs in a map; empty if no ID can be in this range. */
+  Optional<KeyRange> in(Bytes prefix) {
     KeyRange map = KeyRange.prefix(prefix);
     Bytes first = from.isEmpty() ? map.key() : prefix.plus(from);
     if (to != null && prefix.plus(to).compareTo(first) <= 0) {
       return Optional.empty();
     }
-    Get get = Get.range(KeyRange.between(first, to == null ? map.end() : prefix.plus(to)));
-    return Optional.of(descending ? get.descending(Get.SortBy.KEY) : get);
+    return Optional.of(KeyRange.between(first, to == null ? map.end() : prefix.plus(to)));
+  }
+
+  boolean isDescending() {
+    return descending;
   }
 }

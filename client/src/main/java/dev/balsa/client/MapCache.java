@@ -191,7 +191,7 @@ public final class MapCache<V> implements AutoCloseable {
    */
   public MapFeed<V> feed(long after, MapFeed.Listener<V> listener) {
     follower.requireRunning();
-    var source = new MapFeed.Source<>(follower, changes, skipsUnreadable);
+    var source = new MapFeed.Source<>(content, follower::awaitRevision, changes, skipsUnreadable);
     return map.feed(after, listener, source);
   }
 

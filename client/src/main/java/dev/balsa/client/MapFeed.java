@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import java.util.function.BiFunction;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
@@ -141,9 +142,13 @@ public final class MapFeed<V> implements AutoCloseable {
       Watches watches,
       Function<KeyValue, V> decode) {}
 
-  /** What a feed needs of its cache. */
+  /**
+   * What a feed needs of its cache.
+   *
+   * @param catchUp waits for an epoch and a revision, which need not have changed a record
+   */
   record Source<V>(
-      RangeFollower<?> follower, SharedChanges<Change<V>> changes, boolean skipsUnreadable) {}
+      RangeContent<?> content, BiFunction<Long, Long, Reply<Void>> catchUp, SharedChanges<Change<V>> changes, boolean skipsUnreadable) {}
 
   private interface Call {
     void run() throws IOException;
@@ -197,7 +202,7 @@ public final class MapFeed<V> implements AutoCloseable {
       Recovery.whenDone(ended, (none, reason) -> cache.changes().leave(reader), first);
       cache.changes().join(reader);
       // A wait that only the cache's end completes, and that can be withdrawn.
-      Reply<Void> never = cache.follower().content().await(Long.MAX_VALUE, 0, false);
+      Reply<Void> never = cache.content().await(Long.MAX_VALUE, 0, false);
       Recovery.whenDone(never, (none, reason) -> end(Failures.toException(reason)), first);
       var unused = ended.whenComplete((none, reason) -> never.cancel(false));
     }
@@ -292,7 +297,7 @@ public final class MapFeed<V> implements AutoCloseable {
               return;
             }
             exists = true;
-            reset(Math.max(head, cache.follower().revision()));
+            reset(Math.max(head, cache.content().revision()));
           }
           case SharedChanges.Elsewhere<Change<V>>() -> {
             probe();
@@ -315,7 +320,7 @@ public final class MapFeed<V> implements AutoCloseable {
               onEnd(Failures.toException(failure));
             } else if (position == 0) {
               whenCached(
-                  it -> it.awaitRevision(epoch, latest), // which may have changed no record
+                  () -> cache.catchUp().apply(epoch, latest),
                   () -> {
                     reset(latest);
                     resume();
@@ -358,7 +363,7 @@ public final class MapFeed<V> implements AutoCloseable {
     void report(WatchBatch batch) {
       hasBatch = true;
       whenCached(
-          it -> it.content().await(epoch, batch.revision(), false), () -> deliver(batch.events()));
+          () -> cache.content().await(epoch, batch.revision(), false), () -> deliver(batch.events()));
     }
 
     @Override
@@ -424,12 +429,12 @@ public final class MapFeed<V> implements AutoCloseable {
       context.execute(null, () -> Recovery.guard(Runnable::run, step, this));
     }
 
-    private void whenCached(Function<RangeFollower<?>, Reply<Void>> wait, Runnable step) {
+    private void whenCached(Supplier<Reply<Void>> wait, Runnable step) {
       if (cache == null) {
         dispatch(step);
       } else { // if the wait fails, the cache has ended, and the feed with it
         Recovery.whenDone(
-            wait.apply(cache.follower()),
+            wait.get(),
             (none, failure) -> {
               if (failure == null) {
                 dispatch(step);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the caller's result
  */
-abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCore.Write {
+abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCore.Write, AllWrites.Part {
 
   final Bytes key;
   final int bytes;
@@ -111,6 +111,11 @@ abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCo
   @Override
   public final Bytes key() {
     return key;
+  }
+
+  @Override
+  public final Reply<T> reply() {
+    return reply;
   }
 
   @Override

@@ -205,12 +205,13 @@ public final class SharedMap<V> {
     if (limit < 1) {
       throw new IllegalArgumentException("the limit of a page must be at least 1: " + limit);
     }
-    Optional<Get> get = ids.rest(cursor).in(prefix);
-    if (get.isEmpty()) {
+    Optional<KeyRange> keys = ids.rest(cursor).in(prefix);
+    if (keys.isEmpty()) {
       return Reply.of(new Page<>(List.of(), null));
     }
+    Get get = Get.range(keys.get()).limit(limit);
     return read(
-        get.get().limit(limit),
+        ids.isDescending() ? get.descending(Get.SortBy.KEY) : get,
         (found, decode) ->
             new Page<>(
                 found.kvs().stream().map(decode).toList(),
