@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import java.time.Duration;
 import dev.balsa.api.ClientError;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.settings.DurationText;
@@ -54,28 +55,33 @@ final class FunctionMonitor {
     }
 
     private void timeOut() {
-      failure = describe().about(key);
+      String subject = "the function or codec for the key " + key;
+      failure = timedOut(subject, thread, context.settings().requestTimeout()).about(key);
       if (runs.remove(this)) {
         Recovery.run(onTimeout, failure);
       }
     }
+  }
 
-    private RetryLaterException describe() {
-      String subject = "the function or codec for the key " + key;
-      String time = DurationText.of(context.settings().requestTimeout());
-      if (thread == null) {
-        String text = "%s has got no thread within %s".formatted(subject, time);
-        return new RetryLaterException(ClientError.TIMED_OUT.message(text), null);
-      }
-      StackTraceElement[] frames = thread.getStackTrace();
-      Exception stack = new Exception("the stack of " + thread);
-      stack.setStackTrace(frames);
-      String text =
-          ("%s has not returned within %s; it waits at %s, on the thread \"%s\". It may need a lock"
-                  + " that its caller holds, or a class that its caller is initializing")
-              .formatted(subject, time, placeOf(frames), thread.getName());
-      return new RetryLaterException(ClientError.TIMED_OUT.message(text), stack);
+  /**
+   * Returns the failure of a call that has waited too long for the application's code.
+   *
+   * @param thread that runs the code; null if it has got none
+   */
+  static RetryLaterException timedOut(String subject, @Nullable Thread thread, Duration timeout) {
+    String time = DurationText.of(timeout);
+    if (thread == null) {
+      String text = "%s has got no thread within %s".formatted(subject, time);
+      return new RetryLaterException(ClientError.TIMED_OUT.message(text), null);
     }
+    StackTraceElement[] frames = thread.getStackTrace();
+    Exception stack = new Exception("the stack of " + thread);
+    stack.setStackTrace(frames);
+    String text =
+        ("%s has not returned within %s; it waits %s, on the thread \"%s\". It may need a lock"
+                + " that its caller holds, or a class that its caller is initializing")
+            .formatted(subject, time, placeOf(frames), thread.getName());
+    return new RetryLaterException(ClientError.TIMED_OUT.message(text), stack);
   }
 
   /** The innermost frame outside the JDK and the client says more than that of a lock. */
@@ -84,9 +90,8 @@ final class FunctionMonitor {
         .filter(frame -> !"java.base".equals(frame.getModuleName()))
         .filter(frame -> !frame.getClassName().startsWith("dev.balsa.client."))
         .findFirst()
-        .or(() -> Arrays.stream(frames).findFirst())
-        .map(StackTraceElement::toString)
-        .orElse("an unknown place");
+        .map(frame -> "at " + frame)
+        .orElse("before its first line, as for a static initializer");
   }
 
   /**

@@ -146,6 +146,7 @@ public final class MapCache<V> implements AutoCloseable {
    * records, so create it once and keep it.
    *
    * @param key must be quick, and depend only on the value
+   * @throws RetryLaterException if the function of another index is blocked for a request timeout, as a lambda is while this thread initializes its class
    */
   public <K extends @Nullable Object> MapIndex<K, V> index(Function<? super V, ? extends K> key) {
     return index(key, MapIndex.Order.ofIds());

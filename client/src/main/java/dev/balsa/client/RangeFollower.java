@@ -55,6 +55,7 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
   private volatile CompletableFuture<Void> ready = new CompletableFuture<>();
 
   private final Object order = new Object();
+  private final ContentLock changes;
 
   // Guarded by order.
   private final FollowerCore<V> core;
@@ -95,6 +96,7 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
     CacheSize size = readable ? kv.caches.add(key, ended) : new CacheSize(key, ended, bytes -> {});
     core = new FollowerCore<>(Pager.of(Get.range(range).request(), true), form, size::add);
     content = new RangeContent<>(context, name, size);
+    changes = new ContentLock(name, context.settings().requestTimeout());
     current = new Pass();
   }
 
@@ -282,9 +284,7 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
 
   void add(RangeContent.Index<V> index) {
     requireRunning();
-    synchronized (order) {
-      content.add(index);
-    }
+    changes.runInTime(() -> content.add(index));
   }
 
   /** Adds a listener. If the copy has readers, it first gets the existing keys. */
@@ -317,7 +317,12 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
 
   private void show(Commit<V> commit) {
     unfinished = commit;
-    content.apply(commit);
+    changes.lock();
+    try {
+      content.apply(commit);
+    } finally {
+      changes.unlock();
+    }
     int earlier = listeners.size(); // one that a listener adds has got these keys as existing ones
     for (Change<V> change : commit.changes()) {
       for (int i = 0; i < earlier; i++) {
@@ -328,6 +333,15 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
     if (commit.whole()) {
       admitListeners();
       content.release();
+    }
+  }
+
+  private void dropUnlessWhole() {
+    changes.lock();
+    try {
+      content.dropUnlessWhole();
+    } finally {
+      changes.unlock();
     }
   }
 
@@ -421,7 +435,7 @@ final class RangeFollower<V extends CacheEntry<?>> implements RangeCopy<Bytes, O
           return;
         } else if (listeners.isEmpty()) {
           unfinished = null; // the next load finds its changes again
-          content.dropUnlessWhole();
+          dropUnlessWhole();
         }
         over = true;
         step = core.failed(reason, hopeless);
