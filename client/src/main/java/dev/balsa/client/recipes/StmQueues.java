@@ -32,9 +32,13 @@ final class StmQueues {
   /** How many tickets have joined. Changed under the monitor. */
   private volatile long joined;
 
+  /** When a commit of a turn was last answered. */
+  private volatile long answeredNanos;
+
   StmQueues(ClientEnvironment environment, long timeoutNanos) {
     this.environment = environment;
     this.timeoutNanos = timeoutNanos;
+    answeredNanos = environment.nanoTime();
   }
 
   /** Whether a write of these keys would overtake a ticket. */
@@ -49,7 +53,12 @@ final class StmQueues {
     /** Completes with keys that the turn need not read. */
     private final CompletableFuture<StmSnapshot> turn = new CompletableFuture<>();
 
+    // Guarded by the queues' monitor.
     private long number;
+
+    /** When it has joined, and later when it has got its turn. */
+    private long sinceNanos;
+
     private volatile long joinedBeforeCommit;
     private volatile StmSnapshot afterCommit = StmSnapshot.NONE;
     private volatile boolean waitedFor;
@@ -63,8 +72,8 @@ final class StmQueues {
     }
 
     /**
-     * Waits for the turn. After the request timeout it takes the turn, because the function that
-     * has it may be waiting for this thread.
+     * Waits for the turn. As in the client's other queues, waiting uses up no time while commits are
+     * answered; see {@link #removeOverdue}.
      *
      * @param known what the turn starts from if there is no wait
      * @return otherwise, some keys as they were during the wait
@@ -74,13 +83,13 @@ final class StmQueues {
       if (join(this)) {
         return known;
       }
-      environment.await(turn, timeoutNanos);
-      if (!turn.isDone() && Thread.currentThread().isInterrupted()) {
-        throw new Stm.ConflictException("interrupted while the transaction waited for its turn");
-      } else if (!turn.isDone()) {
-        removeThoseBefore(this);
+      for (long nanos = removeOverdue(this); !turn.isDone(); nanos = removeOverdue(this)) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw new Stm.ConflictException("interrupted while the transaction waited for its turn");
+        }
+        environment.await(turn, nanos);
       }
-      return turn.getNow(StmSnapshot.NONE);
+      return turn.join();
     }
 
     /** Called before the commit is sent. */
@@ -91,6 +100,7 @@ final class StmQueues {
     /** Leaves the keys as the commit has shown them to the next ticket. */
     void committed(StmSnapshot shown) {
       afterCommit = shown;
+      answeredNanos = environment.nanoTime();
     }
 
     /** Whether another ticket had to wait for this one, which has left. */
@@ -117,7 +127,8 @@ final class StmQueues {
     ticket.number = joined + 1;
     joined = ticket.number;
     ticket.keys.forEach(key -> queues.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(ticket));
-    return isFirst(ticket);
+    ticket.sinceNanos = environment.nanoTime();
+    return isFirst(ticket) && ticket.turn.complete(StmSnapshot.NONE);
   }
 
   private boolean isFirst(Ticket ticket) {
@@ -133,7 +144,8 @@ final class StmQueues {
       if (queue != null) {
         Ticket next = queue.getFirst();
         ticket.waitedFor = true;
-        if (isFirst(next)) {
+        if (!next.turn.isDone() && isFirst(next)) {
+          next.sinceNanos = environment.nanoTime();
           next.turn.complete(ticket.snapshotFor(next));
         }
       }
@@ -145,12 +157,28 @@ final class StmQueues {
     return queue.isEmpty() ? null : queue;
   }
 
-  /** They have joined earlier, so each has had its turn by now, or is about to take it. */
-  private synchronized void removeThoseBefore(Ticket ticket) {
-    for (Bytes key : ticket.keys) {
-      while (queues.containsKey(key) && queues.get(key).getFirst().number < ticket.number) {
-        remove(queues.get(key).getFirst());
+  /**
+   * Ends each turn ahead of a waiter that has lasted for the request timeout, because its function may
+   * be waiting for that thread. If no commit was answered for as long, the waiter goes on without a
+   * turn: in an outage, the turns would time out one after the other.
+   *
+   * @return for how long it may wait
+   */
+  private synchronized long removeOverdue(Ticket waiter) {
+    long now = environment.nanoTime();
+    long turnNanos = 0;
+    for (Bytes key : waiter.keys) {
+      Ticket first = waiter.turn.isDone() ? null : queues.get(key).getFirst();
+      if (first != null && first.turn.isDone() && now - first.sinceNanos >= timeoutNanos) {
+        remove(first);
+      } else if (first != null && first.turn.isDone()) {
+        turnNanos = Math.max(turnNanos, now - first.sinceNanos);
       }
     }
+    long unansweredNanos = Math.min(now - waiter.sinceNanos, now - answeredNanos);
+    if (unansweredNanos >= timeoutNanos && waiter.turn.complete(StmSnapshot.NONE)) {
+      remove(waiter);
+    }
+    return timeoutNanos - Math.max(turnNanos, unansweredNanos);
   }
 }

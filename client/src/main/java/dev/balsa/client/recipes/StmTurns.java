@@ -1,5 +1,7 @@
 package dev.balsa.client.recipes;
 
+import java.util.function.LongUnaryOperator;
+import java.util.concurrent.atomic.AtomicLong;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.env.ClientEnvironment;
@@ -18,13 +20,20 @@ final class StmTurns implements AutoCloseable {
   /** Other clients' transactions are in no queue of this one, so many conflicts cause a pause. */
   private static final int CONFLICTS_PER_PAUSE = 16;
 
-  /** The longest pause, as a multiple of the time that has caused it. */
-  private static final int PAUSE_FACTOR = 12;
+  /** The longest such pause, as a multiple of the time of an attempt. */
+  private static final int ATTEMPTS_PER_PAUSE = 12;
+
+  /** Slow functions that lose in their turns get one part in this many of the time, all together. */
+  private static final int SHARE_OF_SLOW_LOSERS = 6;
 
   private static final long MAX_BACKOFF_NANOS = 1_000_000_000;
 
-  /** What the calls of a client share. */
-  private record Shared(StmQueues queues, WinStreaks<Bytes> streaks) {}
+  /**
+   * What the calls of a client share.
+   *
+   * @param resumeNanos when the last of its slow losers ends its pause
+   */
+  private record Shared(StmQueues queues, WinStreaks<Bytes> streaks, AtomicLong resumeNanos) {}
 
   private final ClientEnvironment environment;
   private final long timeoutNanos;
@@ -49,7 +58,7 @@ final class StmTurns implements AutoCloseable {
         ClientEnvironment.shared(
             client,
             Shared.class,
-            () -> new Shared(new StmQueues(environment, timeoutNanos), new WinStreaks<>()));
+            () -> new Shared(new StmQueues(environment, timeoutNanos), new WinStreaks<>(), new AtomicLong(environment.nanoTime())));
   }
 
   void beforeFunction() {
@@ -99,8 +108,9 @@ final class StmTurns implements AutoCloseable {
     quickestNanos = Math.min(quickestNanos, environment.nanoTime() - beganNanos);
     long longestNanos =
         ++conflicts % CONFLICTS_PER_PAUSE == 0
-            ? Math.min(MAX_BACKOFF_NANOS, PAUSE_FACTOR * quickestNanos)
+            ? Math.min(MAX_BACKOFF_NANOS, ATTEMPTS_PER_PAUSE * quickestNanos)
             : 0;
+    long pauseNanos = (long) (environment.random().nextDouble() * longestNanos);
     Set<Bytes> keys = new LinkedHashSet<>(attempt.written());
     keys.addAll(attempt.changedReads(known));
     if (ticket != null) {
@@ -111,13 +121,19 @@ final class StmTurns implements AutoCloseable {
       ticket.leave();
       // No turn protects it from other clients, so a slow function may keep others waiting in vain.
       if (ticket.wasWaitedFor() && functionNanos > environment.nanoTime() - sentNanos) {
-        longestNanos = Math.max(longestNanos, PAUSE_FACTOR * functionNanos);
+        pauseNanos = Math.max(pauseNanos, pauseAfterSlowLoss());
       }
       ticket = null;
     }
-    long pauseNanos =
-        (long) (environment.random().nextDouble() * Math.min(longestNanos, timeoutNanos));
-    return await(keys, pause(pauseNanos, known));
+    return await(keys, pause(Math.min(pauseNanos, timeoutNanos), known));
+  }
+
+  /** The pauses follow each other, because many slow functions would otherwise fill the queue. */
+  private long pauseAfterSlowLoss() {
+    long now = environment.nanoTime();
+    LongUnaryOperator extend =
+        last -> now + Math.min(timeoutNanos, Math.max(0, last - now) + SHARE_OF_SLOW_LOSERS * functionNanos);
+    return shared.resumeNanos().updateAndGet(extend) - now;
   }
 
   private StmSnapshot await(Set<Bytes> keys, StmSnapshot known) {
