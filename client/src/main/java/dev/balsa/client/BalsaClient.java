@@ -405,7 +405,7 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * and ends each thread that has been idle for 10 s. Its threads have the context class loader
      * of the thread that has built the client, and inherit no thread locals. If more than a few
      * thousand callbacks stay blocked, pass {@code Executors.newVirtualThreadPerTaskExecutor()}.
-     * Leases are renewed without any executor, but this one reports their loss.
+     * Leases are renewed without any executor, but this one reports their loss, and timeouts. With virtual threads, that waits while the application occupies all carriers.
      *
      * <p>Replies complete on this executor, so its other tasks that wait for a reply count as
      * blocked callbacks. So does {@link BalsaClient#close} while a write of several requests is

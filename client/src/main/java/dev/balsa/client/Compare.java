@@ -24,8 +24,8 @@ public final class Compare {
   /** The owner of a lock. */
   interface Holder {
 
-    /** Called before a transaction is sent that deletes the lock's key if the lock is held. */
-    void deleting(CompletableFuture<Boolean> succeeded);
+    /** Called before a transaction is sent that may delete the lock's key while the lock is held. */
+    void deleting(CompletableFuture<Boolean> deleted);
   }
 
   private Compare(dev.balsa.api.Compare request) {

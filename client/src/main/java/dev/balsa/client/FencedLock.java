@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>Unlike a local lock, it is lost if its lease ends, for example during a long pause of the
- * process, or if its key is deleted. Locking it again then throws {@link LeaseLostException}, and
+ * process, or if its key is deleted other than under {@link #held}. Locking it again then throws {@link LeaseLostException}, and
  * so does the last {@link #unlock}, after which the thread can acquire it anew. Protect your writes
  * with {@link #held} or {@link #fence}.
  *

@@ -402,24 +402,26 @@ public final class Kv {
     if (!txn.readsOnly()) {
       RetriedFunction.refuseWrite();
     }
-    List<Compare.Holder> owners = txn.deletedLocks();
-    return owners.isEmpty() ? update(txn) : sendAndTell(txn, owners);
+    List<Compare> locks = txn.deletedLocks();
+    return locks.isEmpty() ? update(txn) : sendAndTell(txn, locks);
   }
 
   /** The owners learn the outcome before the caller, who may then release their locks. */
-  private Reply<TxnResult> sendAndTell(Txn txn, List<Compare.Holder> owners) {
-    CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
+  private Reply<TxnResult> sendAndTell(Txn txn, List<Compare> locks) {
+    CompletableFuture<Optional<TxnResult>> outcome = new CompletableFuture<>();
     ReplyChain<TxnResult> chain = new ReplyChain<>();
     chain.reply().completesIn(calls.context());
     chain.reply().logIfIgnored(calls.ignoredFailures(), wire.request(txn));
-    chain.reply().onEnd(() -> succeeded.complete(false));
+    chain.reply().onEnd(() -> outcome.complete(Optional.empty()));
     chain.step(
         () -> {
-          owners.forEach(each -> each.deleting(succeeded));
+          for (Compare held : locks) {
+            held.holder().deleting(outcome.thenApply(it -> it.filter(result -> txn.hasDeleted(held, result)).isPresent()));
+          }
           return update(txn);
         },
         result -> {
-          succeeded.complete(result.succeeded());
+          outcome.complete(Optional.of(result));
           chain.complete(result);
         });
     return chain.reply();

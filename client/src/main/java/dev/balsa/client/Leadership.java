@@ -39,10 +39,10 @@ public final class Leadership {
 
   /**
    * Returns a condition that is true while this client is the leader. Use it in transactions that
-   * only the leader may execute.
+   * only the leader may execute. One that deletes the leader's key resigns, as {@link HeldLock#held} describes.
    */
   public Compare held() {
-    return ticket.heldCondition();
+    return ticket.heldCondition().of(ticket::deleting);
   }
 
   /**
@@ -96,11 +96,15 @@ public final class Leadership {
         lostBeforeResigning = !ticket.isHeld();
       }
       return ticket.failingIfLost(
-          ticket.leave(), () -> lostBeforeResigning || ticket.wasGone() ? loss() : null);
+          ticket.leave(), () -> wasLost() ? loss() : null);
     } catch (Throwable thrown) { // the caller is unlikely to try again
       Recovery.run(leaveAgain, thrown);
       throw thrown;
     }
+  }
+
+  private boolean wasLost() {
+    return (lostBeforeResigning || ticket.wasGone()) && !ticket.wasDeletedByOwner();
   }
 
   private LeaseLostException loss() {

@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 import java.util.function.BiFunction;
 import java.util.Map;
 import java.util.HashMap;
@@ -117,19 +119,47 @@ public final class Txn implements Op {
     return steps;
   }
 
-  /** Returns the owners of the locks that this transaction requires, and then deletes. */
-  List<Compare.Holder> deletedLocks() {
-    List<Compare.Holder> owners = new ArrayList<>();
-    for (Compare each : conditions) {
-      if (each.holder() != null && deletes(each.request().getKey())) {
-        owners.add(each.holder());
-      }
-    }
-    return owners;
+  /** Returns the conditions of locks under which this transaction may delete their keys. */
+  List<Compare> deletedLocks() {
+    return lockConditions(new ArrayList<>()).stream().filter(held -> deletes(held, false, null)).toList();
   }
 
-  private boolean deletes(ByteString key) {
-    return success.stream().anyMatch(step -> step instanceof Delete delete && delete.covers(key));
+  private List<Compare> lockConditions(List<Compare> found) {
+    conditions.stream().filter(each -> each.holder() != null).forEach(found::add);
+    for (List<Op> branch : List.of(success, failure)) {
+      for (Op step : branch) {
+        if (step instanceof Txn inner) {
+          inner.lockConditions(found);
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Whether it has deleted the key of a lock under that lock's condition. */
+  boolean hasDeleted(Compare held, TxnResult result) {
+    return deletes(held, false, result);
+  }
+
+  /**
+   * @param guarded whether a transaction around this one has required the lock
+   * @param result null to look at both branches
+   */
+  private boolean deletes(Compare held, boolean guarded, @Nullable TxnResult result) {
+    boolean required = guarded || conditions.contains(held);
+    return ((result == null || result.succeeded()) && deletes(success, held, required, result))
+        || ((result == null || !result.succeeded()) && deletes(failure, held, guarded, result));
+  }
+
+  private static boolean deletes(List<Op> branch, Compare held, boolean guarded, @Nullable TxnResult result) {
+    return IntStream.range(0, branch.size())
+        .anyMatch(
+            i ->
+                switch (branch.get(i)) {
+                  case Delete delete -> guarded && delete.covers(held.request().getKey());
+                  case Txn inner -> inner.deletes(held, guarded, result == null ? null : result.txn(i));
+                  case Put _, Get _ -> false;
+                });
   }
 
   List<Compare> conditions() {

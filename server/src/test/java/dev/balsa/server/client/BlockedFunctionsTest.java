@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.ref.Reference;
+import org.junit.jupiter.api.Tag;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.Reply;
@@ -156,6 +158,22 @@ class BlockedFunctionsTest {
         }
       }
       Eventually.equal(0, blocked::get);
+    }
+  }
+
+  @Test
+  @Tag("extended") // it waits for a real timeout
+  void aNewIndexDoesNotWaitForEverForOneThatIsBlocked(EmbeddedBalsa balsa) {
+    try (BalsaClient hasty = balsa.clientBuilder().requestTimeout(Duration.ofSeconds(3)).build()) {
+      var cache = hasty.kv().map("blocked/", ValueCodec.text()).cache().await();
+      synchronized (monitor) {
+        var first = cache.index(this::needsMonitor);
+        map.put("id", "new").await();
+        Eventually.equal(1, blocked::get);
+        String message = assertThrows(RetryLaterException.class, () -> cache.index(String::length)).getMessage();
+        assertTrue(message.contains("BlockedFunctionsTest.needsMonitor("), message);
+        Reference.reachabilityFence(first);
+      }
     }
   }
 

@@ -80,6 +80,9 @@ class LostLockTest extends OnEachServer {
       Leadership kept = client.elections().campaign("boss", lease, "me").await();
       kept.resign().await();
       kept.resign().await();
+      Leadership deleted = client.elections().campaign("order/boss", lease, "me").await();
+      deleteOrder(deleted.held());
+      deleted.resign().await();
       Leadership lost = client.elections().campaign("boss", lease, "me").await();
       client.kv().delete(Delete.key(lost.key())).await();
       assertThrows(LeaseLostException.class, () -> lost.resign().await());
@@ -138,9 +141,12 @@ class LostLockTest extends OnEachServer {
     Eventually.equal(0L, () -> client.kv().get(Get.range(KeyRange.all())).await().count());
   }
 
+  private void commit(Txn txn) {
+    assertTrue(client.kv().commit(txn).await().succeeded());
+  }
+
   private void deleteOrder(Compare held) {
-    assertTrue(
-        client.kv().commit(Txn.when(held).then(Delete.prefix("order/"))).await().succeeded());
+    commit(Txn.when(held).then(Delete.prefix("order/")));
   }
 
   @Test
@@ -148,6 +154,8 @@ class LostLockTest extends OnEachServer {
     List<Consumer<HeldLock>> deletions =
         List.of(
             lock -> deleteOrder(lock.held()),
+            lock -> commit(Txn.of(Txn.when(lock.held()).then(Delete.prefix("order/")))),
+            lock -> commit(Txn.when(lock.held()).then(Txn.when(Compare.exists("none")).orElse(Delete.prefix("order/")))),
             lock -> {
               var unused = lock.lease();
               deleteOrder(lock.held());

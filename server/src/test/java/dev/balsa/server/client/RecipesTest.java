@@ -83,7 +83,7 @@ class RecipesTest extends OnEachServer {
               tx -> {
                 tx.get("x");
                 if (runs.incrementAndGet() == 1) {
-                  client.kv().put("x", "changed " + isolation).await();
+                  Elsewhere.run(() -> client.kv().put("x", "changed " + isolation).await());
                 }
                 tx.put("y", "1");
                 tx.delete("z");
@@ -116,8 +116,8 @@ class RecipesTest extends OnEachServer {
                 tx -> {
                   String p = tx.get("p").orElseThrow();
                   if (runs.incrementAndGet() == 1) {
-                    client.kv().put("p", "2").await();
-                    client.kv().put("q", "2").await();
+                    Elsewhere.run(() -> client.kv().put("p", "2").await());
+                    Elsewhere.run(() -> client.kv().put("q", "2").await());
                   }
                   String q = tx.get("q").orElseThrow();
                   assertEquals(p, q);

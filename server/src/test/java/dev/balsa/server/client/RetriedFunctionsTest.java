@@ -100,16 +100,18 @@ class RetriedFunctionsTest {
       for (List<Executable> writes : List.of(writesOf(client), writesOf(other))) {
         long before = client.kv().get(Get.key("key")).await().revision();
         for (Consumer<Runnable> function : functions) {
-          function.accept(() -> writes.forEach(RetriedFunctionsTest::assertRefused));
+          function.accept(() -> assertRefused(writes));
         }
         assertEquals(before, client.kv().get(Get.key("key")).await().revision());
       }
     }
   }
 
-  private static void assertRefused(Executable write) {
-    String message = assertThrows(IllegalStateException.class, write).getMessage();
-    assertTrue(message.contains("tx"), message);
+  private static void assertRefused(List<Executable> writes) {
+    for (int i = 0; i < writes.size(); i++) {
+      String message = assertThrows(IllegalStateException.class, writes.get(i), "write " + i).getMessage();
+      assertTrue(message.contains("tx"), message);
+    }
   }
 
   @Test

@@ -199,7 +199,7 @@ class SharedWritesTest extends OnEachServer {
             "k",
             (id, old) -> {
               if (!changed.getAndSet(true)) {
-                client.kv().put("m/k", "new").await();
+                Elsewhere.run(() -> client.kv().put("m/k", "new").await());
               }
               return function.apply(id, old);
             })
@@ -214,7 +214,7 @@ class SharedWritesTest extends OnEachServer {
               .compute(
                   "bolt",
                   (id, old) -> {
-                    client.kv().put("stock/bolt", "0").await();
+                    Elsewhere.run(() -> client.kv().put("stock/bolt", "0").await());
                     return 1;
                   });
       String message = assertThrows(RetryLaterException.class, losing::await).getMessage();
@@ -243,15 +243,6 @@ class SharedWritesTest extends OnEachServer {
     }
     threads.remove(Thread.currentThread().getName());
     assertTrue(threads.stream().allMatch(it -> it.matches("balsa-client-\\d+")), "" + threads);
-  }
-
-  @Test
-  void aFunctionMayNotWriteToAMap() {
-    for (String written : List.of("k", "other")) {
-      Reply<String> nested = map.compute("k", (id, old) -> "" + map.put(written, "").await());
-      String message = assertThrows(IllegalStateException.class, nested::await).getMessage();
-      assertTrue(message.contains("m/" + written), message);
-    }
   }
 
   @Test
@@ -331,7 +322,7 @@ class SharedWritesTest extends OnEachServer {
         (id, old) -> {
           functionNanos.addAndGet(20_000_000);
           if (runs.incrementAndGet() % 20 == 0) {
-            client.kv().put(Put.of("m/k", "").keepingValue()).await();
+            Elsewhere.run(() -> client.kv().put(Put.of("m/k", "").keepingValue()).await());
           }
           return old + "x";
         };

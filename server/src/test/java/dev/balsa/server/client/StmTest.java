@@ -92,7 +92,7 @@ class StmTest {
                 String read = tx.get("hot").orElse("") + tx.get("cold").orElse("");
                 attempts.add(tap.holderChecks() + " reads, " + pauses + " pauses");
                 if (read.length() < 16) {
-                  balsa.client().kv().put("hot", read + "x").await();
+                  Elsewhere.run(() -> balsa.client().kv().put("hot", read + "x").await());
                 }
                 tx.put("hot", read + "!");
                 return null;
@@ -126,7 +126,8 @@ class StmTest {
         () ->
             once.execute(
                 tx -> {
-                  client.kv().put("k", tx.get("k").orElse("")).await();
+                  String read = tx.get("k").orElse("");
+ Elsewhere.run(() -> client.kv().put("k", read).await());
                   tx.delete("k");
                 });
     Runnable missed = () -> once.execute(tx -> tx.require(Compare.exists("none")));
@@ -152,7 +153,7 @@ class StmTest {
                 tx -> {
                   String target = tx.get("pointer").orElseThrow();
                   if (target.equals("gone")) {
-                    client.kv().put("pointer", "there").await();
+                    Elsewhere.run(() -> client.kv().put("pointer", "there").await());
                   }
                   tx.require(Compare.exists(target));
                   return target;

@@ -225,12 +225,37 @@ class StmTurnsTest {
     Call second = queue(append("hot", "2"));
     Call third = queue(append("hot", "3"));
     assertEquals(TIMEOUT_NANOS, limits.get(second.thread));
+    nanos.addAndGet(TIMEOUT_NANOS);
     timeouts.get(second.thread).complete(null);
     third.revision.join();
     stm.execute(append("hot", "4"));
     assertEquals("234", stored("hot"));
     finish(blocked);
     assertEquals("234h", stored("hot"));
+  }
+
+  @Test
+  void aQueueThatMovesKeepsItsOrderForLongerThanTheRequestTimeout() {
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    AtomicInteger own = new AtomicInteger();
+    Call first = holdTurn();
+    Call slow = queue(append("hot", "2").andThen(_ -> blockIf(own.incrementAndGet() == 2, resumed)));
+    Call last = queue(append("hot", "3"));
+    nanos.addAndGet(TIMEOUT_NANOS - 1);
+    finish(first);
+    Eventually.equal(2, own::get);
+    nanos.addAndGet(TIMEOUT_NANOS - 1);
+    timeouts.get(last.thread).complete(null);
+    Eventually.equal(1L, () -> limits.get(last.thread));
+    resumed.complete(null);
+    finish(slow, last);
+    assertEquals("h23", stored("hot"));
+  }
+
+  private static void blockIf(boolean condition, CompletableFuture<Void> until) {
+    if (condition) {
+      until.join();
+    }
   }
 
   @Test

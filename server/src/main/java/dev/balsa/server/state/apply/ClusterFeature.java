@@ -20,7 +20,7 @@ public enum ClusterFeature {
   KEPT_VALUES_LIMIT(3, "an exact limit for the values that a transaction keeps"),
   STORED_TOKENS(3, "simple tokens that survive a restart"),
   SECRET_TLS(
-      4, "the refusal of unencrypted peers also in members of 0.2.0 that have a join secret");
+      4, "the refusal of unencrypted peers by all members that have a join secret");
 
   private final int format;
   private final String description;
