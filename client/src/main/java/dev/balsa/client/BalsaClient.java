@@ -1,7 +1,6 @@
 package dev.balsa.client;
 
 import dev.balsa.api.HostLibrary;
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.engine.Engine;
 import dev.balsa.client.engine.EngineEndpoints;
@@ -16,6 +15,7 @@ import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.OpenEndpoints;
 import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.RequestTimeout;
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.StmScope;
 import dev.balsa.client.env.TestControl;
 import io.grpc.ClientInterceptor;
@@ -331,7 +331,9 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      */
     public Builder namespace(String prefix) {
       KeyClaims.requireSeparator(
-          "namespace", prefix, "keep keys that are stored already with the builder's namespaceWithoutSeparator");
+          "namespace",
+          prefix,
+          "keep keys that are stored already with the builder's namespaceWithoutSeparator");
       return namespaceWithoutSeparator(prefix);
     }
 
@@ -405,7 +407,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * and ends each thread that has been idle for 10 s. Its threads have the context class loader
      * of the thread that has built the client, and inherit no thread locals. If more than a few
      * thousand callbacks stay blocked, pass {@code Executors.newVirtualThreadPerTaskExecutor()}.
-     * Leases are renewed without any executor, but this one reports their loss, and timeouts. With virtual threads, that waits while the application occupies all carriers.
+     * Leases are renewed without any executor, but this one reports their loss, and timeouts. With
+     * virtual threads, that waits while the application occupies all carriers.
      *
      * <p>Replies complete on this executor, so its other tasks that wait for a reply count as
      * blocked callbacks. So does {@link BalsaClient#close} while a write of several requests is

@@ -1,16 +1,17 @@
 package dev.balsa.client;
 
-import java.util.concurrent.CompletableFuture;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A barrier that other clients wait at until it is lifted. Only its holder lifts it, and only by {@link #lift}. If that dies, loses its lease, or closes its hold without lifting it, its work may be half done. Then {@link #pass} fails until another holder has
- * lifted the barrier. Thread-safe.
+ * A barrier that other clients wait at until it is lifted. Only its holder lifts it, and only by
+ * {@link #lift}. If that dies, loses its lease, or closes its hold without lifting it, its work may
+ * be half done. Then {@link #pass} fails until another holder has lifted the barrier. Thread-safe.
  *
  * <pre>{@code
  * Barrier ready = client.locks().barrier("schema/migrated");
@@ -38,8 +39,8 @@ public final class Barrier {
   }
 
   /**
-   * Closes the barrier until the result is passed to {@link #lift}. Several clients may hold it;
-   * it opens when all have lifted it.
+   * Closes the barrier until the result is passed to {@link #lift}. Several clients may hold it; it
+   * opens when all have lifted it.
    *
    * @param ttl after how long the waiters learn that its holder has died
    */
@@ -109,7 +110,8 @@ public final class Barrier {
    * Declares the holder's work finished, and releases its hold. During an outage, the client keeps
    * trying for as long as the hold lasts.
    *
-   * @return fails with {@link LeaseLostException} if the hold was lost; the barrier is not lifted then
+   * @return fails with {@link LeaseLostException} if the hold was lost; the barrier is not lifted
+   *     then
    * @throws IllegalArgumentException if this is no hold of this barrier
    * @throws IllegalStateException if the hold was released before
    */
@@ -126,7 +128,9 @@ public final class Barrier {
     Reply<Void> released = hold.unlockAfter(() -> marks.remove(hold));
     Reply<?> removal = hold.lastStep();
     Recovery.whenDone(
-        removal == null ? Reply.<Void>failed(hold.loss()) : CompletableFuture.allOf(removal, released),
+        removal == null
+            ? Reply.<Void>failed(hold.loss())
+            : CompletableFuture.allOf(removal, released),
         (_, failure) -> lifted.settle(null, failure),
         thrown -> lifted.completeExceptionally(Failures.toException(thrown)));
     return lifted;

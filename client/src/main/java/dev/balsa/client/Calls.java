@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.Engine;
@@ -8,6 +7,7 @@ import dev.balsa.client.engine.call.Request;
 import dev.balsa.client.engine.call.Reservation;
 import dev.balsa.client.engine.call.RetrySafety;
 import dev.balsa.client.engine.connection.Endpoint;
+import dev.balsa.client.env.RetriedFunction;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -26,7 +26,12 @@ record Calls(
   }
 
   private Calls(Engine engine, PendingWrites pending) {
-    this(engine, new ImmediateReplies(engine), pending, new IgnoredFailures(engine, pending), new OwnWrites(Bytes.from(engine.settings().namespace())));
+    this(
+        engine,
+        new ImmediateReplies(engine),
+        pending,
+        new IgnoredFailures(engine, pending),
+        new OwnWrites(Bytes.from(engine.settings().namespace())));
   }
 
   ClientContext context() {

@@ -24,7 +24,9 @@ public final class Compare {
   /** The owner of a lock. */
   interface Holder {
 
-    /** Called before a transaction is sent that may delete the lock's key while the lock is held. */
+    /**
+     * Called before a transaction is sent that may delete the lock's key while the lock is held.
+     */
     void deleting(CompletableFuture<Boolean> deleted);
   }
 

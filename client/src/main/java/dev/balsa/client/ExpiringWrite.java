@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.ClientError;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.ExpiryLeasePool.SharedLease;
@@ -8,6 +7,7 @@ import dev.balsa.client.engine.call.Reservation;
 import dev.balsa.client.engine.failure.Failure;
 import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import io.grpc.Context;
 import java.util.ArrayList;
 import java.util.List;

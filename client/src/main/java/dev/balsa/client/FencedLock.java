@@ -1,8 +1,8 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -28,9 +28,9 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>Unlike a local lock, it is lost if its lease ends, for example during a long pause of the
- * process, or if its key is deleted other than under {@link #held}. Locking it again then throws {@link LeaseLostException}, and
- * so does the last {@link #unlock}, after which the thread can acquire it anew. Protect your writes
- * with {@link #held} or {@link #fence}.
+ * process, or if its key is deleted other than under {@link #held}. Locking it again then throws
+ * {@link LeaseLostException}, and so does the last {@link #unlock}, after which the thread can
+ * acquire it anew. Protect your writes with {@link #held} or {@link #fence}.
  *
  * <p>The methods that acquire the lock throw a {@link BalsaException} if the cluster does not
  * respond within the client's request timeout, or if the lease is lost and no time is left to wait
@@ -186,7 +186,8 @@ public final class FencedLock implements Lock {
       throw e;
     }
     if (hold.count == 0) {
-      Reply<Void> released = hold.lock.unlockAfter(null); // even if lost: the server may not know yet
+      Reply<Void> released =
+          hold.lock.unlockAfter(null); // even if lost: the server may not know yet
       if (hold.lock.wasLost()) {
         throw hold.lock.loss();
       }

@@ -1,11 +1,11 @@
 package dev.balsa.client;
 
-import java.time.Duration;
 import dev.balsa.api.ClientError;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.Recovery;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

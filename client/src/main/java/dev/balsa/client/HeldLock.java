@@ -1,7 +1,7 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -101,9 +101,9 @@ public final class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Releases the lock. The reply fails with {@link LeaseLostException} if it was lost before, so that
-   * another owner may have run at the same time. If it fails because no server answers, the client
-   * keeps trying until the lease is over.
+   * Releases the lock. The reply fails with {@link LeaseLostException} if it was lost before, so
+   * that another owner may have run at the same time. If it fails because no server answers, the
+   * client keeps trying until the lease is over.
    */
   public Reply<@Nullable Void> unlock() {
     return ticket.failingIfLost(unlockAndCheck(), () -> wasLost() ? loss() : null);

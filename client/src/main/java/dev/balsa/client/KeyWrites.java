@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.QueuedWrite.Addition;
 import dev.balsa.client.QueuedWrite.Plain;
@@ -10,6 +9,7 @@ import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.connection.GrpcCalls;
 import dev.balsa.client.engine.threads.Deliveries;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.StmScope;
 import dev.balsa.client.env.WinStreaks;
 import io.grpc.Context;

@@ -1,8 +1,5 @@
 package dev.balsa.client;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.GrpcError;
 import dev.balsa.api.KVGrpc;
@@ -10,12 +7,15 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.client.engine.call.RetrySafety;
 import dev.balsa.client.env.KeyClaims;
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.StmScope;
 import dev.balsa.client.env.TestControl;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -120,9 +120,13 @@ public final class Kv {
 
   /**
    * Returns the records under a prefix, such as {@code "items/"}, as a typed map. Every key with
-   * the prefix is a record, so the client refuses a lock, election, counter, job, group or service whose keys would have it. One map may lie inside another only if both have the same class, or the same codec object; the same prefix may have several. For that, the client remembers its first 10,000 maps, and as many of the others.
+   * the prefix is a record, so the client refuses a lock, election, counter, job, group or service
+   * whose keys would have it. One map may lie inside another only if both have the same class, or
+   * the same codec object; the same prefix may have several. For that, the client remembers its
+   * first 10,000 maps, and as many of the others.
    *
-   * @throws IllegalArgumentException if the prefix ends in a letter or digit, or overlaps with another of this client in such a way
+   * @throws IllegalArgumentException if the prefix ends in a letter or digit, or overlaps with
+   *     another of this client in such a way
    */
   public <V> SharedMap<V> map(String prefix, ValueCodec<V> codec) {
     return map(prefix, codec, codec);
@@ -132,7 +136,8 @@ public final class Kv {
     KeyClaims.requireSeparator(
         "map",
         prefix,
-        "keep records that are stored already with kv().mapWithoutSeparator(\"%s\", codec)".formatted(prefix));
+        "keep records that are stored already with kv().mapWithoutSeparator(\"%s\", codec)"
+            .formatted(prefix));
     return claim(prefix, codec, format);
   }
 
@@ -416,7 +421,10 @@ public final class Kv {
     chain.step(
         () -> {
           for (Compare held : locks) {
-            held.holder().deleting(outcome.thenApply(it -> it.filter(result -> txn.hasDeleted(held, result)).isPresent()));
+            held.holder()
+                .deleting(
+                    outcome.thenApply(
+                        it -> it.filter(result -> txn.hasDeleted(held, result)).isPresent()));
           }
           return update(txn);
         },
@@ -440,7 +448,8 @@ public final class Kv {
             });
     return toMerge.isEmpty()
         ? send(updating)
-        : writes.functions.call(call -> new MergingCommit(calls, updating, toMerge, this::send, call).start());
+        : writes.functions.call(
+            call -> new MergingCommit(calls, updating, toMerge, this::send, call).start());
   }
 
   private Reply<TxnResult> send(Txn txn) {

@@ -1,7 +1,7 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,8 @@ public final class Leadership {
 
   /**
    * Returns a condition that is true while this client is the leader. Use it in transactions that
-   * only the leader may execute. One that deletes the leader's key resigns, as {@link HeldLock#held} describes.
+   * only the leader may execute. One that deletes the leader's key resigns, as {@link
+   * HeldLock#held} describes.
    */
   public Compare held() {
     return ticket.heldCondition().of(ticket::deleting);
@@ -85,8 +86,8 @@ public final class Leadership {
   }
 
   /**
-   * Gives up the leadership. The lease stays alive. The reply fails with {@link LeaseLostException} if
-   * the leadership was lost before, so that another leader may have run at the same time.
+   * Gives up the leadership. The lease stays alive. The reply fails with {@link LeaseLostException}
+   * if the leadership was lost before, so that another leader may have run at the same time.
    */
   public Reply<@Nullable Void> resign() {
     RetriedFunction.refuseWrite();
@@ -95,8 +96,7 @@ public final class Leadership {
         resigned = true;
         lostBeforeResigning = !ticket.isHeld();
       }
-      return ticket.failingIfLost(
-          ticket.leave(), () -> wasLost() ? loss() : null);
+      return ticket.failingIfLost(ticket.leave(), () -> wasLost() ? loss() : null);
     } catch (Throwable thrown) { // the caller is unlikely to try again
       Recovery.run(leaveAgain, thrown);
       throw thrown;

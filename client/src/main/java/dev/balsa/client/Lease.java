@@ -1,12 +1,12 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.LeaseGrantResponse;
 import dev.balsa.api.LeaseGrpc;
@@ -11,6 +10,7 @@ import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.LeaseTimeToLiveResponse;
 import dev.balsa.api.WireExtension;
 import dev.balsa.client.engine.call.RetrySafety;
+import dev.balsa.client.env.RetriedFunction;
 import java.time.Duration;
 import java.util.List;
 

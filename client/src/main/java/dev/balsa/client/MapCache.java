@@ -146,7 +146,8 @@ public final class MapCache<V> implements AutoCloseable {
    * records, so create it once and keep it.
    *
    * @param key must be quick, and depend only on the value
-   * @throws RetryLaterException if the function of another index is blocked for a request timeout, as a lambda is while this thread initializes its class
+   * @throws RetryLaterException if the function of another index is blocked for a request timeout,
+   *     as a lambda is while this thread initializes its class
    */
   public <K extends @Nullable Object> MapIndex<K, V> index(Function<? super V, ? extends K> key) {
     return index(key, MapIndex.Order.ofIds());
@@ -224,7 +225,10 @@ public final class MapCache<V> implements AutoCloseable {
   }
 
   /**
-   * Completes when the cache shows all writes of this client that have completed, by any of its calls. One that found nothing to change may not count. It sends no request, unless the last such write has revoked a lease or deleted a range that reaches beyond the map; then it takes as long as {@link #sync}.
+   * Completes when the cache shows all writes of this client that have completed, by any of its
+   * calls. One that found nothing to change may not count. It sends no request, unless the last
+   * such write has revoked a lease or deleted a range that reaches beyond the map; then it takes as
+   * long as {@link #sync}.
    */
   public Reply<@Nullable Void> awaitOwnWrites() {
     OwnWrites.LastWrite last = ownWrites.last(map.prefix(), context.epoch());

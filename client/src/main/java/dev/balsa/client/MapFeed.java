@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import java.util.function.BiFunction;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -148,7 +148,10 @@ public final class MapFeed<V> implements AutoCloseable {
    * @param catchUp waits for an epoch and a revision, which need not have changed a record
    */
   record Source<V>(
-      RangeContent<?> content, BiFunction<Long, Long, Reply<Void>> catchUp, SharedChanges<Change<V>> changes, boolean skipsUnreadable) {}
+      RangeContent<?> content,
+      BiFunction<Long, Long, Reply<Void>> catchUp,
+      SharedChanges<Change<V>> changes,
+      boolean skipsUnreadable) {}
 
   private interface Call {
     void run() throws IOException;
@@ -363,7 +366,8 @@ public final class MapFeed<V> implements AutoCloseable {
     void report(WatchBatch batch) {
       hasBatch = true;
       whenCached(
-          () -> cache.content().await(epoch, batch.revision(), false), () -> deliver(batch.events()));
+          () -> cache.content().await(epoch, batch.revision(), false),
+          () -> deliver(batch.events()));
     }
 
     @Override

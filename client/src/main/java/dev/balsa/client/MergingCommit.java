@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A transaction that updates records with {@link SharedMap#putOp}. It reads them first, so that each
- * put keeps the fields that its class does not know.
+ * A transaction that updates records with {@link SharedMap#putOp}. It reads them first, so that
+ * each put keeps the fields that its class does not know.
  *
  * <p>The condition {@code unchanged} ensures that a put replaces what was read. For {@code exists},
  * another transaction around it does, and the read is repeated if that fails.
@@ -59,7 +59,8 @@ final class MergingCommit {
 
   private void write(TxnResult read) {
     Map<Bytes, KeyValue> stored = new HashMap<>();
-    read.results().forEach(each -> ((GetResult) each).kvs().forEach(kv -> stored.put(kv.key(), kv)));
+    read.results()
+        .forEach(each -> ((GetResult) each).kvs().forEach(kv -> stored.put(kv.key(), kv)));
     List<Compare> asRead = new ArrayList<>();
     Txn merged =
         txn.withUpdates(

@@ -72,7 +72,9 @@ final class OwnWrites {
   /** Counts only the writes since this many restores were noticed. */
   synchronized LastWrite last(Bytes prefix, long epoch) {
     Prefix found = prefixes.get(namespace.plus(prefix));
-    return found != null && found.last.epoch() == epoch ? found.last : new LastWrite(epoch, 0, true);
+    return found != null && found.last.epoch() == epoch
+        ? found.last
+        : new LastWrite(epoch, 0, true);
   }
 
   /** Notes the revision of a record that an update has found as it wanted it. */
@@ -108,14 +110,17 @@ final class OwnWrites {
       switch (step.getRequestCase()) {
         case REQUEST_PUT -> changed(step.getRequestPut().getKey(), epoch, revision);
         case REQUEST_DELETE_RANGE ->
-            deleted(step.getRequestDeleteRange(), outcome.getResponseDeleteRange(), epoch, revision);
-        case REQUEST_TXN -> committed(step.getRequestTxn(), outcome.getResponseTxn(), epoch, revision);
+            deleted(
+                step.getRequestDeleteRange(), outcome.getResponseDeleteRange(), epoch, revision);
+        case REQUEST_TXN ->
+            committed(step.getRequestTxn(), outcome.getResponseTxn(), epoch, revision);
         case REQUEST_RANGE, REQUEST_NOT_SET -> {}
       }
     }
   }
 
-  private void deleted(DeleteRangeRequest sent, DeleteRangeResponse result, long epoch, long revision) {
+  private void deleted(
+      DeleteRangeRequest sent, DeleteRangeResponse result, long epoch, long revision) {
     if (result.getDeleted() > 0 && sent.getRangeEnd().isEmpty()) {
       changed(sent.getKey(), epoch, revision);
     } else if (result.getDeleted() > 0) {

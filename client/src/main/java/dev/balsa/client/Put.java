@@ -1,9 +1,9 @@
 package dev.balsa.client;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.UnaryOperator;
 import dev.balsa.api.PutRequest;
 import java.time.Duration;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to store a value under a key. Immutable: each method returns a new instance.
@@ -26,7 +26,12 @@ public final class Put implements Op {
   /** Adds to this value what an update keeps of a stored one; null if it keeps nothing. */
   private final @Nullable UnaryOperator<Bytes> merge;
 
-  private Put(PutRequest request, boolean idempotent, long ttlSeconds, boolean ofRecord, @Nullable UnaryOperator<Bytes> merge) {
+  private Put(
+      PutRequest request,
+      boolean idempotent,
+      long ttlSeconds,
+      boolean ofRecord,
+      @Nullable UnaryOperator<Bytes> merge) {
     this.merge = merge;
     if (ttlSeconds > 0 && (request.getLease() != 0 || request.getIgnoreLease())) {
       throw new IllegalArgumentException("a put cannot have both a lease and a time to live");
@@ -48,7 +53,8 @@ public final class Put implements Op {
         PutRequest.newBuilder().setKey(key.toByteString()).setValue(value.toByteString()).build(),
         false,
         0,
-        false, null);
+        false,
+        null);
   }
 
   /** Attaches the key to a lease: it is deleted when the lease ends. */
@@ -58,7 +64,8 @@ public final class Put implements Op {
 
   /** Attaches the key to the lease with this id; 0 for none. */
   public Put withLease(long lease) {
-    return new Put(request.toBuilder().setLease(lease).build(), idempotent, ttlSeconds, false, merge);
+    return new Put(
+        request.toBuilder().setLease(lease).build(), idempotent, ttlSeconds, false, merge);
   }
 
   /**
@@ -100,8 +107,7 @@ public final class Put implements Op {
 
   /** Returns the transaction that runs this put unless its key exists, and succeeds only then. */
   Txn ifAbsent() {
-    return Txn.when(Compare.createRevision(KeyRange.key(key())).equalTo(0))
-        .then(this);
+    return Txn.when(Compare.createRevision(KeyRange.key(key())).equalTo(0)).then(this);
   }
 
   /** Returns the put to run if its key exists. Only such a key can keep its lease. */
@@ -134,7 +140,8 @@ public final class Put implements Op {
 
   /** Includes the previous value in the result. */
   public Put returningPrevious() {
-    return new Put(request.toBuilder().setPrevKv(true).build(), idempotent, ttlSeconds, ofRecord, merge);
+    return new Put(
+        request.toBuilder().setPrevKv(true).build(), idempotent, ttlSeconds, ofRecord, merge);
   }
 
   /** Keeps the current value of the key. The given value must be empty. */

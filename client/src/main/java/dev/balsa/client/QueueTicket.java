@@ -1,14 +1,14 @@
 package dev.balsa.client;
 
-import java.util.function.Supplier;
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A client's place in a queue of keys, where it waits until it may hold a lock or become leader.

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the caller's result
  */
-abstract sealed class QueuedWrite<T extends @Nullable Object> implements WriteCore.Write, AllWrites.Part {
+abstract sealed class QueuedWrite<T extends @Nullable Object>
+    implements WriteCore.Write, AllWrites.Part {
 
   final Bytes key;
   final int bytes;

@@ -417,7 +417,8 @@ public final class SharedMap<V> {
    * ScopedValue}s or {@code ThreadLocal}s</b>, such as a Spring transaction: read them before the
    * call. If it needs a lock that the caller holds, or a class that the caller is initializing, use
    * {@link #asMap} instead. Other writes of the key wait for it, and may then time out. So it
-   * should be quick, wait for no request, and have no side effects. There, any write through a client throws {@link IllegalStateException}.
+   * should be quick, wait for no request, and have no side effects. There, any write through a
+   * client throws {@link IllegalStateException}.
    *
    * <p>One client's waiting updates of a key are applied in turn and share one write, for which
    * watchers see one event with the last value. There is no write if the bytes stay the same.
@@ -488,7 +489,12 @@ public final class SharedMap<V> {
   // --- Parts of transactions. ---
 
   /**
-   * Returns the put of a record, for a {@link Txn} of the same client. If that transaction has the condition {@link #unchanged} or {@link #exists} for it, this is an update: as with {@link #replace}, the record keeps its time to live and the fields that its class does not know. For those fields, the client first reads the record, so a later request can overtake a commit that you do not await. With {@code exists} alone, such a record counts twice towards the limit of operations. Without either condition, this is like {@link #put}.
+   * Returns the put of a record, for a {@link Txn} of the same client. If that transaction has the
+   * condition {@link #unchanged} or {@link #exists} for it, this is an update: as with {@link
+   * #replace}, the record keeps its time to live and the fields that its class does not know. For
+   * those fields, the client first reads the record, so a later request can overtake a commit that
+   * you do not await. With {@code exists} alone, such a record counts twice towards the limit of
+   * operations. Without either condition, this is like {@link #put}.
    *
    * <pre>{@code
    * Txn.when(lock.held(), items.unchanged("sku-1", read.revision())).then(items.putOp("sku-1", item))

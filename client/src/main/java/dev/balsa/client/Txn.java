@@ -1,15 +1,15 @@
 package dev.balsa.client;
 
-import org.jspecify.annotations.Nullable;
-import java.util.stream.IntStream;
-import java.util.function.BiFunction;
-import java.util.Map;
-import java.util.HashMap;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An atomic transaction: if all conditions are true, it executes the operations of {@code then},
@@ -121,7 +121,9 @@ public final class Txn implements Op {
 
   /** Returns the conditions of locks under which this transaction may delete their keys. */
   List<Compare> deletedLocks() {
-    return lockConditions(new ArrayList<>()).stream().filter(held -> deletes(held, false, null)).toList();
+    return lockConditions(new ArrayList<>()).stream()
+        .filter(held -> deletes(held, false, null))
+        .toList();
   }
 
   private List<Compare> lockConditions(List<Compare> found) {
@@ -151,13 +153,15 @@ public final class Txn implements Op {
         || ((result == null || !result.succeeded()) && deletes(failure, held, guarded, result));
   }
 
-  private static boolean deletes(List<Op> branch, Compare held, boolean guarded, @Nullable TxnResult result) {
+  private static boolean deletes(
+      List<Op> branch, Compare held, boolean guarded, @Nullable TxnResult result) {
     return IntStream.range(0, branch.size())
         .anyMatch(
             i ->
                 switch (branch.get(i)) {
                   case Delete delete -> guarded && delete.covers(held.request().getKey());
-                  case Txn inner -> inner.deletes(held, guarded, result == null ? null : result.txn(i));
+                  case Txn inner ->
+                      inner.deletes(held, guarded, result == null ? null : result.txn(i));
                   case Put _, Get _ -> false;
                 });
   }
@@ -183,7 +187,10 @@ public final class Txn implements Op {
       }
     }
     return new Txn(
-        conditions, withUpdates(success, replace, inner), withUpdates(failure, replace, outer), idempotent);
+        conditions,
+        withUpdates(success, replace, inner),
+        withUpdates(failure, replace, outer),
+        idempotent);
   }
 
   private static List<Op> withUpdates(

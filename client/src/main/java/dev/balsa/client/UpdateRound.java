@@ -1,10 +1,10 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.QueuedWrite.Change;
 import dev.balsa.client.QueuedWrite.Update;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

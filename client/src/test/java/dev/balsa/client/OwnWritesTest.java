@@ -1,8 +1,8 @@
 package dev.balsa.client;
 
-import dev.balsa.api.DeleteRangeResponse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.api.DeleteRangeResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,9 @@ class OwnWritesTest {
   }
 
   private List<String> prefixesAt(long revision) {
-    return PREFIXES.stream().filter(it -> writes.last(Bytes.of(it), 0).revision() == revision).toList();
+    return PREFIXES.stream()
+        .filter(it -> writes.last(Bytes.of(it), 0).revision() == revision)
+        .toList();
   }
 
   @Test

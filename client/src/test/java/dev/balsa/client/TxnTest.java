@@ -18,8 +18,11 @@ class TxnTest {
             .mapToObj(i -> Compare.modRevision(KeyRange.key("k" + i)).equalTo(i % 2))
             .toArray(Compare[]::new);
     Op[] puts =
-        IntStream.range(0, KEYS).mapToObj(i -> Put.of("k" + i, "").ofRecord(null)).toArray(Op[]::new);
-    List<Op> sent = Txn.when(conditions).then(puts).withUpdates((put, _) -> put.asUpdate()).success();
+        IntStream.range(0, KEYS)
+            .mapToObj(i -> Put.of("k" + i, "").ofRecord(null))
+            .toArray(Op[]::new);
+    List<Op> sent =
+        Txn.when(conditions).then(puts).withUpdates((put, _) -> put.asUpdate()).success();
     for (int i = 0; i < KEYS; i++) {
       assertEquals(i % 2 == 1, ((Put) sent.get(i)).request().getIgnoreLease());
     }

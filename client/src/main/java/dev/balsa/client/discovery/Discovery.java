@@ -1,11 +1,11 @@
 package dev.balsa.client.discovery;
 
-import dev.balsa.client.env.RetriedFunction;
-import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
+import dev.balsa.client.env.KeyClaims;
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.recipes.KeyRangeCache;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>The services {@code shop} and {@code shop/cart} are independent here, although etcd's own
  * clients find the endpoints of both under {@code shop}. For that, the name of an endpoint has no
- * slash, unless it is its address. A service whose keys would lie inside a map of this client, or among those of a lock or an election, is refused with an {@link IllegalArgumentException}.
+ * slash, unless it is its address. A service whose keys would lie inside a map of this client, or
+ * among those of a lock or an election, is refused with an {@link IllegalArgumentException}.
  *
  * <pre>{@code
  * Discovery discovery = new Discovery(client);

@@ -1,6 +1,5 @@
 package dev.balsa.client.discovery;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.ClientClosedException;
@@ -13,6 +12,7 @@ import dev.balsa.client.WatchListener;
 import dev.balsa.client.Watcher;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

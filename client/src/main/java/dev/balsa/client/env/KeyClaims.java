@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Gives each prefix of a client one owner. A map counts, reads and clears every key with its prefix,
- * so only a map of the same format may lie inside it. Thread-safe.
+ * Gives each prefix of a client one owner. A map counts, reads and clears every key with its
+ * prefix, so only a map of the same format may lie inside it. Thread-safe.
  */
 public final class KeyClaims {
 
@@ -55,8 +55,8 @@ public final class KeyClaims {
    * Notes a map. Several with the same prefix are views of the same records, in any format.
    *
    * @param format its class or codec
-   * @throws IllegalArgumentException if it would contain the keys of a recipe, or if it and a map of
-   *     another format would lie one inside the other
+   * @throws IllegalArgumentException if it would contain the keys of a recipe, or if it and a map
+   *     of another format would lie one inside the other
    */
   public synchronized void addMap(String prefix, Object format) {
     Map.Entry<String, Recipe> next = recipes.ceilingEntry(prefix);

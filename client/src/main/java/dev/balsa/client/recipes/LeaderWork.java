@@ -1,6 +1,5 @@
 package dev.balsa.client.recipes;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.api.WellFormedText;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.ClientClosedException;
@@ -10,6 +9,7 @@ import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.TestControl;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

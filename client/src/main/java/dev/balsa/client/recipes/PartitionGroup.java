@@ -1,8 +1,8 @@
 package dev.balsa.client.recipes;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.env.KeyClaims;
+import dev.balsa.client.env.RetriedFunction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -146,7 +146,7 @@ public final class PartitionGroup implements AutoCloseable {
      * returns.
      */
     public PartitionGroup start(Listener listener) {
-    RetriedFunction.refuseWrite();
+      RetriedFunction.refuseWrite();
       return join(new PartitionCalls.Target(null, Objects.requireNonNull(listener, "listener")));
     }
 

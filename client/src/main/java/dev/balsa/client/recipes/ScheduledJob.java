@@ -1,9 +1,9 @@
 package dev.balsa.client.recipes;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.KeyClaims;
+import dev.balsa.client.env.RetriedFunction;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -129,7 +129,7 @@ public final class ScheduledJob implements AutoCloseable {
      *     argument
      */
     public ScheduledJob start(Task task) {
-    RetriedFunction.refuseWrite();
+      RetriedFunction.refuseWrite();
       return startWith(Objects.requireNonNull(task, "task"));
     }
 

@@ -1,6 +1,5 @@
 package dev.balsa.client.recipes;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
@@ -12,6 +11,7 @@ import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.TxnResult;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.StmScope;
 import dev.balsa.client.recipes.StmSnapshot.Version;
 import java.util.Optional;
@@ -35,12 +35,15 @@ import org.jspecify.annotations.Nullable;
  * <p>The function runs on the calling thread. It must have no side effects, because it may run many
  * times. The number of different keys that it reads or writes is limited by the servers' maximum of
  * operations per transaction (default: 128). It reaches records through {@link Tx}; a map's own
- * reads throw {@link IllegalStateException} there, and so does any other write through a client, or another {@code Stm}.
+ * reads throw {@link IllegalStateException} there, and so does any other write through a client, or
+ * another {@code Stm}.
  *
  * <p>A transaction that has conflicted queues behind the client's others on those keys, and so does
  * one that is about to write a key for which others wait. Its turn lasts for one attempt, which
  * starts from what the one before has committed. So among one client's transactions, a function
- * rarely runs more than twice. A turn ends at the request timeout, and so does a wait during which no commit is answered. So do not call this while you hold a lock that another transaction's function needs. Transactions that do not compete never wait.
+ * rarely runs more than twice. A turn ends at the request timeout, and so does a wait during which
+ * no commit is answered. So do not call this while you hold a lock that another transaction's
+ * function needs. Transactions that do not compete never wait.
  *
  * <p>After a conflict with another client, the function is run again on the values that the failed
  * commit has read; after many, it backs off for up to a second. If a slow function has kept others

@@ -72,8 +72,8 @@ final class StmQueues {
     }
 
     /**
-     * Waits for the turn. As in the client's other queues, waiting uses up no time while commits are
-     * answered; see {@link #removeOverdue}.
+     * Waits for the turn. As in the client's other queues, waiting uses up no time while commits
+     * are answered; see {@link #removeOverdue}.
      *
      * @param known what the turn starts from if there is no wait
      * @return otherwise, some keys as they were during the wait
@@ -158,9 +158,9 @@ final class StmQueues {
   }
 
   /**
-   * Ends each turn ahead of a waiter that has lasted for the request timeout, because its function may
-   * be waiting for that thread. If no commit was answered for as long, the waiter goes on without a
-   * turn: in an outage, the turns would time out one after the other.
+   * Ends each turn ahead of a waiter that has lasted for the request timeout, because its function
+   * may be waiting for that thread. If no commit was answered for as long, the waiter goes on
+   * without a turn: in an outage, the turns would time out one after the other.
    *
    * @return for how long it may wait
    */

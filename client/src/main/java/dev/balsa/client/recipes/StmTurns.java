@@ -1,7 +1,5 @@
 package dev.balsa.client.recipes;
 
-import java.util.function.LongUnaryOperator;
-import java.util.concurrent.atomic.AtomicLong;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.env.ClientEnvironment;
@@ -10,6 +8,8 @@ import dev.balsa.client.env.WinStreaks;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Decides when one call of an {@link Stm} waits: in the {@link StmQueues} of its client, or for
@@ -23,7 +23,9 @@ final class StmTurns implements AutoCloseable {
   /** The longest such pause, as a multiple of the time of an attempt. */
   private static final int ATTEMPTS_PER_PAUSE = 12;
 
-  /** Slow functions that lose in their turns get one part in this many of the time, all together. */
+  /**
+   * Slow functions that lose in their turns get one part in this many of the time, all together.
+   */
   private static final int SHARE_OF_SLOW_LOSERS = 6;
 
   private static final long MAX_BACKOFF_NANOS = 1_000_000_000;
@@ -58,7 +60,11 @@ final class StmTurns implements AutoCloseable {
         ClientEnvironment.shared(
             client,
             Shared.class,
-            () -> new Shared(new StmQueues(environment, timeoutNanos), new WinStreaks<>(), new AtomicLong(environment.nanoTime())));
+            () ->
+                new Shared(
+                    new StmQueues(environment, timeoutNanos),
+                    new WinStreaks<>(),
+                    new AtomicLong(environment.nanoTime())));
   }
 
   void beforeFunction() {
@@ -132,7 +138,10 @@ final class StmTurns implements AutoCloseable {
   private long pauseAfterSlowLoss() {
     long now = environment.nanoTime();
     LongUnaryOperator extend =
-        last -> now + Math.min(timeoutNanos, Math.max(0, last - now) + SHARE_OF_SLOW_LOSERS * functionNanos);
+        last ->
+            now
+                + Math.min(
+                    timeoutNanos, Math.max(0, last - now) + SHARE_OF_SLOW_LOSERS * functionNanos);
     return shared.resumeNanos().updateAndGet(extend) - now;
   }
 

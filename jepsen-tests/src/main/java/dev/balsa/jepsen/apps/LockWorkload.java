@@ -1,8 +1,8 @@
 package dev.balsa.jepsen.apps;
 
-import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
+import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.Locks;
 import dev.balsa.client.NamedLock;
 import java.time.Duration;

@@ -29,7 +29,8 @@ class AwaitOwnWritesTest extends OnEachServer {
 
   @Test
   void noWriteIsMissedWhileTheCacheIsBehind() {
-    try (BalsaClient own = BalsaClient.builder().endpoints(server.endpoints()).namespace("app/").build()) {
+    try (BalsaClient own =
+        BalsaClient.builder().endpoints(server.endpoints()).namespace("app/").build()) {
       SharedMap<String> map = own.kv().map("m/", ValueCodec.text());
       ValueCodec<String> slow = ValueCodec.ofText(text -> text, text -> decoded.join() + text);
       MapCache<String> cache = own.kv().map("m/", slow).cache().await();
@@ -41,7 +42,10 @@ class AwaitOwnWritesTest extends OnEachServer {
               () -> own.leases().revoke(lease).await(),
               () -> own.kv().put("m/a", "2", Duration.ofHours(1)).await(),
               () -> own.kv().putIfAbsent("m/b", "3").await(),
-              () -> own.kv().commit(Txn.when(map.absent("a")).orElse(Txn.of(map.putOp("c", "4")))).await(),
+              () ->
+                  own.kv()
+                      .commit(Txn.when(map.absent("a")).orElse(Txn.of(map.putOp("c", "4"))))
+                      .await(),
               () -> Stm.with(own).execute(tx -> tx.put(map, "d", "5")),
               () -> Stm.with(own).execute(tx -> tx.delete(map, "d")),
               () -> own.raw().write(KVGrpc.getPutMethod(), raw).await(),

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.ref.Reference;
-import org.junit.jupiter.api.Tag;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.Reply;
@@ -18,6 +16,7 @@ import dev.balsa.client.env.SystemEnvironment;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -170,7 +170,8 @@ class BlockedFunctionsTest {
         var first = cache.index(this::needsMonitor);
         map.put("id", "new").await();
         Eventually.equal(1, blocked::get);
-        String message = assertThrows(RetryLaterException.class, () -> cache.index(String::length)).getMessage();
+        String message =
+            assertThrows(RetryLaterException.class, () -> cache.index(String::length)).getMessage();
         assertTrue(message.contains("BlockedFunctionsTest.needsMonitor("), message);
         Reference.reachabilityFence(first);
       }

@@ -79,7 +79,8 @@ class ConditionalUpdatesTest extends OnEachServer {
   @Test
   void aWriteBetweenTheReadAndTheCommitIsNotUndone() throws InterruptedException {
     RequestTap tap = new RequestTap();
-    try (BalsaClient slow = BalsaClient.builder().endpoints(server.endpoints()).interceptors(tap).build()) {
+    try (BalsaClient slow =
+        BalsaClient.builder().endpoints(server.endpoints()).interceptors(tap).build()) {
       storeNewer("red");
       var delayed = tap.delayNextTransactionResponse();
       Reply<TxnResult> reply =

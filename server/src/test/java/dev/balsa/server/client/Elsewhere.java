@@ -2,7 +2,9 @@ package dev.balsa.server.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Lets a function that may run again cause a conflict, as another thread of the application would. */
+/**
+ * Lets a function that may run again cause a conflict, as another thread of the application would.
+ */
 final class Elsewhere {
 
   private Elsewhere() {}

@@ -1,6 +1,5 @@
 package dev.balsa.server.client;
 
-import dev.balsa.client.discovery.Discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
+import dev.balsa.client.discovery.Discovery;
 import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.client.recipes.LeaderWork;
 import dev.balsa.client.recipes.PartitionGroup;
@@ -106,7 +106,10 @@ class KeyOverlapTest {
   void aMapLiesInsideAnotherOnlyWithTheSameClassOrCodec(EmbeddedBalsa balsa) {
     try (BalsaClient client = balsa.clientBuilder().build()) {
       var unused = client.kv().map("users/", User.class);
-      assertRefused(() -> client.kv().map("users/settings/", Setting.class), "\"users/settings/\"", "\"users/\"");
+      assertRefused(
+          () -> client.kv().map("users/settings/", Setting.class),
+          "\"users/settings/\"",
+          "\"users/\"");
       assertRefused(() -> map(client, ""), "\"users/\"");
       unused = client.kv().map("users/admins/", User.class);
       assertRefused(() -> client.kv().map("users/", Setting.class), "\"users/admins/\"");
@@ -123,13 +126,15 @@ class KeyOverlapTest {
   void aServiceDoesNotShareItsPrefixWithALock(EmbeddedBalsa balsa) {
     try (BalsaClient client = balsa.clientBuilder().build()) {
       var unused = client.locks().lock("cart");
-      assertRefused(() -> new Discovery(client).balance("cart"), "service \"cart\"", "lock \"cart\"");
+      assertRefused(
+          () -> new Discovery(client).balance("cart"), "service \"cart\"", "lock \"cart\"");
     }
   }
 
   @Test
   void aNamespaceWithoutASeparatorHasToBeAskedFor(EmbeddedBalsa balsa) {
-    assertRefused(() -> balsa.clientBuilder().namespace("tenant1"), "tenant1/", "namespaceWithoutSeparator");
+    assertRefused(
+        () -> balsa.clientBuilder().namespace("tenant1"), "tenant1/", "namespaceWithoutSeparator");
     try (BalsaClient client = balsa.clientBuilder().namespaceWithoutSeparator("tenant1").build()) {
       client.kv().put("key", "").await();
       assertTrue(balsa.client().kv().get("tenant1key").await().isPresent());

@@ -1,7 +1,5 @@
 package dev.balsa.server.client;
 
-import dev.balsa.client.Leadership;
-import dev.balsa.client.Lease;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +13,8 @@ import dev.balsa.client.FencedLock;
 import dev.balsa.client.Get;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.KeyRange;
+import dev.balsa.client.Leadership;
+import dev.balsa.client.Lease;
 import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Txn;
@@ -155,7 +155,10 @@ class LostLockTest extends OnEachServer {
         List.of(
             lock -> deleteOrder(lock.held()),
             lock -> commit(Txn.of(Txn.when(lock.held()).then(Delete.prefix("order/")))),
-            lock -> commit(Txn.when(lock.held()).then(Txn.when(Compare.exists("none")).orElse(Delete.prefix("order/")))),
+            lock ->
+                commit(
+                    Txn.when(lock.held())
+                        .then(Txn.when(Compare.exists("none")).orElse(Delete.prefix("order/")))),
             lock -> {
               var unused = lock.lease();
               deleteOrder(lock.held());

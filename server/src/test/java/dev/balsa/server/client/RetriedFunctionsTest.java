@@ -109,7 +109,8 @@ class RetriedFunctionsTest {
 
   private static void assertRefused(List<Executable> writes) {
     for (int i = 0; i < writes.size(); i++) {
-      String message = assertThrows(IllegalStateException.class, writes.get(i), "write " + i).getMessage();
+      String message =
+          assertThrows(IllegalStateException.class, writes.get(i), "write " + i).getMessage();
       assertTrue(message.contains("tx"), message);
     }
   }

@@ -83,7 +83,8 @@ class RewriteAllTest {
               .rewriteAll(
                   (_, user) -> {
                     if (first.getAndSet(false)) {
-                      Elsewhere.run(() -> same.compute("u1", (_, it) -> new After(it.email, 10)).await());
+                      Elsewhere.run(
+                          () -> same.compute("u1", (_, it) -> new After(it.email, 10)).await());
                       Elsewhere.run(() -> same.remove("u2").await());
                     }
                     return new After(user.email, user.logins + 1);

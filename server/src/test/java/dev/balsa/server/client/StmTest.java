@@ -127,7 +127,7 @@ class StmTest {
             once.execute(
                 tx -> {
                   String read = tx.get("k").orElse("");
- Elsewhere.run(() -> client.kv().put("k", read).await());
+                  Elsewhere.run(() -> client.kv().put("k", read).await());
                   tx.delete("k");
                 });
     Runnable missed = () -> once.execute(tx -> tx.require(Compare.exists("none")));

@@ -239,7 +239,8 @@ class StmTurnsTest {
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     AtomicInteger own = new AtomicInteger();
     Call first = holdTurn();
-    Call slow = queue(append("hot", "2").andThen(_ -> blockIf(own.incrementAndGet() == 2, resumed)));
+    Call slow =
+        queue(append("hot", "2").andThen(_ -> blockIf(own.incrementAndGet() == 2, resumed)));
     Call last = queue(append("hot", "3"));
     nanos.addAndGet(TIMEOUT_NANOS - 1);
     finish(first);

@@ -19,8 +19,7 @@ public enum ClusterFeature {
   EXACTLY_ONCE_WRITES(3, "exactly-once writes for the Java client"),
   KEPT_VALUES_LIMIT(3, "an exact limit for the values that a transaction keeps"),
   STORED_TOKENS(3, "simple tokens that survive a restart"),
-  SECRET_TLS(
-      4, "the refusal of unencrypted peers by all members that have a join secret");
+  SECRET_TLS(4, "the refusal of unencrypted peers by all members that have a join secret");
 
   private final int format;
   private final String description;
