@@ -8,8 +8,8 @@ import java.util.function.Supplier;
  */
 public final class RetriedFunction {
 
-  /** The call whose function this thread is in; null for none. */
-  private static final ThreadLocal<String> CALL = new ThreadLocal<>();
+  /** The call whose function this thread is in; unbound or null for none. */
+  private static final ScopedValue<String> CALL = ScopedValue.newInstance();
 
   private RetriedFunction() {}
 
@@ -19,27 +19,15 @@ public final class RetriedFunction {
    * @param call such as "compute"
    */
   public static <T> T run(String call, Supplier<T> function) {
-    String outer = CALL.get();
-    CALL.set(call);
-    try {
-      return function.get();
-    } finally {
-      CALL.set(outer);
-    }
+    return ScopedValue.where(CALL, call).call(function::get);
   }
 
   /** Runs work that is not part of a function, although it may have got that function's thread. */
   public static void runOutside(Runnable work) {
-    String outer = CALL.get();
-    if (outer != null) {
-      CALL.set(null);
-    }
-    try {
+    if (CALL.isBound()) {
+      ScopedValue.where(CALL, null).run(work);
+    } else {
       work.run();
-    } finally {
-      if (outer != null) {
-        CALL.set(outer);
-      }
     }
   }
 
@@ -48,7 +36,7 @@ public final class RetriedFunction {
    * and changes nothing.
    */
   public static void refuseWrite() {
-    String call = CALL.get();
+    String call = CALL.isBound() ? CALL.get() : null;
     if (call != null) {
       throw new IllegalStateException(
           ("the function of %s may run again, and would then repeat this write: make all writes"

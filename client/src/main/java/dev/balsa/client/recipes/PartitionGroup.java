@@ -146,11 +146,11 @@ public final class PartitionGroup implements AutoCloseable {
      * returns.
      */
     public PartitionGroup start(Listener listener) {
-      RetriedFunction.refuseWrite();
       return join(new PartitionCalls.Target(null, Objects.requireNonNull(listener, "listener")));
     }
 
     private PartitionGroup join(PartitionCalls.Target target) {
+      RetriedFunction.refuseWrite();
       KeyClaims.of(client).addRecipe("group", name, name + GroupKeys.INFIX);
       GroupThread thread = new GroupThread(client, name);
       GroupKeys keys =

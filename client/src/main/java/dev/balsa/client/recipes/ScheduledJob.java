@@ -129,7 +129,6 @@ public final class ScheduledJob implements AutoCloseable {
      *     argument
      */
     public ScheduledJob start(Task task) {
-      RetriedFunction.refuseWrite();
       return startWith(Objects.requireNonNull(task, "task"));
     }
 
@@ -145,6 +144,7 @@ public final class ScheduledJob implements AutoCloseable {
 
     private ScheduledJob startWith(@Nullable Task task) {
       JobKeys keys = new JobKeys(name);
+      RetriedFunction.refuseWrite();
       KeyClaims.of(client).addRecipe("job", name, keys.prefix());
       ClientEnvironment environment = ClientEnvironment.of(client);
       JobSettings settings =

@@ -99,7 +99,7 @@ class RecipesTest extends OnEachServer {
                 .run(
                     tx -> {
                       long revision = tx.modRevision("x");
-                      client.kv().put("x", "again").await();
+                      Elsewhere.run(() -> client.kv().put("x", "again").await());
                       tx.put("x", "mine");
                       return revision;
                     }));

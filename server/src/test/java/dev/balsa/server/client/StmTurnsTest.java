@@ -128,6 +128,12 @@ class StmTurnsTest {
     return holdTurn("hot", append("hot", "h"), () -> {});
   }
 
+  private void endPause(Call call) {
+    Eventually.until("a pause", () -> limits.containsKey(call.thread));
+    assertTrue(limits.get(call.thread) <= TIMEOUT_NANOS);
+    timeouts.get(call.thread).complete(null);
+  }
+
   private static Consumer<Stm.Tx> append(String key, String text) {
     return tx -> tx.put(key, tx.get(key).orElse("") + text);
   }
@@ -138,7 +144,7 @@ class StmTurnsTest {
 
   private void finish(Call... calls) {
     release.complete(null);
-    List.of(calls).forEach(each -> each.revision.join());
+    List.of(calls).forEach(each -> each.revision.orTimeout(1, TimeUnit.MINUTES).join());
   }
 
   @Test
@@ -189,10 +195,8 @@ class StmTurnsTest {
         };
     Call slow = holdTurn("hot", append("hot", "h"), loseSlowly);
     finish(queue(append("hot", "2")));
-    Eventually.until("a pause", () -> limits.containsKey(slow.thread));
-    assertTrue(limits.get(slow.thread) <= TIMEOUT_NANOS);
     stm.execute(append("hot", "3"));
-    timeouts.get(slow.thread).complete(null);
+    endPause(slow);
     finish(slow);
     assertEquals("o23h", stored("hot"));
   }
@@ -230,6 +234,8 @@ class StmTurnsTest {
     third.revision.join();
     stm.execute(append("hot", "4"));
     assertEquals("234", stored("hot"));
+    release.complete(null);
+    endPause(blocked);
     finish(blocked);
     assertEquals("234h", stored("hot"));
   }
