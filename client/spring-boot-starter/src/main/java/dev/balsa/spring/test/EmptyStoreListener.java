@@ -6,14 +6,12 @@ import dev.balsa.client.KeyRange;
 import dev.balsa.client.env.TestControl;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.LeaderElection;
-import dev.balsa.spring.config.imports.StorePropertySource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.TestExecutionListener;
@@ -41,12 +39,7 @@ final class EmptyStoreListener implements TestExecutionListener {
     clients.forEach(TestControl::expectLosses);
     long emptied = balsa.client().kv().delete(Delete.range(KeyRange.all())).await().revision();
 
-    clients.forEach(TestControl::awaitCaches);
-    for (var each : ((ConfigurableEnvironment) application.getEnvironment()).getPropertySources()) {
-      if (each instanceof StorePropertySource source) {
-        await("dropped " + source.getName(), () -> source.hasNothingBefore(emptied));
-      }
-    }
+    clients.forEach(TestControl::awaitCaches); // the imports have caches, too
     for (LeaderElection each : leaders) {
       await(
           "won its election",
@@ -74,7 +67,7 @@ final class EmptyStoreListener implements TestExecutionListener {
         throw new IllegalStateException(
             "the store was emptied, but the application has not " + what);
       }
-      Thread.sleep(1); // neither has a signal to wait for
+      Thread.sleep(1); // it has no signal to wait for
     }
   }
 }
