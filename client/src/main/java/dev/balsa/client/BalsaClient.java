@@ -12,6 +12,7 @@ import dev.balsa.client.env.EndpointConflict;
 import dev.balsa.client.env.EndpointWait;
 import dev.balsa.client.env.EnvironmentHolder;
 import dev.balsa.client.env.KeyClaims;
+import dev.balsa.client.env.KeyNamespace;
 import dev.balsa.client.env.OpenEndpoints;
 import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.RequestTimeout;
@@ -91,6 +92,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
         ClientEnvironment.shared(this, OpenEndpoints.class, () -> new EngineEndpoints(engine));
     RequestTimeout timeout = new RequestTimeout(settings.requestTimeout().toNanos());
     var unusedTimeout = ClientEnvironment.shared(this, RequestTimeout.class, () -> timeout);
+    KeyNamespace namespace = new KeyNamespace(settings.namespace());
+    var unusedNamespace = ClientEnvironment.shared(this, KeyNamespace.class, () -> namespace);
     leases = new Leases(calls, keys, kv, leaseRenewer);
     sessions = new SessionPool(engine, leases);
     queues = new QueueWatches(engine, kv, watches);

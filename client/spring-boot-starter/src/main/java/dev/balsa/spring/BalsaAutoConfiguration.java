@@ -26,6 +26,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.StringUtils;
@@ -53,11 +54,12 @@ public class BalsaAutoConfiguration {
       BalsaConnectionDetails connection,
       BalsaProperties properties,
       ObjectProvider<SslBundles> bundles,
-      ObjectProvider<BalsaClientCustomizer> customizers) {
+      ObjectProvider<BalsaClientCustomizer> customizers,
+      ConfigurableEnvironment environment) {
     BalsaClient.Builder client =
         ClientFactory.settings(connection.client(), properties, bundles.getIfAvailable());
     customizers.orderedStream().forEach(each -> each.customize(client));
-    return client.build();
+    return ClientFactory.build(client, environment);
   }
 
   @Bean

@@ -13,7 +13,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param secretFile a file with that secret
  * @param user the user for authentication; none if not set
  * @param password the user's password
- * @param namespace a prefix for every key, invisible to the application
+ * @param namespace a prefix for every key, invisible to the application, such as {@code shop/}
+ * @param namespaceWithoutSeparator the same for existing keys whose prefix ends in a letter or
+ *     digit
  * @param requestTimeout the timeout of a request, including all retries
  * @param connectTimeout the timeout for connecting
  * @param zone the zone whose members are preferred for reads and watches; also the zone of an
@@ -29,6 +31,7 @@ public record BalsaProperties(
     String user,
     @DefaultValue("") String password,
     @DefaultValue("") String namespace,
+    @DefaultValue("") String namespaceWithoutSeparator,
     @DefaultValue("10s") Duration requestTimeout,
     @DefaultValue("3s") Duration connectTimeout,
     @DefaultValue("") String zone,

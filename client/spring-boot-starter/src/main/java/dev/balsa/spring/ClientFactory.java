@@ -2,6 +2,7 @@ package dev.balsa.spring;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
+import dev.balsa.client.env.KeyClaims;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -9,6 +10,8 @@ import javax.net.ssl.SSLParameters;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
 import org.springframework.util.StringUtils;
 
 /** Creates clients from the properties. */
@@ -42,7 +45,7 @@ public final class ClientFactory {
   public static BalsaClient.Builder settings(
       BalsaClient.Builder client, BalsaProperties properties, SslBundles bundles) {
     client
-        .namespace(properties.namespace())
+        .namespaceWithoutSeparator(namespace(properties))
         .requestTimeout(properties.requestTimeout())
         .connectTimeout(properties.connectTimeout())
         .zone(properties.zone());
@@ -56,6 +59,32 @@ public final class ClientFactory {
             "balsa.ssl.bundle is " + bundle + ", but this application has no SSL bundles");
       }
       client.tls(following(bundles, bundle));
+    }
+    return client;
+  }
+
+  /** Applies the builder's rule here, so that the error names a property. */
+  private static String namespace(BalsaProperties properties) {
+    String existing = properties.namespaceWithoutSeparator();
+    if (!existing.isEmpty() && !properties.namespace().isEmpty()) {
+      throw new IllegalStateException(
+          "set only one of balsa.namespace and balsa.namespace-without-separator");
+    }
+    KeyClaims.requireSeparator(
+        "namespace",
+        properties.namespace(),
+        "keep keys that are stored already: rename balsa.namespace to balsa.namespace-without-separator");
+    return existing.isEmpty() ? properties.namespace() : existing;
+  }
+
+  /** Builds the application's client, which leaves the prefixes of the imports to them. */
+  public static BalsaClient build(
+      BalsaClient.Builder builder, ConfigurableEnvironment environment) {
+    BalsaClient client = builder.build();
+    for (PropertySource<?> each : environment.getPropertySources()) {
+      if (each.getSource() instanceof PrefixReader reader) {
+        reader.claimIn(client);
+      }
     }
     return client;
   }

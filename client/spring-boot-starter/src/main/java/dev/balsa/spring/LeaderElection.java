@@ -6,6 +6,7 @@ import dev.balsa.client.Leadership;
 import dev.balsa.client.Lease;
 import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.Reply;
+import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.env.TestControl;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -158,10 +159,10 @@ public final class LeaderElection implements SmartLifecycle {
     candidate.start();
   }
 
-  /** An election has the keys of a lock, and the campaign's thread could only log a refusal. */
+  /** The campaign's thread could only log a refusal. */
   private void checkName() {
     try {
-      var unused = client.locks().lock(settings.election());
+      KeyClaims.of(client).addRecipe("election", settings.election(), settings.election() + "/");
     } catch (IllegalArgumentException refused) {
       throw new IllegalArgumentException(
           "cannot campaign in the election " + settings.election() + ": " + refused.getMessage(),

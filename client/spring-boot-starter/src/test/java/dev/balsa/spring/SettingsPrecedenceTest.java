@@ -223,7 +223,7 @@ public class SettingsPrecedenceTest {
   @CsvSource({
     "a/, spring/profiles/active, prod, balsa.endpoints, application-prod.properties",
     "b/, balsa/password, s3cret, balsa.password, the key b/balsa/password",
-    "c/, tenant, s3cret, balsa.namespace, application.properties",
+    "c/, tenant, s3cret/, balsa.namespace, application.properties",
     "d/, app.yaml, 'balsa.embedded.clusterName: s3cret', balsa.embedded.clustername, d/app.yaml"
   })
   void aSettingThatDependsOnTheStoreReachesOnlyTheBeansWithAWarning(

@@ -2,6 +2,7 @@ package dev.balsa.spring.integration;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.FencedLock;
+import dev.balsa.client.env.KeyClaims;
 import java.time.Duration;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -26,8 +27,13 @@ public final class BalsaLockRegistry implements LockRegistry {
    *
    * @param prefix comes before each key in the name of its lock
    * @param ttl how long a lock stays held after its owner's process died
+   * @throws IllegalArgumentException if the prefix ends in a letter or digit
    */
   public BalsaLockRegistry(BalsaClient client, String prefix, Duration ttl) {
+    KeyClaims.requireSeparator(
+        "lock registry",
+        prefix,
+        "keep the locks' names: pass an empty prefix, and begin each key with this one");
     this.client = client;
     this.prefix = prefix;
     this.ttl = ttl;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
+import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.recipes.Stm;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -43,6 +44,7 @@ final class StoreSessionRepository implements SessionRepository<StoreSession> {
       SessionSerializer serializer,
       SessionIdGenerator ids,
       Duration timeout) {
+    KeyClaims.requireSeparator("session store", prefix, "remove balsa.session.prefix");
     sessions = client.kv().map(prefix, ValueCodec.<byte[]>ofBytes(bytes -> bytes, bytes -> bytes));
     stm = Stm.with(client);
     this.serializer = serializer;

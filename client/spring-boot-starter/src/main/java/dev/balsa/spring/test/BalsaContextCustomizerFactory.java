@@ -91,11 +91,12 @@ final class BalsaContextCustomizerFactory implements ContextCustomizerFactory {
     }
 
     private BalsaClient connect() {
-      return ClientFactory.settings(
+      BalsaClient.Builder client =
+          ClientFactory.settings(
               balsa.clientBuilder(),
               Binder.get(context.getEnvironment()).bindOrCreate("balsa", BalsaProperties.class),
-              context.getBeanProvider(SslBundles.class).getIfAvailable())
-          .build();
+              context.getBeanProvider(SslBundles.class).getIfAvailable());
+      return ClientFactory.build(client, context.getEnvironment());
     }
   }
 }

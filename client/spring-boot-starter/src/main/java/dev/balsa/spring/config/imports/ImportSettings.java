@@ -61,7 +61,7 @@ record ImportSettings(Map<ConfigurationPropertyName, List<String>> values) {
             .binder();
     Map<ConfigurationPropertyName, List<String>> values = new LinkedHashMap<>();
     List<ConfigurationPropertyName> names = new ArrayList<>();
-    Stream.of("namespace", "user", "password", "ssl.bundle", "zone")
+    Stream.of("namespace", "namespace-without-separator", "user", "password", "ssl.bundle", "zone")
         .forEach(each -> names.add(name("balsa." + each)));
     properties
         .bind("balsa.ssl.bundle", String.class)

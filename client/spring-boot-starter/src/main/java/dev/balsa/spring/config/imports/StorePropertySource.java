@@ -3,7 +3,11 @@ package dev.balsa.spring.config.imports;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
+import dev.balsa.client.ValueCodec;
+import dev.balsa.client.env.KeyClaims;
+import dev.balsa.client.env.KeyNamespace;
 import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.spring.PrefixReader;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +32,7 @@ import org.springframework.util.PropertyPlaceholderHelper;
 
 /** A property source with the current values in the store. */
 public final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
-    implements OriginLookup<String>, AutoCloseable {
+    implements OriginLookup<String>, PrefixReader, AutoCloseable {
 
   static final String SCHEME = "balsa:";
 
@@ -251,16 +255,16 @@ public final class StorePropertySource extends EnumerablePropertySource<BalsaCli
     }
   }
 
-  /** Whether the beans have no stored value from before this revision. */
-  public boolean hasNothingBefore(long revision) {
-    synchronized (notifyLock) {
-      return current.values().isEmpty() || current.revision() >= revision;
-    }
-  }
-
   /** Returns a new client of this store, which the caller closes. */
   public BalsaClient connect() {
     return clients.get();
+  }
+
+  @Override
+  public void claimIn(BalsaClient client) {
+    if (KeyNamespace.of(client).equals(KeyNamespace.of(source))) {
+      KeyClaims.of(client).addMap(prefix, ValueCodec.text());
+    }
   }
 
   public String prefix() {

@@ -1,5 +1,6 @@
 package dev.balsa.spring.config.imports;
 
+import dev.balsa.client.env.KeyClaims;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -37,6 +38,10 @@ final class StoreResolver implements ConfigDataLocationResolver<ImportResource> 
   public List<ImportResource> resolve(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
     BootApi unused = new BootApi(); // fails if Spring Boot is not as expected
+    KeyClaims.requireSeparator(
+        "configuration import",
+        location.getNonPrefixedValue(StorePropertySource.SCHEME).strip(),
+        "with the one that your keys have there");
     List<PropertySource<?>> loaded = SettingsSources.loadedBy(context.getBinder());
     open.find(location).ifPresent(imported -> imported.whileLoading(loaded));
     Optional<ConfigTakeover> takeover = ConfigTakeover.of(context);
