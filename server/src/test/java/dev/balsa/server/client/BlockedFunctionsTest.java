@@ -16,7 +16,6 @@ import dev.balsa.client.env.SystemEnvironment;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Eventually;
 import dev.balsa.testkit.BalsaTest;
-import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,7 +172,7 @@ class BlockedFunctionsTest {
         String message =
             assertThrows(RetryLaterException.class, () -> cache.index(String::length)).getMessage();
         assertTrue(message.contains("BlockedFunctionsTest.needsMonitor("), message);
-        Reference.reachabilityFence(first);
+        assertEquals(0, first.count("other"));
       }
     }
   }

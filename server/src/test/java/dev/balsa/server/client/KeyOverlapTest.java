@@ -114,9 +114,9 @@ class KeyOverlapTest {
       unused = client.kv().map("users/admins/", User.class);
       assertRefused(() -> client.kv().map("users/", Setting.class), "\"users/admins/\"");
 
-      var text = map(client, "notes/old/");
-      text = map(client, "notes/");
-      text = map(client, "migrated/");
+      var unusedText = map(client, "notes/old/");
+      unusedText = map(client, "notes/");
+      unusedText = map(client, "migrated/");
       unused = client.kv().map("migrated/", User.class);
       assertRefused(() -> map(client, "migrated/more/"), "\"migrated/\"");
     }
