@@ -119,13 +119,18 @@ public final class Compare {
         .build();
   }
 
-  /** Whether this is a condition on a revision of one key that is false if the key is absent. */
+  /** Whether this is a condition on one key that is false if the key is absent. */
   boolean requiresKey() {
-    long revision = Math.max(request.getModRevision(), request.getCreateRevision());
-    return (request.getTarget() == CompareTarget.MOD || request.getTarget() == CompareTarget.CREATE)
-        && request.getRangeEnd().isEmpty()
-        && (request.getResult() == CompareResult.GREATER
-            || (request.getResult() == CompareResult.EQUAL && revision > 0));
+    long number = request.getModRevision() + request.getCreateRevision() + request.getVersion(); // only one is set
+    return request.getRangeEnd().isEmpty()
+        && switch (request.getTarget()) {
+          case VALUE -> true;
+          case MOD, CREATE, VERSION ->
+              (request.getResult() == CompareResult.GREATER && number >= 0)
+                  || (request.getResult() == CompareResult.EQUAL && number > 0)
+                  || (request.getResult() == CompareResult.NOT_EQUAL && number == 0);
+          case LEASE, UNRECOGNIZED -> false;
+        };
   }
 
   /** Returns the only revision of the key's last change for which this is true; otherwise 0. */
