@@ -22,6 +22,20 @@ public final class RetriedFunction {
     return ScopedValue.where(CALL, call).call(function::get);
   }
 
+  /** Returns the call whose function this thread is in; null for none. */
+  public static String current() {
+    return CALL.isBound() ? CALL.get() : null;
+  }
+
+  /** Runs callbacks as part of the function in which {@link #current} has returned this call. */
+  public static void resume(String call, Runnable callbacks) {
+    if (call == null) {
+      callbacks.run();
+    } else {
+      ScopedValue.where(CALL, call).run(callbacks);
+    }
+  }
+
   /** Runs work that is not part of a function, although it may have got that function's thread. */
   public static void runOutside(Runnable work) {
     if (CALL.isBound()) {
@@ -36,7 +50,7 @@ public final class RetriedFunction {
    * and changes nothing.
    */
   public static void refuseWrite() {
-    String call = CALL.isBound() ? CALL.get() : null;
+    String call = current();
     if (call != null) {
       throw new IllegalStateException(
           ("the function of %s may run again, and would then repeat this write: make all writes"

@@ -266,7 +266,6 @@ public final class LeaderWork implements AutoCloseable {
   /** Like {@link #close(Duration)}, with a timeout of 30 s. */
   @Override
   public void close() {
-    RetriedFunction.refuseWrite();
     if (!close(RecipeRules.CLOSE_TIMEOUT) && Thread.currentThread() != thread) {
       System.getLogger(LeaderWork.class.getName())
           .log(
@@ -283,6 +282,7 @@ public final class LeaderWork implements AutoCloseable {
    * @return whether the task has ended; false if the task itself calls this
    */
   public boolean close(Duration timeout) {
+    RetriedFunction.refuseWrite();
     synchronized (this) {
       closed = true;
       if (!resigning) {

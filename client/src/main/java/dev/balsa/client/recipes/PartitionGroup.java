@@ -198,7 +198,6 @@ public final class PartitionGroup implements AutoCloseable {
   /** Like {@link #close(Duration)}, with a timeout of 30 s. */
   @Override
   public void close() {
-    RetriedFunction.refuseWrite();
     if (!close(RecipeRules.CLOSE_TIMEOUT) && !thread.isCalledByWork()) {
       String message = "is still at work, and is handed over when that has ended";
       thread.reporter.log(System.Logger.Level.WARNING, message, null);
@@ -214,6 +213,7 @@ public final class PartitionGroup implements AutoCloseable {
    * @return whether this instance has left; false, without waiting, if its own work calls this
    */
   public boolean close(Duration timeout) {
+    RetriedFunction.refuseWrite();
     return thread.close(timeout);
   }
 }

@@ -191,7 +191,6 @@ public final class ScheduledJob implements AutoCloseable {
   /** Like {@link #close(Duration)}, with a timeout of 30 s. */
   @Override
   public void close() {
-    RetriedFunction.refuseWrite();
     if (!close(RecipeRules.CLOSE_TIMEOUT) && !runner.isCalledByTask()) {
       String message = "is still at work, and is handed over when that has ended";
       runner.reporter.log(System.Logger.Level.WARNING, message, null);
@@ -207,6 +206,7 @@ public final class ScheduledJob implements AutoCloseable {
    *     calls this
    */
   public boolean close(Duration timeout) {
+    RetriedFunction.refuseWrite();
     return runner.close(timeout);
   }
 }

@@ -1,9 +1,12 @@
 package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.CompletionException;
+import java.util.Optional;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.client.BalsaClient;
@@ -113,6 +116,18 @@ class RetriedFunctionsTest {
           assertThrows(IllegalStateException.class, writes.get(i), "write " + i).getMessage();
       assertTrue(message.contains("tx"), message);
     }
+  }
+
+  @Test
+  void aWriteThatIsChainedToAReadFailsToo(BalsaClient client) {
+    for (Consumer<Runnable> function : functionsOf(client)) {
+      function.accept(
+          () -> {
+            var chained = client.kv().get(Get.prefix("records/")).thenCompose(_ -> client.kv().put("fee", ""));
+            assertInstanceOf(IllegalStateException.class, assertThrows(CompletionException.class, chained::join).getCause());
+          });
+    }
+    assertEquals(Optional.empty(), client.kv().get("fee").await());
   }
 
   @Test
