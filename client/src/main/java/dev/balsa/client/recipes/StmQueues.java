@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import java.util.Objects;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
@@ -27,23 +28,31 @@ final class StmQueues {
   private final long timeoutNanos;
 
   /** Changed under the monitor. Transactions that do not compete only look for their keys. */
-  private final Map<Bytes, SequencedSet<Ticket>> queues = new ConcurrentHashMap<>();
+  private final Map<Bytes, KeyQueue> queues = new ConcurrentHashMap<>();
 
   /** How many tickets have joined. Changed under the monitor. */
   private volatile long joined;
 
-  /** When a commit of a turn was last answered. */
-  private volatile long answeredNanos;
-
   StmQueues(ClientEnvironment environment, long timeoutNanos) {
     this.environment = environment;
     this.timeoutNanos = timeoutNanos;
-    answeredNanos = environment.nanoTime();
   }
 
   /** Whether a write of these keys would overtake a ticket. */
   boolean hasAny(Set<Bytes> keys) {
     return !queues.isEmpty() && keys.stream().anyMatch(queues::containsKey);
+  }
+
+  /** The tickets of a key. Guarded by the queues' monitor. */
+  private static final class KeyQueue {
+    private final SequencedSet<Ticket> tickets = new LinkedHashSet<>();
+
+    /** When it began, or the commit of one of its turns was last answered. */
+    private long answeredNanos;
+
+    private KeyQueue(long nowNanos) {
+      answeredNanos = nowNanos;
+    }
   }
 
   /** A place in the queues, for one turn. Only the thread of its call uses its methods. */
@@ -61,6 +70,7 @@ final class StmQueues {
 
     private volatile long joinedBeforeCommit;
     private volatile StmSnapshot afterCommit = StmSnapshot.NONE;
+    private volatile boolean answered;
     private volatile boolean waitedFor;
 
     Ticket(Set<Bytes> keys) {
@@ -100,7 +110,7 @@ final class StmQueues {
     /** Leaves the keys as the commit has shown them to the next ticket. */
     void committed(StmSnapshot shown) {
       afterCommit = shown;
-      answeredNanos = environment.nanoTime();
+      answered = true;
     }
 
     /** Whether another ticket had to wait for this one, which has left. */
@@ -126,13 +136,15 @@ final class StmQueues {
   private synchronized boolean join(Ticket ticket) {
     ticket.number = joined + 1;
     joined = ticket.number;
-    ticket.keys.forEach(key -> queues.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(ticket));
     ticket.sinceNanos = environment.nanoTime();
+    for (Bytes key : ticket.keys) {
+      queues.computeIfAbsent(key, _ -> new KeyQueue(ticket.sinceNanos)).tickets.add(ticket);
+    }
     return isFirst(ticket) && ticket.turn.complete(StmSnapshot.NONE);
   }
 
   private boolean isFirst(Ticket ticket) {
-    return ticket.keys.stream().allMatch(key -> queues.get(key).getFirst().equals(ticket));
+    return ticket.keys.stream().allMatch(key -> queues.get(key).tickets.getFirst().equals(ticket));
   }
 
   private synchronized void remove(Ticket ticket) {
@@ -140,9 +152,10 @@ final class StmQueues {
       queues.computeIfPresent(key, (_, queue) -> without(queue, ticket));
     }
     for (Bytes key : ticket.keys) {
-      SequencedSet<Ticket> queue = queues.get(key);
+      KeyQueue queue = queues.get(key);
       if (queue != null) {
-        Ticket next = queue.getFirst();
+        queue.answeredNanos = ticket.answered ? environment.nanoTime() : queue.answeredNanos;
+        Ticket next = queue.tickets.getFirst();
         ticket.waitedFor = true;
         if (!next.turn.isDone() && isFirst(next)) {
           next.sinceNanos = environment.nanoTime();
@@ -152,14 +165,14 @@ final class StmQueues {
     }
   }
 
-  private static SequencedSet<Ticket> without(SequencedSet<Ticket> queue, Ticket ticket) {
-    queue.remove(ticket);
-    return queue.isEmpty() ? null : queue;
+  private static KeyQueue without(KeyQueue queue, Ticket ticket) {
+    queue.tickets.remove(ticket);
+    return queue.tickets.isEmpty() ? null : queue;
   }
 
   /**
    * Ends each turn ahead of a waiter that has lasted for the request timeout, because its function
-   * may be waiting for that thread. If no commit was answered for as long, the waiter goes on
+   * may be waiting for that thread. If no commit on its keys was answered for as long, the waiter goes on
    * without a turn: in an outage, the turns would time out one after the other.
    *
    * @return for how long it may wait
@@ -168,14 +181,17 @@ final class StmQueues {
     long now = environment.nanoTime();
     long turnNanos = 0;
     for (Bytes key : waiter.keys) {
-      Ticket first = waiter.turn.isDone() ? null : queues.get(key).getFirst();
+      Ticket first = waiter.turn.isDone() ? null : queues.get(key).tickets.getFirst();
       if (first != null && first.turn.isDone() && now - first.sinceNanos >= timeoutNanos) {
         remove(first);
       } else if (first != null && first.turn.isDone()) {
         turnNanos = Math.max(turnNanos, now - first.sinceNanos);
       }
     }
-    long unansweredNanos = Math.min(now - waiter.sinceNanos, now - answeredNanos);
+    long unansweredNanos = now - waiter.sinceNanos;
+    for (KeyQueue queue : waiter.keys.stream().map(queues::get).filter(Objects::nonNull).toList()) {
+      unansweredNanos = Math.min(unansweredNanos, now - queue.answeredNanos);
+    }
     if (unansweredNanos >= timeoutNanos && waiter.turn.complete(StmSnapshot.NONE)) {
       remove(waiter);
     }
