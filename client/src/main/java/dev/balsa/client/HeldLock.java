@@ -26,6 +26,7 @@ public final class HeldLock implements AutoCloseable {
   private final SessionUse session;
 
   private final Consumer<Throwable> releaseAgain = this::releaseAgain;
+  private final Supplier<LeaseLostException> knownLoss = this::knownLoss;
   private volatile boolean unlocked;
   private volatile boolean lostBeforeUnlock;
   private volatile boolean closed;
@@ -36,6 +37,24 @@ public final class HeldLock implements AutoCloseable {
   HeldLock(QueueTicket ticket, SessionUse session) {
     this.ticket = ticket;
     this.session = session;
+  }
+
+  /** Returns a lock under the caller's lease, which may end by closing that. */
+  static HeldLock underOwnLease(QueueTicket ticket) {
+    HeldLock lock = new HeldLock(ticket, null);
+    LeaseQueueKeys keys = ticket.lease().queueKeys();
+    keys.addLock(lock.knownLoss);
+    var unused =
+        ticket.lost().exceptionally(
+                givenUp -> {
+                  keys.removeLock(lock.knownLoss);
+                  return null;
+                });
+    return lock;
+  }
+
+  private LeaseLostException knownLoss() {
+    return ticket.isHeld() || ticket.lost().isCancelled() ? null : loss();
   }
 
   String name() {
@@ -142,8 +161,9 @@ public final class HeldLock implements AutoCloseable {
     try {
       if (!unlocked) {
         unlocked = true;
-        lostBeforeUnlock = !ticket.isHeld();
-        lastStep = step == null || lostBeforeUnlock ? null : step.get();
+        lostBeforeUnlock = ticket.isLost();
+        ticket.lease().queueKeys().removeLock(knownLoss);
+        lastStep = step == null || !ticket.isHeld() ? null : step.get();
       }
       Reply<?> pending = lastStep;
       return pending == null || pending.isDone() ? release() : releaseAfter(pending);
@@ -200,7 +220,9 @@ public final class HeldLock implements AutoCloseable {
     awaitBriefly(unlockAndCheck());
   }
 
+  /** Also on an interrupted thread, because the answer may show a loss. */
   private static void awaitBriefly(Reply<Void> release) {
+    boolean interrupted = Thread.interrupted();
     try {
       release.await(CLOSE_TIMEOUT);
     } catch (BalsaException e) {
@@ -209,6 +231,10 @@ public final class HeldLock implements AutoCloseable {
               System.Logger.Level.DEBUG,
               "failed to release lock; it is released when its lease expires",
               e);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 }

@@ -94,7 +94,7 @@ public final class Leadership {
     try {
       if (!resigned) {
         resigned = true;
-        lostBeforeResigning = !ticket.isHeld();
+        lostBeforeResigning = ticket.isLost();
       }
       return ticket.failingIfLost(ticket.leave(), () -> wasLost() ? loss() : null);
     } catch (Throwable thrown) { // the caller is unlikely to try again

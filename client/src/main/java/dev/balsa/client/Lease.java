@@ -245,9 +245,17 @@ public final class Lease implements AutoCloseable {
     done.completeExceptionally(Failures.toException(reason));
   }
 
-  /** Revokes the lease, which deletes its keys. Succeeds if the lease no longer exists. */
+  /**
+   * Revokes the lease, which deletes its keys. Succeeds if the lease no longer exists, but tells of a lost lock as {@link #close} does.
+   */
   public Reply<@Nullable Void> revoke() {
     RetriedFunction.refuseWrite();
+    return revoke(queueKeys.takeLoss());
+  }
+
+  private Reply<Void> revoke(@Nullable LeaseLostException lostLock) {
+    RetriedFunction.refuseWrite();
+    queueKeys.tickets().forEach(QueueTicket::leaseIsRevoked);
     detach();
     Reply<Void> revoked = new Reply<>();
     revoked.completesIn(renewer.engine);
@@ -260,7 +268,7 @@ public final class Lease implements AutoCloseable {
         (header, failure) -> {
           boolean gone =
               failure instanceof InvalidRequestException || ServerError.LEASE_NOT_FOUND.is(failure);
-          revoked.settle(null, gone ? null : failure);
+          revoked.settle(null, lostLock != null ? lostLock : gone ? null : failure);
         },
         revoked::completeExceptionally);
     return revoked;
@@ -275,7 +283,7 @@ public final class Lease implements AutoCloseable {
    * @return the result of the first attempt only; if an outage fails it, the client still retries
    */
   public Reply<@Nullable Void> revokeEventually() {
-    Reply<Void> first = revoke();
+    Reply<Void> first = revoke(null);
     retryIfFailed(first);
     return first;
   }
@@ -307,9 +315,13 @@ public final class Lease implements AutoCloseable {
    * Revokes the lease, which deletes its keys, and waits up to a second for that. During an outage,
    * the client keeps trying in the background until it is closed; otherwise the lease expires by
    * itself.
+   *
+   * @throws LeaseLostException if the client knows that a lock was lost which you have acquired under this lease, and not released
    */
   @Override
   public void close() {
+    RetriedFunction.refuseWrite();
+    LeaseLostException lostLock = queueKeys.takeLoss();
     try {
       revokeEventually().await(CLOSE_TIMEOUT);
     } catch (BalsaException e) {
@@ -318,6 +330,9 @@ public final class Lease implements AutoCloseable {
               System.Logger.Level.DEBUG,
               "failed to revoke lease; it will be revoked later or expire",
               e);
+    }
+    if (lostLock != null) {
+      throw lostLock;
     }
   }
 

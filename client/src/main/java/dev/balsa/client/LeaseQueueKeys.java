@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import java.util.function.Supplier;
+import java.util.Objects;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,6 +24,7 @@ final class LeaseQueueKeys {
 
   private final Set<QueueTicket> tickets = new LinkedHashSet<>();
   private final Map<Bytes, CompletableFuture<Void>> pending = new LinkedHashMap<>();
+  private final Set<Supplier<LeaseLostException>> locks = new LinkedHashSet<>();
   private final boolean granted;
 
   /** By queue: the slots that tickets use. */
@@ -44,6 +47,25 @@ final class LeaseQueueKeys {
 
   synchronized void remove(QueueTicket ticket) {
     tickets.remove(ticket);
+  }
+
+  /** Notes a lock that its owner has not released. The function returns null unless it was lost. */
+  synchronized void addLock(Supplier<LeaseLostException> loss) {
+    locks.add(loss);
+  }
+
+  synchronized void removeLock(Supplier<LeaseLostException> loss) {
+    locks.remove(loss);
+  }
+
+  /** Returns the loss of a lock that ends with the lease, once; null if there is none. */
+  LeaseLostException takeLoss() {
+    List<Supplier<LeaseLostException>> left;
+    synchronized (this) {
+      left = List.copyOf(locks);
+      locks.clear();
+    }
+    return left.stream().map(Supplier::get).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
   /** Returns the tickets that have to learn of the end of the lease. */

@@ -50,10 +50,17 @@ public final class NamedLock {
     refuseDeadlock();
     HeldLock lock = acquire(ttl).await();
     T result;
+    RuntimeException thrown = null;
     try {
       result = threads.run(name, policy, lock, work);
+    } catch (RuntimeException failure) {
+      thrown = failure;
+      throw failure;
     } finally {
       lock.closeQuietly();
+      if (thrown != null && lock.wasLost()) {
+        thrown.addSuppressed(lock.loss());
+      }
     }
     if (lock.wasLost()) {
       throw lock.loss();
@@ -112,7 +119,7 @@ public final class NamedLock {
    * the lease ends. A second acquisition under the same lease waits like any other.
    */
   public Reply<HeldLock> acquire(Lease lease) {
-    return ticket(lease, false).acquire(WaitLimit.FOREVER, it -> new HeldLock(it, null));
+    return ticket(lease, false).acquire(WaitLimit.FOREVER, HeldLock::underOwnLease);
   }
 
   /**
@@ -141,7 +148,7 @@ public final class NamedLock {
 
   Reply<Optional<HeldLock>> tryAcquire(Lease lease, WaitLimit limit) {
     return ticket(lease, false)
-        .acquire(limit, got -> Optional.ofNullable(got).map(it -> new HeldLock(it, null)));
+        .acquire(limit, got -> Optional.ofNullable(got).map(HeldLock::underOwnLease));
   }
 
   private QueueTicket ticket(Lease lease, boolean inline) {

@@ -47,6 +47,8 @@ final class QueueTicket implements QueueWatches.Monitored {
   /** Whether the owner's last transaction that deletes the key has succeeded; null for none. */
   private volatile CompletableFuture<Boolean> ownDeletion;
 
+  private volatile boolean revokedByOwner;
+
   /** Guarded by this: whether the turn came before the client began to close. */
   private boolean admitted;
 
@@ -125,6 +127,18 @@ final class QueueTicket implements QueueWatches.Monitored {
           },
           _ -> leaveQuietly());
     }
+  }
+
+  /** Called before the owner revokes the lease, which gives up a place that it still has. */
+  void leaseIsRevoked() {
+    if (isHeld()) {
+      revokedByOwner = true;
+    }
+  }
+
+  /** Whether a ticket whose turn has come is no longer held, and not because its owner has revoked it. */
+  boolean isLost() {
+    return !isHeld() && !revokedByOwner;
   }
 
   boolean wasDeletedByOwner() {

@@ -75,6 +75,39 @@ class LostLockTest extends OnEachServer {
   }
 
   @Test
+  void aLeaseThatEndsALostLockTellsOfIt() {
+    Lease lease = client.leases().grant(TTL).await();
+    HeldLock lock = client.locks().acquire("job", lease).await();
+    client.kv().delete(Delete.key(lock.key())).await();
+    lock.lost().await();
+    assertThrows(LeaseLostException.class, lease::close);
+    lease.close();
+  }
+
+  @Test
+  void anOwnerThatClosesItsLeaseFirstHasLostNothing() {
+    Lease lease = client.leases().grant(TTL).await();
+    HeldLock lock = client.locks().acquire("job", lease).await();
+    Leadership leadership = client.elections().campaign("boss", lease, "me").await();
+    lease.close();
+    lock.close();
+    leadership.resign().await();
+    assertTrue(lock.lost().isCancelled());
+  }
+
+  @Test
+  void anInterruptHidesNoLoss() {
+    HeldLock lock = client.locks().acquire("job", TTL).await();
+    client.kv().delete(Delete.key(lock.key())).await();
+    Thread.currentThread().interrupt();
+    try {
+      assertThrows(LeaseLostException.class, lock::close);
+    } finally {
+      assertTrue(Thread.interrupted());
+    }
+  }
+
+  @Test
   void aLeaderThatResignsTooLateIsTold() {
     try (Lease lease = client.leases().grant(TTL).await()) {
       Leadership kept = client.elections().campaign("boss", lease, "me").await();
@@ -131,6 +164,7 @@ class LostLockTest extends OnEachServer {
         assertThrows(
             IllegalStateException.class,
             () -> client.locks().withLock("job", TTL, workThat(failing))));
+    assertEquals(LeaseLostException.class, own.getSuppressed()[0].getClass());
   }
 
   @Test
