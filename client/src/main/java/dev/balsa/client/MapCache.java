@@ -67,6 +67,8 @@ public final class MapCache<V> implements AutoCloseable {
   private final RangeContent<CacheEntry<V>> content;
   private final SharedChanges<MapFeed.Change<V>> changes;
 
+  private volatile boolean hasLeasedKeys;
+
   /** The call that waits for the first load; null afterwards. */
   private volatile FunctionMonitor.Call loading;
 
@@ -227,7 +229,7 @@ public final class MapCache<V> implements AutoCloseable {
   /**
    * Completes when the cache shows all writes of this client that have completed, by any of its
    * calls. One that found nothing to change may not count. It sends no request, unless the last
-   * such write has revoked a lease or deleted a range that reaches beyond the map; then it takes as
+   * such write has deleted a range that reaches beyond the map, or revoked a lease while records have leases; then it takes as
    * long as {@link #sync}.
    */
   public Reply<@Nullable Void> awaitOwnWrites() {
@@ -261,6 +263,10 @@ public final class MapCache<V> implements AutoCloseable {
   }
 
   private CacheEntry<V> decoded(byte[] id, KeyValue stored) {
+    if (stored.lease() != 0 && !hasLeasedKeys) {
+      ownWrites.hasLeasedKeys(map.prefix());
+      hasLeasedKeys = true;
+    }
     try {
       FunctionMonitor.Call call = loading;
       Supplier<V> decode = () -> map.sharedEntry(stored).value();

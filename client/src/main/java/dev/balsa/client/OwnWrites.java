@@ -31,6 +31,10 @@ final class OwnWrites {
 
   private static final class Prefix {
     private int caches;
+
+    /** Whether any of its keys has had a lease, so that revoking one may change it. */
+    private boolean leased;
+
     private LastWrite last = new LastWrite(-1, 0, true);
 
     private void note(long epoch, long revision, boolean changedPrefix) {
@@ -77,10 +81,18 @@ final class OwnWrites {
         : new LastWrite(epoch, 0, true);
   }
 
+  /** Notes that a cache has seen a key with a lease. */
+  synchronized void hasLeasedKeys(Bytes prefix) {
+    Prefix found = prefixes.get(namespace.plus(prefix));
+    if (found != null) {
+      found.leased = true;
+    }
+  }
+
   /** Notes the revision of a record that an update has found as it wanted it. */
   void found(Bytes key, long epoch, long revision) {
     if (hasCaches) {
-      changed(namespace.plus(key).toByteString(), epoch, revision);
+      changed(namespace.plus(key).toByteString(), false, epoch, revision);
     }
   }
 
@@ -91,13 +103,12 @@ final class OwnWrites {
     }
     switch (response) {
       case PutResponse put when request instanceof PutRequest sent ->
-          changed(sent.getKey(), epoch, put.getHeader().getRevision());
+          changed(sent.getKey(), sent.getLease() != 0, epoch, put.getHeader().getRevision());
       case DeleteRangeResponse delete when request instanceof DeleteRangeRequest sent ->
           deleted(sent, delete, epoch, delete.getHeader().getRevision());
       case TxnResponse txn when request instanceof TxnRequest sent ->
           committed(sent, txn, epoch, txn.getHeader().getRevision());
-      case LeaseRevokeResponse revoke -> // it does not name its keys
-          mayHaveChanged(KeyRange.all(), epoch, revoke.getHeader().getRevision());
+      case LeaseRevokeResponse revoke -> revoked(epoch, revoke.getHeader().getRevision());
       default -> {}
     }
   }
@@ -108,7 +119,7 @@ final class OwnWrites {
       RequestOp step = steps.get(i);
       ResponseOp outcome = result.getResponses(i);
       switch (step.getRequestCase()) {
-        case REQUEST_PUT -> changed(step.getRequestPut().getKey(), epoch, revision);
+        case REQUEST_PUT -> changed(step.getRequestPut().getKey(), step.getRequestPut().getLease() != 0, epoch, revision);
         case REQUEST_DELETE_RANGE ->
             deleted(
                 step.getRequestDeleteRange(), outcome.getResponseDeleteRange(), epoch, revision);
@@ -122,20 +133,26 @@ final class OwnWrites {
   private void deleted(
       DeleteRangeRequest sent, DeleteRangeResponse result, long epoch, long revision) {
     if (result.getDeleted() > 0 && sent.getRangeEnd().isEmpty()) {
-      changed(sent.getKey(), epoch, revision);
+      changed(sent.getKey(), false, epoch, revision);
     } else if (result.getDeleted() > 0) {
       KeyRange range = KeyRange.between(Bytes.from(sent.getKey()), Bytes.from(sent.getRangeEnd()));
       mayHaveChanged(range, epoch, revision);
     }
   }
 
-  private synchronized void changed(ByteString key, long epoch, long revision) {
+  private synchronized void changed(ByteString key, boolean leased, long epoch, long revision) {
     for (int n = lengths.nextSetBit(0); n >= 0 && n <= key.size(); n = lengths.nextSetBit(n + 1)) {
       Prefix prefix = prefixes.get(Bytes.from(key.substring(0, n)));
       if (prefix != null) {
+        prefix.leased |= leased;
         prefix.note(epoch, revision, true);
       }
     }
+  }
+
+  /** The response does not name the keys of the lease. */
+  private synchronized void revoked(long epoch, long revision) {
+    prefixes.values().stream().filter(it -> it.leased).forEach(it -> it.note(epoch, revision, false));
   }
 
   /** Notes that some key of a range has changed. */

@@ -2,6 +2,7 @@ package dev.balsa.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.PutRequest;
@@ -64,6 +65,14 @@ class AwaitOwnWritesTest extends OnEachServer {
       }
     } finally {
       decoded.complete("");
+    }
+  }
+
+  @Test
+  void aMapWithoutLeasesDoesNotWaitForARevocation() {
+    try (MapCache<String> cache = client.kv().map("m/", ValueCodec.text()).cache().await()) {
+      client.locks().acquire("lock", Duration.ofMinutes(1)).await().lease().revoke().await();
+      assertTrue(cache.awaitOwnWrites().isDone());
     }
   }
 
