@@ -25,6 +25,7 @@ public final class KeyClaims {
   private static final Object MIXED = new Object();
 
   private final NavigableMap<String, Object> mapFormats = new TreeMap<>();
+  private final Map<String, String> reserved = new TreeMap<>();
   private final BitSet mapLengths = new BitSet();
   private final NavigableMap<String, Recipe> recipes = new TreeMap<>();
 
@@ -66,6 +67,8 @@ public final class KeyClaims {
     Object known = mapFormats.get(prefix);
     if (format.equals(known)) {
       return;
+    } else if (reserved.containsKey(prefix)) {
+      throw taken(prefix, reserved.get(prefix));
     }
     String outer = mapAround(prefix, prefix.length() - 1);
     if (outer != null && !format.equals(mapFormats.get(outer))) {
@@ -82,6 +85,24 @@ public final class KeyClaims {
       mapLengths.set(prefix.length());
       mapFormats.put(prefix, known == null ? format : MIXED);
     }
+  }
+
+  /**
+   * Like {@link #addMap}, but no map of another format may have the same prefix either.
+   *
+   * @param owner such as "the sessions"
+   */
+  public synchronized void reserve(String owner, String prefix, Object format) {
+    if (!format.equals(mapFormats.getOrDefault(prefix, format))) {
+      throw taken(prefix, owner);
+    }
+    addMap(prefix, format);
+    reserved.put(prefix, owner);
+  }
+
+  private static IllegalArgumentException taken(String prefix, String owner) {
+    return new IllegalArgumentException(
+        "a map of another format would share the prefix \"%s\" with %s: give one of them another prefix".formatted(prefix, owner));
   }
 
   /**

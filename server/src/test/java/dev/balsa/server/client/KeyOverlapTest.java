@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
@@ -119,6 +120,15 @@ class KeyOverlapTest {
       unusedText = map(client, "migrated/");
       unused = client.kv().map("migrated/", User.class);
       assertRefused(() -> map(client, "migrated/more/"), "\"migrated/\"");
+    }
+  }
+
+  @Test
+  void aReservedPrefixTakesNoMapOfAnotherFormat(EmbeddedBalsa balsa) {
+    try (BalsaClient client = balsa.clientBuilder().build()) {
+      KeyClaims.of(client).reserve("the configuration", "config/", ValueCodec.text());
+      var unused = map(client, "config/");
+      assertRefused(() -> client.kv().map("config/", User.class), "the configuration");
     }
   }
 

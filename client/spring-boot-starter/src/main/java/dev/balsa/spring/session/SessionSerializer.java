@@ -34,7 +34,8 @@ final class SessionSerializer {
    */
   SessionSerializer(List<String> allowed, ClassLoader loader) {
     String patterns = String.join(";", allowed) + ";" + COMMON_CLASSES + ";!*";
-    filter = ObjectInputFilter.Config.createFilter(patterns);
+    // A stream's own filter replaces the operator's jdk.serialFilter.
+    filter = ObjectInputFilter.merge(ObjectInputFilter.Config.createFilter(patterns), ObjectInputFilter.Config.getSerialFilter());
     this.loader = loader;
   }
 

@@ -28,6 +28,8 @@ import org.springframework.session.SessionRepository;
  */
 final class StoreSessionRepository implements SessionRepository<StoreSession> {
 
+  private static final ValueCodec<byte[]> BYTES = ValueCodec.ofBytes(bytes -> bytes, bytes -> bytes);
+
   private static final System.Logger LOG = System.getLogger(StoreSessionRepository.class.getName());
 
   /** Holds bytes, because a map would leave the serializer's advice out of its errors. */
@@ -45,7 +47,8 @@ final class StoreSessionRepository implements SessionRepository<StoreSession> {
       SessionIdGenerator ids,
       Duration timeout) {
     KeyClaims.requireSeparator("session store", prefix, "remove balsa.session.prefix");
-    sessions = client.kv().map(prefix, ValueCodec.<byte[]>ofBytes(bytes -> bytes, bytes -> bytes));
+    sessions = client.kv().map(prefix, BYTES);
+    KeyClaims.of(client).reserve("the sessions", prefix, BYTES);
     stm = Stm.with(client);
     this.serializer = serializer;
     this.ids = ids;
@@ -70,7 +73,7 @@ final class StoreSessionRepository implements SessionRepository<StoreSession> {
     MapSession stored;
     try {
       stored = serializer.readSession(bytes.get());
-    } catch (IOException | ClassNotFoundException e) {
+    } catch (IOException | ClassNotFoundException | ClassCastException e) {
       // An error would lock the user out, even of the login page, until the session has expired.
       LOG.log(System.Logger.Level.WARNING, "ignores a session that does not fit the classes: " + e);
       return null;

@@ -263,7 +263,7 @@ public final class StorePropertySource extends EnumerablePropertySource<BalsaCli
   @Override
   public void claimIn(BalsaClient client) {
     if (KeyNamespace.of(client).equals(KeyNamespace.of(source))) {
-      KeyClaims.of(client).addMap(prefix, ValueCodec.text());
+      KeyClaims.of(client).reserve("the imported configuration", prefix, ValueCodec.text());
     }
   }
 
