@@ -67,7 +67,7 @@ class IndexOrderTest {
 
   private static final class Member {
     int rank;
-    final List<String> roles = new ArrayList<>();
+    List<String> roles = new ArrayList<>();
   }
 
   private BalsaClient client;
@@ -175,7 +175,7 @@ class IndexOrderTest {
           all.indexEach(it -> it.roles, MapIndex.ascending(it -> it.rank));
       Member changed = all.get("m2").orElseThrow();
       changed.rank = 9;
-      changed.roles.remove("admin");
+      changed.roles = List.of("user");
       members.put("m2", changed).await();
       all.awaitOwnWrites().await();
       assertEquals(List.of(0, 1, 3, 4), byRole.get("admin").stream().map(it -> it.rank).toList());

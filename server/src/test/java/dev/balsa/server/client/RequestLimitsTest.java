@@ -64,6 +64,7 @@ class RequestLimitsTest extends OnEachServer {
     String huge = "x".repeat(5_000_000);
     writesOf(huge).forEach(write -> assertGivesSize(write, huge.length()));
     assertGivesSize(() -> client.kv().get(huge).await(), huge.length());
+    assertGivesSize(() -> client.auth().addRole(huge).await(), huge.length());
   }
 
   private static Op[] puts(String prefix, int count) {

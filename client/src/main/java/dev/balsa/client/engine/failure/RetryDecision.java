@@ -124,9 +124,15 @@ public record RetryDecision(Advice advice, Failure failure) {
     if (request instanceof TxnRequest txn && ServerError.TOO_MANY_OPS.is(failure)) {
       return followedBy(LimitAdvice.ofOperations(txn));
     }
-    return request instanceof MessageLite message && ServerError.REQUEST_TOO_LARGE.is(failure)
+    return request instanceof MessageLite message && (ServerError.REQUEST_TOO_LARGE.is(failure) || isTooLargeForGrpc(message))
         ? followedBy(LimitAdvice.ofSize(message))
         : this;
+  }
+
+  /** gRPC has one text for both directions, which ends with the size of the message. */
+  private boolean isTooLargeForGrpc(MessageLite request) {
+    Status status = Status.fromThrowable(failure);
+    return GrpcError.RESPONSE_TOO_LARGE.is(status) && status.getDescription().endsWith(": " + request.getSerializedSize());
   }
 
   private RetryDecision followedBy(String text) {
