@@ -121,7 +121,10 @@ public final class Compare {
 
   /** Whether this is a condition on one key that is false if the key is absent. */
   boolean requiresKey() {
-    long number = request.getModRevision() + request.getCreateRevision() + request.getVersion(); // only one is set
+    long number =
+        request.getModRevision()
+            + request.getCreateRevision()
+            + request.getVersion(); // only one is set
     return request.getRangeEnd().isEmpty()
         && switch (request.getTarget()) {
           case VALUE -> true;

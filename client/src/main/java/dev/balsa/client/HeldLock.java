@@ -45,7 +45,9 @@ public final class HeldLock implements AutoCloseable {
     LeaseQueueKeys keys = ticket.lease().queueKeys();
     keys.addLock(lock.knownLoss);
     var unused =
-        ticket.lost().exceptionally(
+        ticket
+            .lost()
+            .exceptionally(
                 givenUp -> {
                   keys.removeLock(lock.knownLoss);
                   return null;

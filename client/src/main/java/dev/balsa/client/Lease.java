@@ -246,7 +246,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Revokes the lease, which deletes its keys. Succeeds if the lease no longer exists, but tells of a lost lock as {@link #close} does.
+   * Revokes the lease, which deletes its keys. Succeeds if the lease no longer exists, but tells of
+   * a lost lock as {@link #close} does.
    */
   public Reply<@Nullable Void> revoke() {
     RetriedFunction.refuseWrite();
@@ -316,7 +317,8 @@ public final class Lease implements AutoCloseable {
    * the client keeps trying in the background until it is closed; otherwise the lease expires by
    * itself.
    *
-   * @throws LeaseLostException if the client knows that a lock was lost which you have acquired under this lease, and not released
+   * @throws LeaseLostException if the client knows that a lock was lost which you have acquired
+   *     under this lease, and not released
    */
   @Override
   public void close() {

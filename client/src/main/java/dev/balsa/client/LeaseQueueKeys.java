@@ -1,15 +1,15 @@
 package dev.balsa.client;
 
-import java.util.function.Supplier;
-import java.util.Objects;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Tracks a lease's tickets and keys in the queues for locks and elections. A new attempt waits for

@@ -229,8 +229,8 @@ public final class MapCache<V> implements AutoCloseable {
   /**
    * Completes when the cache shows all writes of this client that have completed, by any of its
    * calls. One that found nothing to change may not count. It sends no request, unless the last
-   * such write has deleted a range that reaches beyond the map, or revoked a lease while records have leases; then it takes as
-   * long as {@link #sync}.
+   * such write has deleted a range that reaches beyond the map, or revoked a lease while records
+   * have leases; then it takes as long as {@link #sync}.
    */
   public Reply<@Nullable Void> awaitOwnWrites() {
     OwnWrites.LastWrite last = ownWrites.last(map.prefix(), context.epoch());

@@ -119,7 +119,12 @@ final class OwnWrites {
       RequestOp step = steps.get(i);
       ResponseOp outcome = result.getResponses(i);
       switch (step.getRequestCase()) {
-        case REQUEST_PUT -> changed(step.getRequestPut().getKey(), step.getRequestPut().getLease() != 0, epoch, revision);
+        case REQUEST_PUT ->
+            changed(
+                step.getRequestPut().getKey(),
+                step.getRequestPut().getLease() != 0,
+                epoch,
+                revision);
         case REQUEST_DELETE_RANGE ->
             deleted(
                 step.getRequestDeleteRange(), outcome.getResponseDeleteRange(), epoch, revision);
@@ -152,7 +157,9 @@ final class OwnWrites {
 
   /** The response does not name the keys of the lease. */
   private synchronized void revoked(long epoch, long revision) {
-    prefixes.values().stream().filter(it -> it.leased).forEach(it -> it.note(epoch, revision, false));
+    prefixes.values().stream()
+        .filter(it -> it.leased)
+        .forEach(it -> it.note(epoch, revision, false));
   }
 
   /** Notes that some key of a range has changed. */

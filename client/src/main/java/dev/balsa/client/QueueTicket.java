@@ -136,7 +136,10 @@ final class QueueTicket implements QueueWatches.Monitored {
     }
   }
 
-  /** Whether a ticket whose turn has come is no longer held, and not because its owner has revoked it. */
+  /**
+   * Whether a ticket whose turn has come is no longer held, and not because its owner has revoked
+   * it.
+   */
   boolean isLost() {
     return !isHeld() && !revokedByOwner;
   }

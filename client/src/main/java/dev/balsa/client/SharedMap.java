@@ -489,11 +489,13 @@ public final class SharedMap<V> {
   // --- Parts of transactions. ---
 
   /**
-   * Returns the put of a record, for a {@link Txn} of the same client. If that transaction has a condition that is false without the record, such as {@link #unchanged}, {@link #exists} or one on its value, this is an update: as with {@link
-   * #replace}, the record keeps its time to live and the fields that its class does not know. For
-   * those fields, the client first reads the record, so a later request can overtake a commit that
-   * you do not await. Without {@code unchanged}, such a record counts twice towards the limit of
-   * operations. With no such condition, this is like {@link #put}.
+   * Returns the put of a record, for a {@link Txn} of the same client. If that transaction has a
+   * condition that is false without the record, such as {@link #unchanged}, {@link #exists} or one
+   * on its value, this is an update: as with {@link #replace}, the record keeps its time to live
+   * and the fields that its class does not know. For those fields, the client first reads the
+   * record, so a later request can overtake a commit that you do not await. Without {@code
+   * unchanged}, such a record counts twice towards the limit of operations. With no such condition,
+   * this is like {@link #put}.
    *
    * <pre>{@code
    * Txn.when(lock.held(), items.unchanged("sku-1", read.revision())).then(items.putOp("sku-1", item))

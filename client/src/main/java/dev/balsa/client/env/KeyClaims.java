@@ -102,7 +102,8 @@ public final class KeyClaims {
 
   private static IllegalArgumentException taken(String prefix, String owner) {
     return new IllegalArgumentException(
-        "a map of another format would share the prefix \"%s\" with %s: give one of them another prefix".formatted(prefix, owner));
+        "a map of another format would share the prefix \"%s\" with %s: give one of them another prefix"
+            .formatted(prefix, owner));
   }
 
   /**

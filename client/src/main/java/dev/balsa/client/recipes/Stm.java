@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * one that is about to write a key for which others wait. Its turn lasts for one attempt, which
  * starts from what the one before has committed. So among one client's transactions, a function
  * rarely runs more than twice. A turn ends at the request timeout, and so does a wait during which
- * no commit on those keys is answered. So do not call this while you hold a lock that another transaction's
- * function needs. Transactions that do not compete never wait.
+ * no commit on those keys is answered. So do not call this while you hold a lock that another
+ * transaction's function needs. Transactions that do not compete never wait.
  *
  * <p>After a conflict with another client, the function is run again on the values that the failed
  * commit has read; after many, it backs off for up to a second. If a slow function has kept others

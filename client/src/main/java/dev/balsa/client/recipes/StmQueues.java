@@ -1,11 +1,11 @@
 package dev.balsa.client.recipes;
 
-import java.util.Objects;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -172,8 +172,8 @@ final class StmQueues {
 
   /**
    * Ends each turn ahead of a waiter that has lasted for the request timeout, because its function
-   * may be waiting for that thread. If no commit on its keys was answered for as long, the waiter goes on
-   * without a turn: in an outage, the turns would time out one after the other.
+   * may be waiting for that thread. If no commit on its keys was answered for as long, the waiter
+   * goes on without a turn: in an outage, the turns would time out one after the other.
    *
    * @return for how long it may wait
    */

@@ -43,7 +43,11 @@ class ConditionalUpdatesTest extends OnEachServer {
   @Test
   void itKeepsUnknownFieldsAndTheTimeToLiveAtAnyDepth() {
     List<LongFunction<Compare>> conditions =
-        List.of(revision -> items.unchanged("a", revision), _ -> items.exists("a"), _ -> Compare.value("items/a").equalTo(stored()), _ -> Compare.version("items/a").greaterThan(0));
+        List.of(
+            revision -> items.unchanged("a", revision),
+            _ -> items.exists("a"),
+            _ -> Compare.value("items/a").equalTo(stored()),
+            _ -> Compare.version("items/a").greaterThan(0));
     List<BiFunction<Compare, Put, Txn>> shapes =
         List.of(
             (condition, put) -> Txn.when(condition).then(put),

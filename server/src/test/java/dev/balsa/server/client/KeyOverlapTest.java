@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.client.discovery.Discovery;
+import dev.balsa.client.env.KeyClaims;
 import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.client.recipes.LeaderWork;
 import dev.balsa.client.recipes.PartitionGroup;

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.CompletionException;
-import java.util.Optional;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.client.BalsaClient;
@@ -31,6 +29,8 @@ import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -123,8 +123,14 @@ class RetriedFunctionsTest {
     for (Consumer<Runnable> function : functionsOf(client)) {
       function.accept(
           () -> {
-            var chained = client.kv().get(Get.prefix("records/")).thenCompose(_ -> client.kv().put("fee", ""));
-            assertInstanceOf(IllegalStateException.class, assertThrows(CompletionException.class, chained::join).getCause());
+            var chained =
+                client
+                    .kv()
+                    .get(Get.prefix("records/"))
+                    .thenCompose(_ -> client.kv().put("fee", ""));
+            assertInstanceOf(
+                IllegalStateException.class,
+                assertThrows(CompletionException.class, chained::join).getCause());
           });
     }
     assertEquals(Optional.empty(), client.kv().get("fee").await());

@@ -35,7 +35,10 @@ final class SessionSerializer {
   SessionSerializer(List<String> allowed, ClassLoader loader) {
     String patterns = String.join(";", allowed) + ";" + COMMON_CLASSES + ";!*";
     // A stream's own filter replaces the operator's jdk.serialFilter.
-    filter = ObjectInputFilter.merge(ObjectInputFilter.Config.createFilter(patterns), ObjectInputFilter.Config.getSerialFilter());
+    filter =
+        ObjectInputFilter.merge(
+            ObjectInputFilter.Config.createFilter(patterns),
+            ObjectInputFilter.Config.getSerialFilter());
     this.loader = loader;
   }
 

@@ -28,7 +28,8 @@ import org.springframework.session.SessionRepository;
  */
 final class StoreSessionRepository implements SessionRepository<StoreSession> {
 
-  private static final ValueCodec<byte[]> BYTES = ValueCodec.ofBytes(bytes -> bytes, bytes -> bytes);
+  private static final ValueCodec<byte[]> BYTES =
+      ValueCodec.ofBytes(bytes -> bytes, bytes -> bytes);
 
   private static final System.Logger LOG = System.getLogger(StoreSessionRepository.class.getName());
 

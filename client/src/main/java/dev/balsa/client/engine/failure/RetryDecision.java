@@ -124,7 +124,8 @@ public record RetryDecision(Advice advice, Failure failure) {
     if (request instanceof TxnRequest txn && ServerError.TOO_MANY_OPS.is(failure)) {
       return followedBy(LimitAdvice.ofOperations(txn));
     }
-    return request instanceof MessageLite message && (ServerError.REQUEST_TOO_LARGE.is(failure) || isTooLargeForGrpc(message))
+    return request instanceof MessageLite message
+            && (ServerError.REQUEST_TOO_LARGE.is(failure) || isTooLargeForGrpc(message))
         ? followedBy(LimitAdvice.ofSize(message))
         : this;
   }
@@ -132,7 +133,8 @@ public record RetryDecision(Advice advice, Failure failure) {
   /** gRPC has one text for both directions, which ends with the size of the message. */
   private boolean isTooLargeForGrpc(MessageLite request) {
     Status status = Status.fromThrowable(failure);
-    return GrpcError.RESPONSE_TOO_LARGE.is(status) && status.getDescription().endsWith(": " + request.getSerializedSize());
+    return GrpcError.RESPONSE_TOO_LARGE.is(status)
+        && status.getDescription().endsWith(": " + request.getSerializedSize());
   }
 
   private RetryDecision followedBy(String text) {
