@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
@@ -16,6 +19,7 @@ import com.google.gson.Gson;
 import com.google.gson.annotations.SerializedName;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.json.JsonCodec;
+import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -123,6 +127,42 @@ class OwnMapperTest {
         "Ada", read(own(Person.class), "{'first_name':'Ada','full_name':'Ada L'}").firstName);
   }
 
+  @Test
+  void itReadsItsOwnNameOfAFieldThatAParameterRenamesForJackson() throws Exception {
+    assertEquals("a@x", read(own(RenamedAtItsConstructor.class), "{'email':'a@x'}").email);
+  }
+
+  static final class WithUnwrapped {
+    int id;
+    @JsonUnwrapped Person person;
+  }
+
+  static final class WithAnySetter {
+    int id;
+    @JsonAnySetter Map<String, String> rest;
+  }
+
+  record WithFactory(int id, String name) {
+    @JsonCreator
+    static WithFactory of(@JsonProperty("id") int id, @JsonProperty("active") String name) {
+      return new WithFactory(id, name);
+    }
+  }
+
+  static final class WithFlag {
+    int id;
+    boolean isActive;
+  }
+
+  @Test
+  void itRefusesARecordWhoseMissingFieldOnlyJacksonWouldFill() throws Exception {
+    for (Class<?> type :
+        List.of(WithUnwrapped.class, WithAnySetter.class, WithFactory.class, WithFlag.class)) {
+      assertRefused(type.getName(), () -> read(own(type), "{'id':1,'active':true}"));
+      assertEquals(type, read(own(type), "{'id':1}").getClass());
+    }
+  }
+
   static final class AliasedAtItsConstructor {
     public final String email;
 
@@ -150,6 +190,18 @@ class OwnMapperTest {
   void itReadsAClassWhoseStoredNamesAreClearDespiteJacksonsAnnotations() throws Exception {
     assertEquals(
         new Clear("Ada", "a@x"), read(own(Clear.class), "{'first_name':'Ada','email':'a@x'}"));
+  }
+
+  record Payload(JsonNode tree) {}
+
+  @Test
+  void aTreeOfJacksonIsComparedByItsValues() throws Exception {
+    JsonCodec<Payload> codec = codec(Payload.class, false);
+    assertEquals("{\"tree\":null}", codec.write(new Payload(null)));
+    JsonNode price = jackson.createArrayNode().add(5L).add(new BigDecimal("1.50"));
+    assertEquals("{\"tree\":[5,1.50]}", codec.write(new Payload(price)));
+    JsonNode exact = jackson.createArrayNode().add(new BigDecimal("0.10000000000000000001"));
+    assertRefused("tree", () -> codec.write(new Payload(exact)));
   }
 
   record Line(String sku, int count) {}

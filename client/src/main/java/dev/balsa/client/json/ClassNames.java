@@ -1,10 +1,15 @@
 package dev.balsa.client.json;
 
+import static dev.balsa.client.json.JavaFields.JACKSON;
+
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -12,8 +17,14 @@ import java.util.stream.Stream;
  *
  * @param key the field with {@code ListKey}; null if there is none
  * @param isOpaque whether its fields say nothing about the equality of its objects
+ * @param jacksonFills whether Jackson may read a name that no field has into a field
  */
-record ClassNames(List<Field> fields, Map<String, Field> byName, Field key, boolean isOpaque) {
+record ClassNames(
+    List<Field> fields,
+    Map<String, Field> byName,
+    Field key,
+    boolean isOpaque,
+    BiPredicate<String, Field> jacksonFills) {
 
   /** The classes of these libraries have fields for caches and factories. */
   private static final String LIBRARY =
@@ -55,8 +66,26 @@ record ClassNames(List<Field> fields, Map<String, Field> byName, Field key, bool
         fields.stream().filter(it -> JavaFields.has(it, "dev\\.balsa\\..*\\.ListKey"));
     boolean isOpaque =
         JavaFields.isOfJdk(type) || String.valueOf(type.getSuperclass()).matches(LIBRARY);
-    return new ClassNames(
-        fields, byName, keys.reduce(ClassNames::refuseKey).orElse(null), isOpaque);
+    Field key = keys.reduce(ClassNames::refuseKey).orElse(null);
+    return new ClassNames(fields, byName, key, isOpaque, fills(type, fields));
+  }
+
+  private static BiPredicate<String, Field> fills(Class<?> type, List<Field> fields) {
+    List<AnnotatedElement> inputs = new ArrayList<>(fields);
+    for (Method each :
+        JavaFields.methodsOf(type).filter(it -> it.getParameterCount() > 0).toList()) {
+      inputs.add(each);
+      inputs.addAll(List.of(each.getParameters()));
+    }
+    List<String> names = JavaFields.jacksonNames(inputs.stream(), "Property|Alias|Setter");
+    boolean takesAny = inputs.stream().anyMatch(it -> JavaFields.has(it, JACKSON + "AnySetter"));
+    var unwrapped =
+        fields.stream().filter(it -> JavaFields.has(it, JACKSON + "Unwrapped")).toList();
+    return (name, field) ->
+        names.contains(name)
+            || unwrapped.contains(field)
+            || (takesAny && Map.class.isAssignableFrom(field.getType()))
+            || (field.getType() == boolean.class && field.getName().equalsIgnoreCase("is" + name));
   }
 
   private static Field refuseKey(Field first, Field second) {
@@ -67,6 +96,17 @@ record ClassNames(List<Field> fields, Map<String, Field> byName, Field key, bool
   Field find(String name) {
     Field field = byName.get(name);
     return field != null ? field : byName.get(JavaFields.stem(name));
+  }
+
+  /** Also finds a field by its name in Java, which only Jackson replaces. */
+  Field findWritten(String name) {
+    Field field = find(name);
+    return field != null
+        ? field
+        : fields.stream()
+            .filter(it -> it.getName().equals(name) && it.trySetAccessible())
+            .findAny()
+            .orElse(null);
   }
 
   /** Refuses a record that has fields, but none of this class. An update would destroy it. */

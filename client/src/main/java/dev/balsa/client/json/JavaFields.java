@@ -4,6 +4,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 final class JavaFields {
 
   static final String GSON = "com\\.google\\.gson\\.";
+  static final String JACKSON = "(com\\.fasterxml|tools)\\.jackson\\..*\\.Json";
   static final String SERIALIZED_NAME = GSON + "annotations\\.SerializedName";
 
   interface Reflection<T> {
@@ -55,16 +57,17 @@ final class JavaFields {
   /** Returns the names that Jackson's annotations of these kinds give a field or its accessors. */
   static List<String> jacksonNames(Class<?> type, Field field, String kinds) {
     String accessors = "(?i)(get|is|set)?\\Q" + field.getName();
-    Stream<AnnotatedElement> methods =
-        hierarchyOf(type)
-            .flatMap(it -> Stream.of(it.getDeclaredMethods()))
-            .flatMap(it -> it.getName().matches(accessors) ? Stream.of(it) : Stream.empty());
+    Stream<Method> methods = methodsOf(type).filter(it -> it.getName().matches(accessors));
     return jacksonNames(Stream.concat(Stream.of(field), methods), kinds);
   }
 
   static List<String> jacksonNames(Stream<? extends AnnotatedElement> members, String kinds) {
-    String pattern = "(com\\.fasterxml|tools)\\.jackson\\..*\\.Json(" + kinds + ")";
+    String pattern = JACKSON + "(" + kinds + ")";
     return members.flatMap(it -> values(it, pattern, "value")).filter(it -> !it.isEmpty()).toList();
+  }
+
+  static Stream<Method> methodsOf(Class<?> type) {
+    return hierarchyOf(type).flatMap(it -> Stream.of(it.getDeclaredMethods()));
   }
 
   static Stream<Class<?>> hierarchyOf(Class<?> type) {

@@ -1,6 +1,7 @@
 package dev.balsa.client.json;
 
 import com.google.gson.JsonParser;
+import dev.balsa.api.UnusableValueException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,9 +35,18 @@ final class Json {
   /** Takes what a lenient Gson takes, which rewrites the text if it is not plain JSON. */
   static Json parse(String text) {
     try {
+      return parsePlain(text);
+    } catch (UnusableValueException otherSyntax) {
+      return parsePlain(JsonParser.parseString(text).toString());
+    }
+  }
+
+  /** An update takes only this, because Gson's rewrite drops comments, and may quote a number. */
+  static Json parsePlain(String text) {
+    try {
       return new Json(text, 0, false, 0);
     } catch (UnfitException | IndexOutOfBoundsException otherSyntax) {
-      return new Json(JsonParser.parseString(text).toString(), 0, false, 0);
+      throw UnfitException.at("", "is not plain JSON. Replace the record with put");
     }
   }
 
@@ -133,6 +143,11 @@ final class Json {
    */
   boolean isSet() {
     return isContainer() ? !children.isEmpty() : isString() || !UNSET.contains(text());
+  }
+
+  /** Counts the numbers in it that may be too long for a {@code long}. */
+  int longNumbers() {
+    return isNumber() && end - start > 19 ? 1 : children.stream().mapToInt(Json::longNumbers).sum();
   }
 
   /** Returns the last member of this name; null if there is none. */

@@ -3,6 +3,7 @@ package dev.balsa.client.json;
 import dev.balsa.api.HostLibrary;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -125,7 +126,9 @@ public final class JsonCodec<V> {
     String after = writer.convert(next); // its sets have the order of this object
     Part from = new Part(null, Json.parse(before), old);
     Part to = new Part(null, Json.parse(after), next);
-    return JsonMerge.merge(
-        Json.parse(stored), from, to, it -> ObjectDiff.between(next, read(it, false)));
+    Json root = Json.parsePlain(stored);
+    Predicate<Json> isRead =
+        schema == null ? new ReadCheck(root, reader, Map.of())::reads : _ -> false;
+    return JsonMerge.merge(root, from, to, isRead, it -> ObjectDiff.between(next, read(it, false)));
   }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -34,6 +35,9 @@ final class JsonMerge {
   /** Whether a changed object gets all that the class writes, under the class's own names. */
   private final boolean literally;
 
+  /** Whether a mapper reads a stored member, which may have a name that its class does not show. */
+  private final Predicate<Json> isRead;
+
   /** The values with unknown fields that have left their places, by identity. */
   private final Map<String, List<Source>> departed = new LinkedHashMap<>();
 
@@ -43,13 +47,15 @@ final class JsonMerge {
   /** True in the second pass, which knows all departures, and so can tell what has moved. */
   private boolean findsMoves;
 
-  private JsonMerge(boolean literally) {
+  private JsonMerge(boolean literally, Predicate<Json> isRead) {
     this.literally = literally;
+    this.isRead = isRead;
   }
 
   /** Returns the text to store. The check returns a path at which a text is not the update. */
-  static String merge(Json stored, Part before, Part after, UnaryOperator<String> check) {
-    String merged = new JsonMerge(false).record(stored, before, after);
+  static String merge(
+      Json stored, Part before, Part after, Predicate<Json> isRead, UnaryOperator<String> check) {
+    String merged = new JsonMerge(false, isRead).record(stored, before, after);
     try {
       if (check.apply(merged) == null) {
         return merged;
@@ -57,7 +63,8 @@ final class JsonMerge {
     } catch (UnusableValueException unreadable) {
       // A setter may refuse a null. If that is not the cause, the next check throws again.
     }
-    merged = new JsonMerge(true).record(stored, before, after); // a default may have changed
+    merged =
+        new JsonMerge(true, isRead).record(stored, before, after); // a default may have changed
     String path = check.apply(merged);
     if (path != null) {
       throw UnfitException.at(path, "would not read back as the update has left it");
@@ -165,6 +172,7 @@ final class JsonMerge {
     for (Json each : stored.children) {
       String name = before.ownName(each.name());
       name = name == null && sameClass ? after.ownName(each.name()) : name;
+      name = name == null && before.type != null ? hiddenAlias(each, stored, before, after) : name;
       boolean isUnknown = name == null || (literally && !name.equals(each.name()));
       (isUnknown ? unknown : places.computeIfAbsent(name, _ -> new ArrayList<>())).add(each);
       merged.put(each, each.label() + each.text());
@@ -210,6 +218,19 @@ final class JsonMerge {
       }
     }
     return "{" + String.join(",", merged.values()) + "}";
+  }
+
+  /** Returns the changed field that a mapper reads from this member, as by a mix-in; or null. */
+  private String hiddenAlias(Json member, Json stored, Part before, Part after) {
+    for (Json old : before.json.children) {
+      Json next = after.json.get(old.name());
+      if ((next == null || !next.hasSameText(old))
+          && stored.get(old.name()) == null
+          && (old.isContainer() ? member.isContainer() : old.hasSameText(member))) {
+        return isRead.test(member) ? old.name() : null;
+      }
+    }
+    return null;
   }
 
   private static List<Source> sources(Json stored, Part before) {

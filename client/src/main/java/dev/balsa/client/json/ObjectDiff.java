@@ -5,13 +5,16 @@ import java.math.BigDecimal;
 import java.net.URL;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.Arrays;
 import java.util.Calendar;
+import java.util.Collection;
 import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -35,10 +38,47 @@ final class ObjectDiff {
     }
   }
 
+  /** Returns a hash of all that a value holds, whatever its classes' own {@code hashCode} says. */
+  static long fingerprint(Object value) {
+    if (value == null || value instanceof String || value instanceof Number) {
+      return Objects.hashCode(value);
+    }
+    long hash = 1;
+    if (value instanceof Collection<?> all) {
+      for (Object each : all) {
+        hash = all instanceof Set ? hash + mixed(0, each) : mixed(hash, each);
+      }
+    } else if (value instanceof Object[] all) {
+      for (Object each : all) {
+        hash = mixed(hash, each);
+      }
+    } else if (value instanceof Enum || ClassNames.of(value.getClass()).isOpaque()) {
+      return switch (value) {
+        case Map<?, ?> it -> fingerprint(it.entrySet());
+        case Map.Entry<?, ?> it -> mixed(fingerprint(it.getKey()), it.getValue());
+        case Optional<?> it -> fingerprint(it.orElse(null));
+        default -> Arrays.deepHashCode(new Object[] {value}); // also an array of primitives
+      };
+    } else {
+      for (Field each : ClassNames.of(value.getClass()).fields()) {
+        hash = mixed(hash, each.trySetAccessible() ? JavaFields.call(() -> each.get(value)) : null);
+      }
+    }
+    return hash;
+  }
+
+  private static long mixed(long hash, Object next) {
+    return Long.rotateLeft((31 * hash + fingerprint(next) + 1) * 0x9e3779b97f4a7c15L, 32);
+  }
+
   private String compare(Object written, Object read) {
     boolean isPlain = written instanceof String || written instanceof Number;
     if (written == read || (isPlain && written.equals(read))) {
       return null;
+    } else if (isNodeOrNull(written) && isNodeOrNull(read)) {
+      return Objects.equals(plain(Json.parse("" + written)), plain(Json.parse("" + read)))
+          ? null
+          : "";
     }
     Object one = comparable(written);
     Object other = comparable(read);
@@ -51,6 +91,19 @@ final class ObjectDiff {
       visited.remove(one);
     }
     return path;
+  }
+
+  /** Jackson reads null as a node, and its nodes of equal numbers differ by their classes. */
+  private static boolean isNodeOrNull(Object value) {
+    return value == null || value.getClass().getName().contains(".jackson.databind.node.");
+  }
+
+  private static Object plain(Json json) {
+    if (!json.isContainer()) {
+      return json.isNumber() ? new BigDecimal(json.text()).stripTrailingZeros() : json.text();
+    }
+    var all = json.children.stream().map(it -> List.of(it.label(), plain(it))).toList();
+    return json.isObject() ? Set.copyOf(all) : all;
   }
 
   private static Object comparable(Object value) {

@@ -49,8 +49,11 @@ final class ObjectFactory {
     boolean hasPlain = type.isRecord() || all.stream().anyMatch(it -> it.takes().isEmpty());
     creators = all.stream().filter(it -> !hasPlain || isPreferred(it)).toList();
     lombokDefaults = fields.stream().map(ObjectFactory::lombokDefault).toList();
+    boolean isConstant = // otherwise a companion has declared the field, or the state may differ
+        Stream.of(type.getDeclaredConstructors()).allMatch(it -> it.getParameterCount() == 0)
+            && fields.stream().allMatch(it -> isFinal(it) && it.getDeclaringClass() != type);
     singleton =
-        Stream.of(Creator.isKotlin(type) ? type.getFields() : new Field[0])
+        Stream.of(Creator.isKotlin(type) && isConstant ? type.getFields() : new Field[0])
             .filter(it -> it.getName().equals("INSTANCE") && it.getType() == type)
             .filter(Field::trySetAccessible)
             .findAny()
@@ -111,11 +114,12 @@ final class ObjectFactory {
    * @param values those of the missing fields are null, zero or an empty optional
    * @param missing the indexes of the missing fields, each with an empty container or null
    * @param shared whether a default must be unmodifiable
+   * @param reread puts the stored values into the array again, after a constructor has changed one
    */
-  Object create(Object[] values, Map<Integer, Object> missing, boolean shared) {
+  Object create(Object[] values, Map<Integer, Object> missing, boolean shared, Runnable reread) {
     try {
-      if (missing.isEmpty()) {
-        return singleton != null ? singleton.get(null) : construct(values, Set.of());
+      if (singleton != null || missing.isEmpty()) {
+        return singleton != null ? singleton.get(null) : construct(values, Set.of(), reread);
       }
       Set<Integer> open = new HashSet<>(missing.keySet());
       for (int i : missing.keySet()) {
@@ -123,12 +127,12 @@ final class ObjectFactory {
           values[i] = lombokDefaults.get(i).invoke(null);
         }
       }
-      Object object = filling(values, open, missing);
+      Object object = filling(values, open, missing, reread);
       for (int i : shared ? missing.keySet() : Set.<Integer>of()) {
         Field field = JavaFields.opened(fields.get(i), type);
         values[i] = Containers.unmodifiable(field.get(object), field.getType());
       }
-      return shared ? construct(values, Set.of()) : object;
+      return shared ? construct(values, Set.of(), reread) : object;
     } catch (ReflectiveOperationException e) {
       String without = missing.isEmpty() ? "" : " without the missing " + namesOf(missing.keySet());
       throw UnfitException.causedBy("the constructor of " + type.getName() + " fails" + without, e);
@@ -136,17 +140,18 @@ final class ObjectFactory {
   }
 
   /** Gives an empty container to each missing field whose null the constructor refuses. */
-  private Object filling(Object[] values, Set<Integer> missing, Map<Integer, Object> empty)
+  private Object filling(
+      Object[] values, Set<Integer> missing, Map<Integer, Object> empty, Runnable reread)
       throws ReflectiveOperationException {
     try {
-      return construct(values, missing);
+      return construct(values, missing, reread);
     } catch (ReflectiveOperationException refused) {
       List<Integer> containers = missing.stream().filter(i -> empty.get(i) != null).toList();
       containers.forEach(i -> values[i] = empty.get(i));
       for (int i : containers.size() > 1 ? containers : List.<Integer>of()) {
         values[i] = null;
         try {
-          construct(values, missing);
+          construct(values, missing, reread);
         } catch (ReflectiveOperationException needsThisOne) {
           values[i] = empty.get(i);
         }
@@ -154,24 +159,33 @@ final class ObjectFactory {
       if (containers.isEmpty()) {
         throw refused;
       }
-      return construct(values, missing);
+      return construct(values, missing, reread);
     }
   }
 
-  private Object construct(Object[] values, Set<Integer> missing)
+  private Object construct(Object[] values, Set<Integer> missing, Runnable reread)
       throws ReflectiveOperationException {
     for (Creator each :
         missing.isEmpty() || type.isRecord() ? creators : withDefaultsFor(missing)) {
+      boolean isFree = type.isRecord() || each.takes().isEmpty(); // to change what it gets
+      long before = isFree ? 0 : ObjectDiff.fingerprint(values);
+      Object object = null;
       try {
-        Object object = each.call(values, missing);
-        if (type.isRecord() || complete(object, each.takes(), values, missing)) {
-          return object;
-        }
+        object = each.call(values, missing);
       } catch (ReflectiveOperationException e) { // a whole object needs no constructor's consent
         boolean isLast = needsConstructor && each.equals(creators.getLast());
-        if (isLast || !missing.isEmpty() || e.getCause() instanceof Error) {
+        boolean takesMissing = each.takes().stream().anyMatch(missing::contains);
+        if (isLast || takesMissing || e.getCause() instanceof Error) {
           throw e;
         }
+      } finally {
+        if (!isFree && ObjectDiff.fingerprint(values) != before) {
+          object = null;
+          reread.run();
+        }
+      }
+      if (object != null && (type.isRecord() || complete(object, each.takes(), values, missing))) {
+        return object;
       }
     }
     boolean hasDefault = missing.stream().map(fields::get).anyMatch(initialized::contains);
@@ -220,11 +234,14 @@ final class ObjectFactory {
       Field field = fields.get(i);
       Object present = field.get(object);
       boolean isTaken = taken.contains(i) && !missing.contains(i);
-      if (isTaken && !Objects.deepEquals(present, values[i])) {
-        return false;
-      }
       boolean isSame =
           field.getType().isPrimitive() ? present.equals(values[i]) : present == values[i];
+      if (isTaken
+          && !isSame
+          && !(Objects.deepEquals(present, values[i])
+              && ObjectDiff.fingerprint(present) == ObjectDiff.fingerprint(values[i]))) {
+        return false;
+      }
       if (missing.contains(i)
           ? present == null && !isSame
           : !isSame && !(isTaken && isFinal(field))) {

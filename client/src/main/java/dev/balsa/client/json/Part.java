@@ -66,7 +66,10 @@ final class Part {
 
   /** Returns the Java field behind a name; null if there is none. */
   Field field(String name) {
-    return type == null ? null : ClassNames.of(type).find(name);
+    ClassNames names = type == null ? null : ClassNames.of(type);
+    return names == null
+        ? null
+        : json.get(name) == null ? names.find(name) : names.findWritten(name);
   }
 
   Object valueOf(Field field) {

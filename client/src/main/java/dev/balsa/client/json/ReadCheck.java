@@ -81,6 +81,11 @@ record ReadCheck(Json root, Function<String, ?> reader, Map<Json, String> respel
         : null;
   }
 
+  /** Whether the mapper reads a member into the object. It costs a read of the record. */
+  boolean reads(Json member) {
+    return readWith(member, UNFIT) == null;
+  }
+
   /** Returns the record with another text for one value; null if the mapper refuses that. */
   private Object readWith(Json value, String text) {
     try {
@@ -134,7 +139,7 @@ record ReadCheck(Json root, Function<String, ?> reader, Map<Json, String> respel
       } else {
         loss = renamed(stored, each, known, index);
       }
-      if (loss != null && (known.type == null || readWith(each, UNFIT) == null)) {
+      if (loss != null && (known.type == null || reads(each))) {
         return loss;
       }
     }
@@ -173,7 +178,7 @@ record ReadCheck(Json root, Function<String, ?> reader, Map<Json, String> respel
       return null;
     }
     String name = JavaFields.namesOf(field).getFirst();
-    if (stored.get(name) == null && readWith(member, UNFIT) != null) {
+    if (stored.get(name) == null && !reads(member)) {
       respelled.put(member, JsonText.label(name) + member.text());
     }
     return UnfitException.at(known.path() + "." + member.name(), LOST);

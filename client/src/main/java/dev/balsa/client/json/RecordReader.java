@@ -23,11 +23,18 @@ record RecordReader(boolean shared) {
 
   static final Scalar NAMES = Scalar.of(String.class);
 
+  private static final String OTHER_NAME =
+      "has its value in another spelling, or under a name that only Jackson reads";
+
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the schema is that of V
   static <V> V read(Schema schema, String text, boolean shared) {
     try {
       Json stored = Json.parse(text);
-      if (schema instanceof Schema.Fields it) {
+      boolean isUnnamed = schema instanceof Schema.Sealed && stored.get(Schema.TYPE) == null;
+      Schema root = isUnnamed ? ((Schema.Sealed) schema).subtypes().get(null) : schema;
+      if (root instanceof Schema.Fields it
+          && stored.isObject()
+          && stored.children.stream().noneMatch(each -> slotOf(it, stored, each) != null)) {
         ClassNames.of(it.type()).requireOwn(stored);
       }
       return (V) new RecordReader(shared).value(schema, stored);
@@ -86,14 +93,19 @@ record RecordReader(boolean shared) {
               ? value(schema.keys(), each.children.getFirst())
               : ((Scalar) schema.keys()).read(each.name());
       Object value = value(schema.values(), isPair ? each.children.getLast() : each);
-      require(map.put(key, value) == null, "a map with unique keys");
+      require(!map.containsKey(key), "a map with unique keys");
+      map.put(key, value);
     }
     return shared ? Containers.unmodifiable(map, schema.type()) : map;
   }
 
   private Object payload(Schema.Payload schema, Json stored) {
     if (schema.parser() != null) {
-      return schema.type().cast(JavaFields.call(() -> schema.parser().invoke(null, stored.text())));
+      Object tree = JavaFields.call(() -> schema.parser().invoke(null, stored.text()));
+      int numbers = stored.longNumbers(); // an older Gson takes some of them for strings
+      boolean isWhole = numbers == 0 || numbers == Json.parse(tree.toString()).longNumbers();
+      require(isWhole, "within the numbers that this version of Gson reads");
+      return schema.type().cast(tree);
     } else if (stored.isArray()) {
       return elements(new Schema.Elements(List.class, schema, ArrayList::new), stored);
     } else if (stored.isObject()) {
@@ -116,6 +128,7 @@ record RecordReader(boolean shared) {
   private Object fields(Schema.Fields schema, Json stored) {
     require(stored.isObject(), "an object");
     Json[] places = new Json[schema.slots().size()];
+    List<String> unknown = new ArrayList<>(0);
     int next = 0; // most members come in the order of the fields
     for (Json each : stored.children) {
       boolean isNext = next < places.length && each.hasLabel(schema.slots().get(next).label());
@@ -126,19 +139,20 @@ record RecordReader(boolean shared) {
       } else if (slot != null) {
         places[slot.index()] = each;
         next = slot.index() + 1;
+      } else if (!each.isNull() && !each.name().equals(Schema.TYPE)) {
+        unknown.add(each.name());
       }
     }
     Object[] values = new Object[places.length];
+    readInto(values, schema, places);
     Map<Integer, Object> missing = Map.of();
     for (Slot each : schema.slots()) {
-      Json place = places[each.index()];
-      try {
-        boolean isNull = place == null || place.isNull();
-        values[each.index()] = isNull ? each.zero() : value(each.schema(), place);
-      } catch (RuntimeException e) {
-        throw UnfitException.about(each.field(), e);
-      }
-      if (place == null) {
+      if (places[each.index()] == null) {
+        var fills = ClassNames.of(schema.type()).jacksonFills();
+        if (unknown.stream().anyMatch(name -> fills.test(name, each.field()))) {
+          throw UnfitException.about(each.field(), new UnfitException(OTHER_NAME));
+        }
+        values[each.index()] = each.zero();
         missing = new LinkedHashMap<>(missing);
         boolean isContainer =
             each.schema() instanceof Schema.Elements || each.schema() instanceof Schema.Entries;
@@ -146,12 +160,27 @@ record RecordReader(boolean shared) {
       }
     }
     try {
-      return schema.factory().create(values, missing, shared);
+      return schema
+          .factory()
+          .create(values, missing, shared, () -> readInto(values, schema, places));
     } catch (RuntimeException e) {
       if (shared) { // a constructor may change the collection that it gets
         return new RecordReader(false).fields(schema, stored);
       }
       throw e;
+    }
+  }
+
+  private void readInto(Object[] values, Schema.Fields schema, Json[] places) {
+    for (Slot each : schema.slots()) {
+      Json place = places[each.index()];
+      try {
+        if (place != null) {
+          values[each.index()] = place.isNull() ? each.zero() : value(each.schema(), place);
+        }
+      } catch (RuntimeException e) {
+        throw UnfitException.about(each.field(), e);
+      }
     }
   }
 
@@ -169,8 +198,7 @@ record RecordReader(boolean shared) {
             && !JavaFields.has(field, JavaFields.SERIALIZED_NAME)
             && stored.get(field.getName()) == null;
     if (!member.isNull() && (isOnlyJacksons || (own != null && own.isNull()))) {
-      String reason = "has its value in another spelling, or under a name that only Jackson reads";
-      throw UnfitException.about(field, new UnfitException(reason));
+      throw UnfitException.about(field, new UnfitException(OTHER_NAME));
     }
     return own == null ? slot : null;
   }

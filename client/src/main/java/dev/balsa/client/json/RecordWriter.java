@@ -3,6 +3,7 @@ package dev.balsa.client.json;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 
 /** Writes one record by its {@link Schema}. */
@@ -60,9 +61,10 @@ final class RecordWriter {
 
   private JsonText elements(Class<?> type, Schema elements, Object value) {
     needsCheck |= !Containers.ruleOf(value).isEmpty();
-    needsCheck |= type == Collection.class && value instanceof Set;
+    needsCheck |= value instanceof Set && !Set.class.isAssignableFrom(type);
     out.open('[');
     for (Object each : type.isArray() ? Containers.elements(value) : (Collection<?>) value) {
+      needsCheck |= each == null && Queue.class.isAssignableFrom(type); // few queues take it
       value(elements, each).append(",");
     }
     return out.close(']');

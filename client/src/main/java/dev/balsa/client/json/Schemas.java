@@ -86,6 +86,9 @@ record Schemas(Map<JavaType, Schema> known) {
       sealed.names().put(raw, name);
       if (sealed.subtypes().put(name, hasSubtypes ? fields(type) : of(type)) != null) {
         throw UnfitException.ofType(raw, "has the name of another subtype; give it a @SubtypeName");
+      } else if (JavaFields.of(raw).stream()
+          .anyMatch(it -> JavaFields.namesOf(it).contains(Schema.TYPE))) {
+        throw UnfitException.ofType(raw, "has a field of the name " + Schema.TYPE);
       }
     }
     for (Class<?> each : hasSubtypes ? raw.getPermittedSubclasses() : new Class<?>[0]) {

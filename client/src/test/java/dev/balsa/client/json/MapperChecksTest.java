@@ -109,4 +109,17 @@ class MapperChecksTest {
       assertEquals(1, reads.get(), line);
     }
   }
+
+  record Contact(String name, String email) {}
+
+  @Test
+  void anUpdateKeepsAnAliasThatOnlyTheMapperKnows() throws Exception {
+    Gson gson = new Gson();
+    JsonCodec<Contact> codec =
+        JsonCodec.of(
+            gson::toJson, it -> gson.fromJson(it.replace("\"mail", "\"email"), Contact.class));
+    assertEquals(
+        "{'name':'n','mail':'b','x':'a'}",
+        updated(codec, "{'name':'n','mail':'a','x':'a'}", it -> new Contact(it.name, "b")));
+  }
 }

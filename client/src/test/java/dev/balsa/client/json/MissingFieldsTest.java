@@ -4,8 +4,10 @@ import static dev.balsa.client.json.Codecs.assertRefused;
 import static dev.balsa.client.json.Codecs.read;
 import static dev.balsa.client.json.Codecs.written;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -163,5 +165,102 @@ class MissingFieldsTest {
   @Test
   void anOldSetterIsNoReasonToRefuseARecord() {
     assertNull(read(Bean.class, "{'name':'b','mail':'a'}").email);
+  }
+
+  static final class Club {
+    final String owner;
+    final List<String> members;
+    int limit;
+
+    Club(String owner, List<String> members) {
+      this.owner = owner;
+      this.members = members;
+      members.add(owner);
+    }
+  }
+
+  /** Its equals sees only the ID. */
+  static final class Address {
+    String id;
+    boolean main;
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Address it && id.equals(it.id);
+    }
+
+    @Override
+    public int hashCode() {
+      return id.hashCode();
+    }
+  }
+
+  static final class Customer {
+    final Address home;
+
+    Customer(Address home) {
+      this.home = home;
+      home.main = true;
+    }
+  }
+
+  static final class Parcel {
+    final Address to = new Address();
+
+    Parcel(Address to) {
+      this.to.id = to.id;
+    }
+  }
+
+  @Test
+  void whatAConstructorDoesToItsArgumentsIsNotRead() {
+    for (String rest : List.of("", ",'limit':1")) {
+      String stored = "{'owner':'a','members':['a']" + rest + "}";
+      assertEquals(List.of("a"), read(Club.class, stored).members);
+    }
+    assertFalse(read(Customer.class, "{'home':{'id':'1','main':false}}").home.main);
+    assertTrue(read(Parcel.class, "{'to':{'id':'1','main':true}}").to.main);
+  }
+
+  static final class Price {
+    String currency;
+    long cents;
+    boolean gross;
+
+    Price(String text) {
+      cents = Long.parseLong(text.substring(4));
+      currency = text.substring(0, 3);
+    }
+  }
+
+  @Test
+  void aConstructorForAnotherPurposeDoesNotRefuseARecordThatLacksAField() {
+    assertEquals(5, read(Price.class, "{'currency':'EUR','cents':5}").cents);
+  }
+
+  /** As Kotlin compiles a companion with {@code @JvmField val INSTANCE = Quota(1)}. */
+  @Metadata
+  static final class Quota {
+    public static final Quota INSTANCE = new Quota(1);
+    final int limit;
+
+    Quota(int limit) {
+      this.limit = limit;
+    }
+  }
+
+  static class Labelled {
+    final String label = String.valueOf(1);
+  }
+
+  @Metadata
+  static final class Done extends Labelled {
+    public static final Done INSTANCE = new Done();
+  }
+
+  @Test
+  void onlyAnObjectOfKotlinIsReadAsItsInstance() {
+    assertEquals(5, read(Quota.class, "{'limit':5}").limit);
+    assertSame(Done.INSTANCE, read(Done.class, "{}"));
   }
 }

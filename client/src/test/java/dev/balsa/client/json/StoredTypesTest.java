@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonParser;
+import com.google.gson.annotations.SerializedName;
 import dev.balsa.client.SubtypeName;
 import java.math.BigDecimal;
 import java.net.InetAddress;
@@ -22,6 +23,8 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Date;
+import java.util.LinkedHashSet;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +34,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.SequencedCollection;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -237,5 +241,37 @@ class StoredTypesTest {
     mine.nested.getFirst().add("a");
     assertEquals(List.of(List.of("a")), mine.nested);
     assertEquals(List.of("a", "b"), own(Sorted.class).read("{\"all\":[\"b\",\"a\"]}", true).all);
+  }
+
+  sealed interface Linked {}
+
+  record Node(@SerializedName("@type") String kind) implements Linked {}
+
+  @Test
+  void aSubtypeHasNoFieldThatWouldHideItsName() {
+    assertRefused(() -> own(Linked.class), "Node has a field of the name @type");
+  }
+
+  @Test
+  void aSealedClassRefusesARecordWithNoneOfItsFields() {
+    assertRefused(() -> read(Account.class, "{'theme':'a'}"), "none of its class");
+  }
+
+  record Steps(SequencedCollection<String> done, Queue<String> open, Map<String, String> notes) {}
+
+  @Test
+  void aContainerThatCannotHoldWhatIsStoredIsRefused() {
+    Steps set = new Steps(new LinkedHashSet<>(List.of("a")), null, null);
+    assertRefused(() -> written(Steps.class, set), "field done");
+    @SuppressWarnings("JdkObsolete") // the only queue that takes null
+    Steps gap = new Steps(null, new LinkedList<>(Collections.singleton(null)), null);
+    assertRefused(() -> written(Steps.class, gap), "Steps.open");
+    assertRefused(() -> read(Steps.class, "{'notes':{'a':null,'a':'b'}}"), "Steps.notes");
+  }
+
+  @Test
+  void aTreeKeepsALongNumber() throws Exception {
+    String stored = "{'map':null,'tree':[1" + "0".repeat(70) + "]}";
+    assertEquals(stored, written(Free.class, read(Free.class, stored)));
   }
 }
