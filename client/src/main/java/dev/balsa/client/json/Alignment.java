@@ -1,13 +1,17 @@
 package dev.balsa.client.json;
 
-import java.util.ArrayDeque;
+import static java.util.Comparator.comparingInt;
+import static java.util.function.Predicate.not;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toCollection;
+
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -20,36 +24,106 @@ final class Alignment {
   /** A scalar in an element, as the hashes of its path and its value. */
   private record Leaf(int path, int value) {}
 
+  private record Element(int index, List<Leaf> leaves) {}
+
+  /** The search takes quadratic time. */
+  private static final int MAX_SEARCH = 32;
+
   private Alignment() {}
 
   /** Returns the index of the known element for each stored one; nothing if none is known. */
   static int[] of(List<Json> stored, List<Json> known) {
-    List<List<Leaf>> from = stored.stream().map(it -> leaves(it, 0, new ArrayList<>())).toList();
-    List<List<Leaf>> to = known.stream().map(it -> leaves(it, 0, new ArrayList<>())).toList();
-    Map<Leaf, Integer> sides = new HashMap<>(8 * known.size());
-    from.forEach(all -> all.forEach(it -> sides.put(it, 1)));
-    to.forEach(all -> all.forEach(it -> sides.merge(it, 2, (one, other) -> one | other)));
+    int[] aligned = new int[known.isEmpty() ? 0 : stored.size()];
+    pair(elements(stored), elements(known), aligned);
+    return aligned;
+  }
+
+  private static List<Element> elements(List<Json> all) {
+    return IntStream.range(0, all.size())
+        .mapToObj(i -> new Element(i, leaves(all.get(i), 0, new ArrayList<>())))
+        .toList();
+  }
+
+  /** Splits both sides into groups that are alike. More fields may be usable within a group. */
+  private static void pair(List<Element> from, List<Element> to, int[] aligned) {
+    if (from.isEmpty() || to.size() < 2) {
+      from.forEach(each -> to.forEach(it -> aligned[each.index] = it.index));
+      return;
+    }
+    Set<Integer> differing = differing(from, to);
+    if (!split(from, to, differing, aligned)) {
+      // The class may write a default for a field that only some of the stored elements have.
+      Set<Integer> inAll = pathsOf(from.getFirst());
+      from.forEach(it -> inAll.retainAll(pathsOf(it)));
+      to.forEach(it -> pathsOf(it).stream().filter(not(inAll::contains)).forEach(differing::add));
+      if (!split(from, to, differing, aligned)) {
+        pairBySharedValues(from, to, aligned);
+      }
+    }
+  }
+
+  private static Set<Integer> pathsOf(Element element) {
+    return element.leaves.stream().map(Leaf::path).collect(toCollection(HashSet::new));
+  }
+
+  /** Returns false if the other fields tell no group from the rest. */
+  private static boolean split(
+      List<Element> from, List<Element> to, Set<Integer> differing, int[] aligned) {
+    var sources = from.stream().collect(groupingBy(it -> hash(it.leaves, differing)));
+    var targets = to.stream().collect(groupingBy(it -> hash(it.leaves, differing)));
+    // A set takes several stored elements for one. With too few, another group has the rest.
+    List<Long> whole =
+        targets.keySet().stream()
+            .filter(it -> sources.getOrDefault(it, List.of()).size() >= targets.get(it).size())
+            .toList();
+    if (whole.isEmpty() || sources.size() + targets.size() == 2) {
+      return false;
+    }
+    whole.forEach(it -> pair(sources.remove(it), targets.remove(it), aligned));
+    pair(inOrder(sources), inOrder(targets), aligned);
+    return true;
+  }
+
+  /** Keeps the order, unless two elements share more values with each other's partners. */
+  private static void pairBySharedValues(List<Element> from, List<Element> to, int[] aligned) {
+    int[] partners = IntStream.range(0, from.size()).map(i -> Math.min(i, to.size() - 1)).toArray();
+    List<Set<Leaf>> known = to.stream().map(it -> Set.copyOf(it.leaves)).toList();
+    ToLongBiFunction<Integer, Integer> shared =
+        (i, j) -> from.get(i).leaves.stream().filter(known.get(partners[j])::contains).count();
+    for (boolean improves = partners.length <= MAX_SEARCH; improves; ) {
+      improves = false;
+      for (int pair = 0; pair < partners.length * partners.length; pair++) {
+        int i = pair / partners.length;
+        int j = pair % partners.length;
+        if (shared.applyAsLong(i, j) + shared.applyAsLong(j, i)
+            > shared.applyAsLong(i, i) + shared.applyAsLong(j, j)) {
+          int partner = partners[i];
+          partners[i] = partners[j];
+          partners[j] = partner;
+          improves = true;
+        }
+      }
+    }
+    IntStream.range(0, from.size())
+        .forEach(i -> aligned[from.get(i).index] = to.get(partners[i]).index);
+  }
+
+  /** Returns the paths at which one side has a value that the other lacks. */
+  private static Set<Integer> differing(List<Element> from, List<Element> to) {
+    Map<Leaf, Integer> sides = new HashMap<>(8 * to.size());
+    from.forEach(each -> each.leaves.forEach(it -> sides.put(it, 1)));
+    to.forEach(each -> each.leaves.forEach(it -> sides.merge(it, 2, (one, other) -> one | other)));
     Set<Integer> differing = new HashSet<>();
     sides.forEach((leaf, side) -> differing.add(side == 3 ? 0 : leaf.path));
     differing.remove(0); // an element that is a scalar has nothing else to be recognized by
-    Map<Long, Deque<Integer>> places = new HashMap<>();
-    for (int i = 0; i < to.size(); i++) {
-      places.computeIfAbsent(hash(to.get(i), differing), _ -> new ArrayDeque<>(1)).add(i);
-    }
-    int[] aligned = new int[known.isEmpty() ? 0 : stored.size()];
-    boolean[] taken = new boolean[known.size()];
-    for (int i = 0; i < aligned.length; i++) {
-      Deque<Integer> alike = places.get(hash(from.get(i), differing));
-      // The last one stays, because a set takes several stored elements for one.
-      aligned[i] = alike == null ? -1 : alike.size() > 1 ? alike.remove() : alike.element();
-      if (alike != null) {
-        taken[aligned[i]] = true;
-      }
-    }
-    var free = IntStream.range(0, taken.length).filter(i -> !taken[i]).iterator();
-    return IntStream.of(aligned)
-        .map(i -> i >= 0 ? i : free.hasNext() ? free.nextInt() : 0)
-        .toArray();
+    return differing;
+  }
+
+  private static List<Element> inOrder(Map<Long, List<Element>> groups) {
+    return groups.values().stream()
+        .flatMap(List::stream)
+        .sorted(comparingInt(Element::index))
+        .toList();
   }
 
   private static List<Leaf> leaves(Json value, int path, List<Leaf> leaves) {

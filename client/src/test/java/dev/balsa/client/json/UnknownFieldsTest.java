@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.gson.Gson;
 import com.google.gson.annotations.SerializedName;
 import dev.balsa.client.ListKey;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -121,5 +124,59 @@ class UnknownFieldsTest {
   @Test
   void aClassHasOnlyOneKey() {
     assertRefused(() -> own(TwoKeys.class), "TwoKeys.other", "second @ListKey");
+  }
+
+  record Tag(String name, int uses, String note) {}
+
+  /** Like a HashSet, it does not keep the stored order. */
+  record Tags(Set<Tag> all) {
+    Tags {
+      var sorted = all.stream().sorted(Comparator.comparing(Tag::toString));
+      all = new LinkedHashSet<>(sorted.toList());
+    }
+  }
+
+  @Test
+  void aSetWithElementsOfTwoAgesIsReadAndUpdatedInAnyOrder() throws Exception {
+    String a = "{'name':'a','x':1}";
+    String b = "{'name':'b','note':'n'}";
+    String c = "{'name':'c','uses':0}";
+    for (JsonCodec<Tags> codec : both(Tags.class)) {
+      assertEquals(
+          "{'all':[" + a + "," + c + "]}",
+          updated(
+              codec,
+              "{'all':[" + c + "," + b + "," + a + "]}",
+              it -> new Tags(Set.of(new Tag("a", 0, null), new Tag("c", 0, null)))));
+    }
+  }
+
+  @Test
+  void elementsOfASetThatShareTheirOnlyCommonFieldAreToldApart() throws Exception {
+    String stored = "{'all':[{'name':'a','uses':1,'x':1},{'name':'a','note':'n'},{'name':'a'}]}";
+    for (JsonCodec<Tags> codec : both(Tags.class)) {
+      assertEquals(
+          "{'all':[{'name':'a','uses':1,'x':1}]}",
+          updated(codec, stored, _ -> new Tags(Set.of(new Tag("a", 1, null)))));
+    }
+  }
+
+  @Test
+  void aSetIsReadIfItsClassTakesSeveralStoredElementsForOne() {
+    String stored =
+        "{'all':[{'name':'b','note':'n','x':1},{'name':'a'},{'name':'b','note':'n','x':2},"
+            + "{'name':'b','note':'n','uses':0}]}";
+    for (JsonCodec<Tags> codec : both(Tags.class)) {
+      assertEquals(
+          Set.of(new Tag("a", 0, null), new Tag("b", 0, "n")), Codecs.read(codec, stored).all);
+    }
+  }
+
+  @Test
+  void anUpdateRefusesWhatOnlyALenientParserReads() {
+    for (JsonCodec<Settings> codec : both(Settings.class)) {
+      assertEquals(new Settings("a"), Codecs.read(codec, "{theme:a}"));
+      assertRefused(() -> updated(codec, "{theme:a}", _ -> new Settings("b")), "not plain JSON");
+    }
   }
 }
