@@ -42,21 +42,25 @@ public final class HeldLock implements AutoCloseable {
   /** Returns a lock under the caller's lease, which may end by closing that. */
   static HeldLock underOwnLease(QueueTicket ticket) {
     HeldLock lock = new HeldLock(ticket, null);
-    LeaseQueueKeys keys = ticket.lease().queueKeys();
-    keys.addLock(lock.knownLoss);
-    var unused =
-        ticket
-            .lost()
-            .exceptionally(
-                givenUp -> {
-                  keys.removeLock(lock.knownLoss);
-                  return null;
-                });
+    lock.mayEndWithLease();
     return lock;
   }
 
+  private void mayEndWithLease() {
+    LeaseQueueKeys keys = ticket.lease().queueKeys();
+    keys.addLock(knownLoss);
+    Recovery.whenDone(
+        ticket.lost(),
+        (_, givenUp) -> {
+          if (givenUp != null) {
+            keys.removeLock(knownLoss);
+          }
+        },
+        _ -> {});
+  }
+
   private LeaseLostException knownLoss() {
-    return ticket.isHeld() || ticket.lost().isCancelled() ? null : loss();
+    return !unlocked && ticket.isLost() && !ticket.wasDeletedByOwner() ? loss() : null;
   }
 
   String name() {
@@ -101,7 +105,12 @@ public final class HeldLock implements AutoCloseable {
    * then has to grant a new one.
    */
   public Lease lease() {
-    return session == null ? ticket.lease() : session.disclose();
+    if (session == null) {
+      return ticket.lease();
+    } else if (!unlocked && !session.isDisclosed()) {
+      mayEndWithLease();
+    }
+    return session.disclose();
   }
 
   /**

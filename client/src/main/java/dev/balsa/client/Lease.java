@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import java.util.function.Supplier;
+import java.util.List;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.engine.restore.RestoreDetector;
@@ -251,12 +253,13 @@ public final class Lease implements AutoCloseable {
    */
   public Reply<@Nullable Void> revoke() {
     RetriedFunction.refuseWrite();
-    return revoke(queueKeys.takeLoss());
+    return revoke(queueKeys.takeLocks());
   }
 
-  private Reply<Void> revoke(@Nullable LeaseLostException lostLock) {
+  private Reply<Void> revoke(Supplier<LeaseLostException> lockLoss) {
     RetriedFunction.refuseWrite();
-    queueKeys.tickets().forEach(QueueTicket::leaseIsRevoked);
+    List<QueueTicket> held = queueKeys.tickets().stream().filter(QueueTicket::isHeld).toList();
+    held.forEach(each -> each.revokedByOwner(true));
     detach();
     Reply<Void> revoked = new Reply<>();
     revoked.completesIn(renewer.engine);
@@ -269,6 +272,10 @@ public final class Lease implements AutoCloseable {
         (header, failure) -> {
           boolean gone =
               failure instanceof InvalidRequestException || ServerError.LEASE_NOT_FOUND.is(failure);
+          if (gone) { // it had ended before
+            held.forEach(each -> each.revokedByOwner(false));
+          }
+          LeaseLostException lostLock = lockLoss.get();
           revoked.settle(null, lostLock != null ? lostLock : gone ? null : failure);
         },
         revoked::completeExceptionally);
@@ -276,7 +283,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Revokes the lease, which deletes its keys, like {@link #close} but without waiting. Unlike
+   * Revokes the lease, which deletes its keys, without waiting and without telling of lost locks. Unlike
    * {@link #revoke}, it keeps trying in the background until the cluster answers or the client is
    * closed. Leases do not expire during an outage, so the keys would otherwise stay for up to the
    * time to live after it.
@@ -284,7 +291,7 @@ public final class Lease implements AutoCloseable {
    * @return the result of the first attempt only; if an outage fails it, the client still retries
    */
   public Reply<@Nullable Void> revokeEventually() {
-    Reply<Void> first = revoke(null);
+    Reply<Void> first = revoke(() -> null);
     retryIfFailed(first);
     return first;
   }
@@ -317,13 +324,12 @@ public final class Lease implements AutoCloseable {
    * the client keeps trying in the background until it is closed; otherwise the lease expires by
    * itself.
    *
-   * @throws LeaseLostException if the client knows that a lock was lost which you have acquired
-   *     under this lease, and not released
+   * @throws LeaseLostException if you have not released a lock under this lease, and the lease had ended before, or the client has seen that the lock's key was deleted
    */
   @Override
   public void close() {
     RetriedFunction.refuseWrite();
-    LeaseLostException lostLock = queueKeys.takeLoss();
+    Supplier<LeaseLostException> lockLoss = queueKeys.takeLocks();
     try {
       revokeEventually().await(CLOSE_TIMEOUT);
     } catch (BalsaException e) {
@@ -333,6 +339,7 @@ public final class Lease implements AutoCloseable {
               "failed to revoke lease; it will be revoked later or expire",
               e);
     }
+    LeaseLostException lostLock = lockLoss.get();
     if (lostLock != null) {
       throw lostLock;
     }

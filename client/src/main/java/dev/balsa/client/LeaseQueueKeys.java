@@ -58,14 +58,11 @@ final class LeaseQueueKeys {
     locks.remove(loss);
   }
 
-  /** Returns the loss of a lock that ends with the lease, once; null if there is none. */
-  LeaseLostException takeLoss() {
-    List<Supplier<LeaseLostException>> left;
-    synchronized (this) {
-      left = List.copyOf(locks);
-      locks.clear();
-    }
-    return left.stream().map(Supplier::get).filter(Objects::nonNull).findFirst().orElse(null);
+  /** Forgets the locks, which end with the lease. The result returns null unless one was lost. */
+  synchronized Supplier<LeaseLostException> takeLocks() {
+    List<Supplier<LeaseLostException>> left = List.copyOf(locks);
+    locks.clear();
+    return () -> left.stream().map(Supplier::get).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
   /** Returns the tickets that have to learn of the end of the lease. */

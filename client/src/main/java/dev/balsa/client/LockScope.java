@@ -56,8 +56,12 @@ final class LockScope<T> {
     Reply<Void> released = lock.unlockAndCheck();
     Recovery.whenDone(
         released,
-        (done, keepsTrying) ->
-            reply.settle(result, failure == null && lock.wasLost() ? lock.loss() : failure),
+        (done, keepsTrying) -> {
+          if (failure != null && lock.wasLost()) {
+            failure.addSuppressed(lock.loss());
+          }
+          reply.settle(result, failure == null && lock.wasLost() ? lock.loss() : failure);
+        },
         onThrow);
   }
 

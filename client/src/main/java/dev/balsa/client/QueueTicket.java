@@ -129,11 +129,9 @@ final class QueueTicket implements QueueWatches.Monitored {
     }
   }
 
-  /** Called before the owner revokes the lease, which gives up a place that it still has. */
-  void leaseIsRevoked() {
-    if (isHeld()) {
-      revokedByOwner = true;
-    }
+  /** Notes whether the owner has given up this place by revoking a lease that was still alive. */
+  void revokedByOwner(boolean revoked) {
+    revokedByOwner = revoked;
   }
 
   /**

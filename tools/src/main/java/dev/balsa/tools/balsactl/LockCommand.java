@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.client.LeaseLostException;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
@@ -56,7 +57,11 @@ final class LockCommand extends CtlCommand {
 
   /** Revokes the lease, too: the process takes no further lock. */
   private static void release(HeldLock lock) {
-    lock.lease().close();
+    try {
+      lock.lease().close();
+    } catch (LeaseLostException reported) {
+      // The command has checked for a loss, and failed in etcdctl's words.
+    }
   }
 
   private int hold(HeldLock lock) {
