@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.engine.threads.Callbacks;
@@ -72,6 +73,9 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   /** Null for none. */
   private Runnable onEnd;
+
+  /** The call whose retried function has chained a stage, which is repeated with it; or null. */
+  private volatile String chainedIn;
 
   Reply() {}
 
@@ -217,14 +221,16 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     if (current != null && !isDone()) {
       current.succeeded();
     }
-    return ended(super.complete(value));
+    String call = chainedIn;
+    return ended(call == null ? super.complete(value) : RetriedFunction.run(call, () -> super.complete(value)));
   }
 
   @Override
   public boolean completeExceptionally(Throwable failure) {
     failing(failure);
     leavePending();
-    return ended(super.completeExceptionally(failure));
+    String call = chainedIn;
+    return ended(call == null ? super.completeExceptionally(failure) : RetriedFunction.run(call, () -> super.completeExceptionally(failure)));
   }
 
   private boolean ended(boolean justNow) {
@@ -376,6 +382,10 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   @Override
   public <U extends @Nullable Object> Reply<U> newIncompleteFuture() {
     Reply<U> stage = new Reply<>();
+    String call = RetriedFunction.current();
+    if (call != null) {
+      chainedIn = call;
+    }
     stage.chained = true;
     stage.mayNeedPool = mayNeedPool;
     if (use != null && use.chained(this, stage)) {

@@ -4,7 +4,6 @@ import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.call.Cancellable;
 import dev.balsa.client.engine.call.ResponseListener;
 import dev.balsa.client.engine.threads.Deliveries;
-import dev.balsa.client.env.RetriedFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -20,9 +19,6 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
   private final ImmediateReplies immediateReplies;
   private final Reply<R> reply = new Reply<>();
   private final Function<A, R> result;
-
-  /** What is chained to a read inside such a function is repeated with it; null outside. */
-  private final String function = RetriedFunction.current();
 
   // Set before the request is sent.
   private Consumer<R> onDiscard = made -> {};
@@ -102,14 +98,6 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
   }
 
   private void complete(A response) {
-    if (function == null) {
-      completeHere(response);
-    } else {
-      RetriedFunction.resume(function, () -> completeHere(response));
-    }
-  }
-
-  private void completeHere(A response) {
     try {
       onResponse.accept(response);
       if (!reply.isDone()) { // else the caller cancelled while the response waited for a thread
@@ -132,7 +120,7 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
     context.execute(
         reply,
         () -> {
-          RetriedFunction.resume(function, () -> reply.completeExceptionally(reason));
+          reply.completeExceptionally(reason);
           forgetRequest();
         });
     reply.leavePending();

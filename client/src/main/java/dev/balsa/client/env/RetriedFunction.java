@@ -27,15 +27,6 @@ public final class RetriedFunction {
     return CALL.isBound() ? CALL.get() : null;
   }
 
-  /** Runs callbacks as part of the function in which {@link #current} has returned this call. */
-  public static void resume(String call, Runnable callbacks) {
-    if (call == null) {
-      callbacks.run();
-    } else {
-      ScopedValue.where(CALL, call).run(callbacks);
-    }
-  }
-
   /** Runs work that is not part of a function, although it may have got that function's thread. */
   public static void runOutside(Runnable work) {
     if (CALL.isBound()) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.Reply;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.client.BalsaClient;
@@ -134,6 +135,18 @@ class RetriedFunctionsTest {
           });
     }
     assertEquals(Optional.empty(), client.kv().get("fee").await());
+  }
+
+  @Test
+  void oneThatIsChainedAfterTheFunctionDoesNot(EmbeddedBalsa balsa) throws InterruptedException {
+    RequestTap tap = new RequestTap();
+    try (BalsaClient client = balsa.clientBuilder().interceptors(tap).build()) {
+      var delayed = tap.delayNextReadResponse();
+      Reply<?> read = Stm.with(client).run(_ -> client.kv().get(Get.prefix("records/")));
+      var chained = read.thenCompose(_ -> client.kv().put("key", ""));
+      delayed.take().run();
+      assertTrue(chained.join().revision() > 0);
+    }
   }
 
   @Test
