@@ -124,15 +124,15 @@ public final class Compare {
     long number =
         request.getModRevision()
             + request.getCreateRevision()
-            + request.getVersion(); // only one is set
+            + request.getVersion() + request.getLease(); // only one is set
     return request.getRangeEnd().isEmpty()
         && switch (request.getTarget()) {
           case VALUE -> true;
-          case MOD, CREATE, VERSION ->
+          case MOD, CREATE, VERSION, LEASE ->
               (request.getResult() == CompareResult.GREATER && number >= 0)
-                  || (request.getResult() == CompareResult.EQUAL && number > 0)
+                  || (request.getResult() == CompareResult.EQUAL && number != 0)
                   || (request.getResult() == CompareResult.NOT_EQUAL && number == 0);
-          case LEASE, UNRECOGNIZED -> false;
+          case UNRECOGNIZED -> false;
         };
   }
 
