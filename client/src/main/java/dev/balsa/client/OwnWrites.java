@@ -37,6 +37,16 @@ final class OwnWrites {
 
     private LastWrite last = new LastWrite(-1, 0, true);
 
+    /** The last revocation, which counts once a key is known to have had a lease. */
+    private LastWrite revocation = last;
+
+    private void noteLease() {
+      leased = true;
+      if (revocation.epoch() >= last.epoch()) {
+        note(revocation.epoch(), revocation.revision(), revocation.changedPrefix());
+      }
+    }
+
     private void note(long epoch, long revision, boolean changedPrefix) {
       if (epoch != last.epoch()
           || revision > last.revision()
@@ -85,7 +95,7 @@ final class OwnWrites {
   synchronized void hasLeasedKeys(Bytes prefix) {
     Prefix found = prefixes.get(namespace.plus(prefix));
     if (found != null) {
-      found.leased = true;
+      found.noteLease();
     }
   }
 
@@ -157,9 +167,12 @@ final class OwnWrites {
 
   /** The response does not name the keys of the lease. */
   private synchronized void revoked(long epoch, long revision) {
-    prefixes.values().stream()
-        .filter(it -> it.leased)
-        .forEach(it -> it.note(epoch, revision, false));
+    for (Prefix each : prefixes.values()) {
+      each.revocation = new LastWrite(epoch, revision, false);
+      if (each.leased) {
+        each.noteLease();
+      }
+    }
   }
 
   /** Notes that some key of a range has changed. */
