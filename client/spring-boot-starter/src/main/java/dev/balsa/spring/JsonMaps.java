@@ -1,5 +1,8 @@
 package dev.balsa.spring;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
+import java.lang.reflect.Type;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
@@ -38,6 +41,9 @@ public final class JsonMaps {
 
   private final ApplicationContext context;
 
+  /** One for each type, so that maps of the same type may lie inside each other. */
+  private final Map<Type, ValueCodec<?>> codecs = new ConcurrentHashMap<>();
+
   /** Creates an instance that looks up the mapper and the client only when it is used. */
   public JsonMaps(ApplicationContext context) {
     this.context = context;
@@ -55,12 +61,20 @@ public final class JsonMaps {
 
   /** Returns the codec alone, for a map on another client. */
   public <V> ValueCodec<V> codec(Class<V> type) {
-    return JacksonCodecs.of(context, type);
+    return codecOf(type);
   }
 
   /** Like {@link #codec(Class)}, for a generic type. */
   public <V> ValueCodec<V> codec(ParameterizedTypeReference<V> type) {
-    return JacksonCodecs.of(context, type.getType());
+    return codecOf(type.getType());
+  }
+
+  @SuppressWarnings("unchecked") // the key is the type of the values
+  private <V> ValueCodec<V> codecOf(Type type) {
+    if (!codecs.containsKey(type)) { // not inside the map's lock, because it may create the mapper's bean
+      codecs.putIfAbsent(type, JacksonCodecs.of(context, type));
+    }
+    return (ValueCodec<V>) codecs.get(type);
   }
 
   private <V> SharedMap<V> map(String prefix, ValueCodec<V> codec) {

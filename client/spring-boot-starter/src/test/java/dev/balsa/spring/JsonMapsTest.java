@@ -106,6 +106,7 @@ public class JsonMapsTest {
         assertStores(SNAKE_CASE, app);
         assertEquals(MILK, app.getBean(SharedMap.class).asMap().get("milk"));
         assertGenericTypesKeepTheirSubtypes(app);
+        assertEquals(0, app.getBean(JsonMaps.class).of("items/eu/", Item.class).count().await());
       } finally {
         spring.afterTestClass();
       }
