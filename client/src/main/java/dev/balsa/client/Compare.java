@@ -124,7 +124,8 @@ public final class Compare {
     long number =
         request.getModRevision()
             + request.getCreateRevision()
-            + request.getVersion() + request.getLease(); // only one is set
+            + request.getVersion()
+            + request.getLease(); // only one is set
     return request.getRangeEnd().isEmpty()
         && switch (request.getTarget()) {
           case VALUE -> true;

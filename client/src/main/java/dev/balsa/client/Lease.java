@@ -1,7 +1,5 @@
 package dev.balsa.client;
 
-import java.util.function.Supplier;
-import java.util.List;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.engine.restore.RestoreDetector;
@@ -11,9 +9,11 @@ import dev.balsa.client.env.Recovery;
 import dev.balsa.client.env.RetriedFunction;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -283,10 +283,10 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Revokes the lease, which deletes its keys, without waiting and without telling of lost locks. Unlike
-   * {@link #revoke}, it keeps trying in the background until the cluster answers or the client is
-   * closed. Leases do not expire during an outage, so the keys would otherwise stay for up to the
-   * time to live after it.
+   * Revokes the lease, which deletes its keys, without waiting and without telling of lost locks.
+   * Unlike {@link #revoke}, it keeps trying in the background until the cluster answers or the
+   * client is closed. Leases do not expire during an outage, so the keys would otherwise stay for
+   * up to the time to live after it.
    *
    * @return the result of the first attempt only; if an outage fails it, the client still retries
    */
@@ -324,7 +324,8 @@ public final class Lease implements AutoCloseable {
    * the client keeps trying in the background until it is closed; otherwise the lease expires by
    * itself.
    *
-   * @throws LeaseLostException if you have not released a lock under this lease, and the lease had ended before, or the client has seen that the lock's key was deleted
+   * @throws LeaseLostException if you have not released a lock under this lease, and the lease had
+   *     ended before, or the client has seen that the lock's key was deleted
    */
   @Override
   public void close() {

@@ -1,10 +1,10 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.engine.threads.Callbacks;
 import dev.balsa.client.env.Recovery;
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.Waits;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -222,7 +222,10 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
       current.succeeded();
     }
     String call = chainedIn;
-    return ended(call == null ? super.complete(value) : RetriedFunction.run(call, () -> super.complete(value)));
+    return ended(
+        call == null
+            ? super.complete(value)
+            : RetriedFunction.run(call, () -> super.complete(value)));
   }
 
   @Override
@@ -230,7 +233,10 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     failing(failure);
     leavePending();
     String call = chainedIn;
-    return ended(call == null ? super.completeExceptionally(failure) : RetriedFunction.run(call, () -> super.completeExceptionally(failure)));
+    return ended(
+        call == null
+            ? super.completeExceptionally(failure)
+            : RetriedFunction.run(call, () -> super.completeExceptionally(failure)));
   }
 
   private boolean ended(boolean justNow) {

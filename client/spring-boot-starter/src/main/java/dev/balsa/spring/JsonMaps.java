@@ -1,11 +1,11 @@
 package dev.balsa.spring;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import java.lang.reflect.Type;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.ValueCodec;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.ParameterizedTypeReference;
 
@@ -71,7 +71,8 @@ public final class JsonMaps {
 
   @SuppressWarnings("unchecked") // the key is the type of the values
   private <V> ValueCodec<V> codecOf(Type type) {
-    if (!codecs.containsKey(type)) { // not inside the map's lock, because it may create the mapper's bean
+    if (!codecs.containsKey(
+        type)) { // not inside the map's lock, because it may create the mapper's bean
       codecs.putIfAbsent(type, JacksonCodecs.of(context, type));
     }
     return (ValueCodec<V>) codecs.get(type);

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.client.KeyRange;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Compare;
 import dev.balsa.client.Get;
+import dev.balsa.client.KeyRange;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
 import dev.balsa.client.SharedMap;
@@ -48,7 +48,8 @@ class ConditionalUpdatesTest extends OnEachServer {
             revision -> items.unchanged("a", revision),
             _ -> items.exists("a"),
             _ -> Compare.value("items/a").equalTo(stored()),
-            _ -> Compare.version("items/a").greaterThan(0), _ -> Compare.lease(KeyRange.key("items/a")).notEqualTo(0));
+            _ -> Compare.version("items/a").greaterThan(0),
+            _ -> Compare.lease(KeyRange.key("items/a")).notEqualTo(0));
     List<BiFunction<Compare, Put, Txn>> shapes =
         List.of(
             (condition, put) -> Txn.when(condition).then(put),

@@ -87,7 +87,8 @@ class LostLockTest extends OnEachServer {
   @Test
   void soDoesOneThatOnlyTheClusterKnowsToHaveEnded() {
     Lease own = client.leases().grant(TTL).await();
-    for (Reply<HeldLock> each : List.of(client.locks().acquire("a", own), client.locks().acquire("b", TTL))) {
+    for (Reply<HeldLock> each :
+        List.of(client.locks().acquire("a", own), client.locks().acquire("b", TTL))) {
       HeldLock lock = each.await();
       client.leases().revoke(leaseOf(lock)).await();
       assertThrows(LeaseLostException.class, lock.lease()::close);

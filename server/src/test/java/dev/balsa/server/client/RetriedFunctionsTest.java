@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.client.Reply;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.client.BalsaClient;
@@ -16,6 +15,7 @@ import dev.balsa.client.HeldLock;
 import dev.balsa.client.Leadership;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
+import dev.balsa.client.Reply;
 import dev.balsa.client.SharedMap;
 import dev.balsa.client.Txn;
 import dev.balsa.client.ValueCodec;

@@ -1,10 +1,10 @@
 package dev.balsa.tools.balsactl;
 
-import dev.balsa.client.LeaseLostException;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.client.HeldLock;
+import dev.balsa.client.LeaseLostException;
 import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.UnavailableException;
 import dev.balsa.server.platform.env.UserEnvironment;
