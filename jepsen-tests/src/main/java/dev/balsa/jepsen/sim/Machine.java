@@ -213,7 +213,16 @@ class Machine {
   Schedule.Timer after(long delayNanos, Kind kind, Runnable action) {
     int scheduledLife = life;
     long runsNanos = world.untilRunning(place, delayNanos);
-    return world.schedule.after(runsNanos, kind, () -> happen(scheduledLife, kind, action));
+    return world.schedule.after(runsNanos, kind, () -> arrive(scheduledLife, kind, action));
+  }
+
+  /** Clients go on while a held event blocks after a pause, but must not overtake the others. */
+  private void arrive(int scheduledLife, Kind kind, Runnable action) {
+    if (held.isEmpty()) {
+      happen(scheduledLife, kind, action);
+    } else {
+      held.add(() -> happen(scheduledLife, kind, action));
+    }
   }
 
   private void happen(int scheduledLife, Kind kind, Runnable action) {
