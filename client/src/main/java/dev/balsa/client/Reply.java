@@ -4,7 +4,6 @@ import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.settings.DurationText;
 import dev.balsa.client.engine.threads.Callbacks;
 import dev.balsa.client.env.Recovery;
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.env.Waits;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -73,9 +72,6 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   /** Null for none. */
   private Runnable onEnd;
-
-  /** The call whose retried function has chained a stage, which is repeated with it; or null. */
-  private volatile String chainedIn;
 
   Reply() {}
 
@@ -221,22 +217,14 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     if (current != null && !isDone()) {
       current.succeeded();
     }
-    String call = chainedIn;
-    return ended(
-        call == null
-            ? super.complete(value)
-            : RetriedFunction.run(call, () -> super.complete(value)));
+    return ended(super.complete(value));
   }
 
   @Override
   public boolean completeExceptionally(Throwable failure) {
     failing(failure);
     leavePending();
-    String call = chainedIn;
-    return ended(
-        call == null
-            ? super.completeExceptionally(failure)
-            : RetriedFunction.run(call, () -> super.completeExceptionally(failure)));
+    return ended(super.completeExceptionally(failure));
   }
 
   private boolean ended(boolean justNow) {
@@ -388,10 +376,6 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   @Override
   public <U extends @Nullable Object> Reply<U> newIncompleteFuture() {
     Reply<U> stage = new Reply<>();
-    String call = RetriedFunction.current();
-    if (call != null) {
-      chainedIn = call;
-    }
     stage.chained = true;
     stage.mayNeedPool = mayNeedPool;
     if (use != null && use.chained(this, stage)) {

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.call.Cancellable;
 import dev.balsa.client.engine.call.ResponseListener;
@@ -19,6 +20,9 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
   private final ImmediateReplies immediateReplies;
   private final Reply<R> reply = new Reply<>();
   private final Function<A, R> result;
+
+  /** The retried function that has sent this read; null for none. */
+  private final RetriedFunction function = RetriedFunction.current();
 
   // Set before the request is sent.
   private Consumer<R> onDiscard = made -> {};
@@ -98,6 +102,14 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
   }
 
   private void complete(A response) {
+    if (function == null) {
+      completeHere(response);
+    } else {
+      function.resume(() -> completeHere(response));
+    }
+  }
+
+  private void completeHere(A response) {
     try {
       onResponse.accept(response);
       if (!reply.isDone()) { // else the caller cancelled while the response waited for a thread
@@ -120,7 +132,11 @@ final class ReplyDelivery<A, R> implements ResponseListener<A> {
     context.execute(
         reply,
         () -> {
-          reply.completeExceptionally(reason);
+          if (function == null) {
+            reply.completeExceptionally(reason);
+          } else {
+            function.resume(() -> reply.completeExceptionally(reason));
+          }
           forgetRequest();
         });
     reply.leavePending();

@@ -3,15 +3,20 @@ package dev.balsa.client.env;
 import java.util.function.Supplier;
 
 /**
- * Marks the thread of an application's function that may run again. A write from there would be
- * repeated with it, and would stay if the call fails, so every client refuses it.
+ * One run of an application's function that may run again. A write from there would be repeated with
+ * it, and would stay if the call fails, so every client refuses it.
  */
 public final class RetriedFunction {
 
-  /** The call whose function this thread is in; unbound or null for none. */
-  private static final ScopedValue<String> CALL = ScopedValue.newInstance();
+  /** The function that this thread is in; unbound or null for none. */
+  private static final ScopedValue<RetriedFunction> CURRENT = ScopedValue.newInstance();
 
-  private RetriedFunction() {}
+  private final String call;
+  private volatile boolean returned;
+
+  private RetriedFunction(String call) {
+    this.call = call;
+  }
 
   /**
    * Runs a function on this thread.
@@ -19,18 +24,29 @@ public final class RetriedFunction {
    * @param call such as "compute"
    */
   public static <T> T run(String call, Supplier<T> function) {
-    return ScopedValue.where(CALL, call).call(function::get);
+    RetriedFunction run = new RetriedFunction(call);
+    try {
+      return ScopedValue.where(CURRENT, run).call(function::get);
+    } finally {
+      run.returned = true;
+    }
   }
 
-  /** Returns the call whose function this thread is in; null for none. */
-  public static String current() {
-    return CALL.isBound() ? CALL.get() : null;
+  /** Returns the function that this thread is in; null for none. */
+  public static RetriedFunction current() {
+    RetriedFunction run = CURRENT.isBound() ? CURRENT.get() : null;
+    return run == null || run.returned ? null : run;
+  }
+
+  /** Runs the callbacks of a read that this function has sent. They are part of it until it returns. */
+  public void resume(Runnable callbacks) {
+    ScopedValue.where(CURRENT, this).run(callbacks);
   }
 
   /** Runs work that is not part of a function, although it may have got that function's thread. */
   public static void runOutside(Runnable work) {
-    if (CALL.isBound()) {
-      ScopedValue.where(CALL, null).run(work);
+    if (CURRENT.isBound()) {
+      ScopedValue.where(CURRENT, null).run(work);
     } else {
       work.run();
     }
@@ -41,12 +57,12 @@ public final class RetriedFunction {
    * and changes nothing.
    */
   public static void refuseWrite() {
-    String call = current();
-    if (call != null) {
+    RetriedFunction run = current();
+    if (run != null) {
       throw new IllegalStateException(
           ("the function of %s may run again, and would then repeat this write: make all writes"
                   + " through the tx of one Stm, or move this call out of the function")
-              .formatted(call));
+              .formatted(run.call));
     }
   }
 }
