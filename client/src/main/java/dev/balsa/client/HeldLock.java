@@ -152,6 +152,13 @@ public final class HeldLock implements AutoCloseable {
     return (lostBeforeUnlock || ticket.wasGone()) && !ticket.wasDeletedByOwner();
   }
 
+  /** Notes a loss in the exception of the work, unless that tells of one already. */
+  void addLossTo(Throwable failure) {
+    if (wasLost() && !(failure instanceof LeaseLostException)) {
+      failure.addSuppressed(loss());
+    }
+  }
+
   /** Returns the exception for an owner whose lock was lost. */
   LeaseLostException loss() {
     Reply<LeaseLostException> lost = ticket.lost();

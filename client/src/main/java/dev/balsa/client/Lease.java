@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.engine.call.RetrySafety;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.ServerError;
 import dev.balsa.client.engine.restore.RestoreDetector;
@@ -253,10 +254,14 @@ public final class Lease implements AutoCloseable {
    */
   public Reply<@Nullable Void> revoke() {
     RetriedFunction.refuseWrite();
-    return revoke(queueKeys.takeLocks());
+    return revoke(queueKeys.takeLocks(), true);
   }
 
-  private Reply<Void> revoke(Supplier<LeaseLostException> lockLoss) {
+  /**
+   * @param checks whether to find out if the lease had ended before, while it had holders. The request
+   *     is not repeated then, because a repetition would find the lease gone, too.
+   */
+  private Reply<Void> revoke(Supplier<LeaseLostException> lockLoss, boolean checks) {
     RetriedFunction.refuseWrite();
     List<QueueTicket> held = queueKeys.tickets().stream().filter(QueueTicket::isHeld).toList();
     held.forEach(each -> each.revokedByOwner(true));
@@ -265,14 +270,15 @@ public final class Lease implements AutoCloseable {
     revoked.completesIn(renewer.engine);
     revoked.logIfIgnored(
         kv.calls.ignoredFailures(), LeaseRevokeRequest.newBuilder().setID(id).build());
-    Reply<Header> request = leases.revoke(id);
+    boolean once = checks && !held.isEmpty();
+    Reply<Header> request = Leases.revoke(kv.calls, id, RetrySafety.ofWrite(!once));
     request.partOf(revoked);
     Recovery.whenDone(
         request,
         (header, failure) -> {
           boolean gone =
               failure instanceof InvalidRequestException || ServerError.LEASE_NOT_FOUND.is(failure);
-          if (gone) { // it had ended before
+          if (gone && once) { // it had ended before
             held.forEach(each -> each.revokedByOwner(false));
           }
           LeaseLostException lostLock = lockLoss.get();
@@ -291,7 +297,11 @@ public final class Lease implements AutoCloseable {
    * @return the result of the first attempt only; if an outage fails it, the client still retries
    */
   public Reply<@Nullable Void> revokeEventually() {
-    Reply<Void> first = revoke(() -> null);
+    return revokeEventually(false);
+  }
+
+  private Reply<Void> revokeEventually(boolean checks) {
+    Reply<Void> first = revoke(() -> null, checks);
     retryIfFailed(first);
     return first;
   }
@@ -332,7 +342,7 @@ public final class Lease implements AutoCloseable {
     RetriedFunction.refuseWrite();
     Supplier<LeaseLostException> lockLoss = queueKeys.takeLocks();
     try {
-      revokeEventually().await(CLOSE_TIMEOUT);
+      revokeEventually(true).await(CLOSE_TIMEOUT);
     } catch (BalsaException e) {
       System.getLogger(Lease.class.getName())
           .log(

@@ -118,10 +118,14 @@ public final class Leases {
   }
 
   static Reply<Header> revoke(Calls calls, long id) {
+    return revoke(calls, id, RetrySafety.IDEMPOTENT);
+  }
+
+  static Reply<Header> revoke(Calls calls, long id, RetrySafety safety) {
     return calls.unary(
         LeaseGrpc.getLeaseRevokeMethod(),
         LeaseRevokeRequest.newBuilder().setID(id).build(),
-        RetrySafety.IDEMPOTENT,
+        safety,
         response -> Header.of(response.getHeader()));
   }
 

@@ -57,8 +57,8 @@ final class LockScope<T> {
     Recovery.whenDone(
         released,
         (done, keepsTrying) -> {
-          if (failure != null && lock.wasLost()) {
-            failure.addSuppressed(lock.loss());
+          if (failure != null) {
+            lock.addLossTo(failure);
           }
           reply.settle(result, failure == null && lock.wasLost() ? lock.loss() : failure);
         },

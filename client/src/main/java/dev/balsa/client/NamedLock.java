@@ -58,8 +58,8 @@ public final class NamedLock {
       throw failure;
     } finally {
       lock.closeQuietly();
-      if (thrown != null && lock.wasLost()) {
-        thrown.addSuppressed(lock.loss());
+      if (thrown != null) {
+        lock.addLossTo(thrown);
       }
     }
     if (lock.wasLost()) {
