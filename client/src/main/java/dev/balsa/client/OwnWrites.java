@@ -168,7 +168,9 @@ final class OwnWrites {
   /** The response does not name the keys of the lease. */
   private synchronized void revoked(long epoch, long revision) {
     for (Prefix each : prefixes.values()) {
-      each.revocation = new LastWrite(epoch, revision, false);
+      if (epoch != each.revocation.epoch() || revision > each.revocation.revision()) {
+        each.revocation = new LastWrite(epoch, revision, false);
+      }
       if (each.leased) {
         each.noteLease();
       }
