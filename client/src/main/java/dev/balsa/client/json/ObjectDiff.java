@@ -48,14 +48,16 @@ final class ObjectDiff {
       for (Object each : all) {
         hash = all instanceof Set ? hash + mixed(0, each) : mixed(hash, each);
       }
+    } else if (value instanceof Map<?, ?> all) {
+      return fingerprint(all.entrySet());
+    } else if (value instanceof Map.Entry<?, ?> entry) {
+      return mixed(fingerprint(entry.getKey()), entry.getValue());
     } else if (value instanceof Object[] all) {
       for (Object each : all) {
         hash = mixed(hash, each);
       }
     } else if (value instanceof Enum || ClassNames.of(value.getClass()).isOpaque()) {
       return switch (value) {
-        case Map<?, ?> it -> fingerprint(it.entrySet());
-        case Map.Entry<?, ?> it -> mixed(fingerprint(it.getKey()), it.getValue());
         case Optional<?> it -> fingerprint(it.orElse(null));
         default -> Arrays.deepHashCode(new Object[] {value}); // also an array of primitives
       };

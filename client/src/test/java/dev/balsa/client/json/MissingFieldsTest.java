@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.ImmutableMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +52,22 @@ class MissingFieldsTest {
     assertEquals(0, read(Initialized.class, "{'name':'a','limit':0}").limit);
     assertEquals(100, read(Telescoping.class, "{'name':'a'}").limit);
     assertNull(read(Telescoping.class, "{'limit':1}").name);
+  }
+
+  static final class Tagged {
+    final Map<String, String> tags;
+    int retries = 3;
+
+    Tagged(Map<String, String> tags) {
+      this.tags = ImmutableMap.copyOf(tags);
+    }
+  }
+
+  @Test
+  void itMayCopyAMapIntoOneOfAnotherLibrary() {
+    Tagged read = read(Tagged.class, "{'tags':{'a':'b'}}");
+    assertEquals(Map.of("a", "b"), read.tags);
+    assertEquals(3, read.retries);
   }
 
   /** As Kotlin compiles {@code class Plan(val name: String, val limit: Int = name.length)}. */
