@@ -1,8 +1,8 @@
 package dev.balsa.client;
 
-import dev.balsa.client.engine.call.RetrySafety;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.ServerError;
+import dev.balsa.client.engine.call.RetrySafety;
 import dev.balsa.client.engine.restore.RestoreDetector;
 import dev.balsa.client.engine.threads.ClientTimer;
 import dev.balsa.client.env.ClientEnvironment;
@@ -258,8 +258,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * @param checks whether to find out if the lease had ended before, while it had holders. The request
-   *     is not repeated then, because a repetition would find the lease gone, too.
+   * @param checks whether to find out if the lease had ended before, while it had holders. The
+   *     request is not repeated then, because a repetition would find the lease gone, too.
    */
   private Reply<Void> revoke(Supplier<LeaseLostException> lockLoss, boolean checks) {
     RetriedFunction.refuseWrite();

@@ -1,10 +1,10 @@
 package dev.balsa.client;
 
-import dev.balsa.client.env.RetriedFunction;
 import dev.balsa.client.engine.ClientContext;
 import dev.balsa.client.engine.call.Cancellable;
 import dev.balsa.client.engine.call.ResponseListener;
 import dev.balsa.client.engine.threads.Deliveries;
+import dev.balsa.client.env.RetriedFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 

@@ -3,8 +3,8 @@ package dev.balsa.client.env;
 import java.util.function.Supplier;
 
 /**
- * One run of an application's function that may run again. A write from there would be repeated with
- * it, and would stay if the call fails, so every client refuses it.
+ * One run of an application's function that may run again. A write from there would be repeated
+ * with it, and would stay if the call fails, so every client refuses it.
  */
 public final class RetriedFunction {
 
@@ -38,7 +38,9 @@ public final class RetriedFunction {
     return run == null || run.returned ? null : run;
   }
 
-  /** Runs the callbacks of a read that this function has sent. They are part of it until it returns. */
+  /**
+   * Runs the callbacks of a read that this function has sent. They are part of it until it returns.
+   */
   public void resume(Runnable callbacks) {
     ScopedValue.where(CURRENT, this).run(callbacks);
   }

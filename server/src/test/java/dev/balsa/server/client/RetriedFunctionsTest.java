@@ -128,7 +128,8 @@ class RetriedFunctionsTest {
                 client
                     .kv()
                     .get(Get.prefix("records/"))
-                    .thenCompose(_ -> client.kv().get(Get.prefix("more/"))).thenCompose(_ -> client.kv().put("fee", ""));
+                    .thenCompose(_ -> client.kv().get(Get.prefix("more/")))
+                    .thenCompose(_ -> client.kv().put("fee", ""));
             assertInstanceOf(
                 IllegalStateException.class,
                 assertThrows(CompletionException.class, chained::join).getCause());
