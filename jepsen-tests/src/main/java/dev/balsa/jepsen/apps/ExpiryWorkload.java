@@ -91,8 +91,14 @@ final class ExpiryWorkload implements Workload {
     boolean isCell = stored.key().startsWith(COUNTER);
     String owner = isCell ? stored.key().substring(0, stored.key().indexOf('#')) : stored.value();
     if (after == null) {
-      if (run.now() < earliestEnd.get(owner) && !run.nemesis.hasRevoked(before.lease())) {
-        long end = earliestEnd.get(owner) / MILLI;
+      long earliest = earliestEnd.get(owner);
+      // After an outage, a wall clock that is ahead ends keys early, but only those that expire.
+      boolean excused =
+          earliest != Long.MAX_VALUE
+              && run.settings.has(AppFault.CLUSTER)
+              && run.cluster.mayHaveWrongDates();
+      if (run.now() < earliest && !excused && !run.nemesis.hasRevoked(before.lease())) {
+        long end = earliest / MILLI;
         run.violated(
             "expired-early", before + " of " + owner + " should last until " + end + " ms");
       }

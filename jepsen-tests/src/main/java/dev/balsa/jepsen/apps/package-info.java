@@ -46,8 +46,8 @@
  *   <li>{@code stm-update-lost}, {@code stm-snapshot}, {@code stm-stale}: a transaction commits on
  *       what it has read; every run of its function reads from one revision, if its isolation level
  *       says so, and sees what was written before the call.
- *   <li>{@code expired-early}, {@code counter-splits}: no key expires before its time, and the keys
- *       of a counter expire together.
+ *   <li>{@code expired-early}, {@code counter-splits}: no key expires before its time, unless
+ *       members' dates may jump, and the keys of a counter expire together.
  *   <li>{@code ownerless-key}, {@code ownerless-lease}: in the end, every key in a queue and every
  *       lease has an owner that knows of it.
  *   <li>{@code waiter-starved}, {@code free-lock}: every waiter gets its turn, and a free lock is

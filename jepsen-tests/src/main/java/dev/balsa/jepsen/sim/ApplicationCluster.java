@@ -175,6 +175,11 @@ public final class ApplicationCluster {
     return settings.faults.contains(Fault.DRIFT) ? 0.05 : 0;
   }
 
+  /** Whether the faults may set a member's wall clock. */
+  public boolean mayHaveWrongDates() {
+    return settings.faults.contains(Fault.DATE);
+  }
+
   /** The user and password of clients; empty if they need none. */
   public List<String> login() {
     return settings.has(SimFeature.USERS) ? List.of(SimUsers.NAME, SimUsers.PASSWORD) : List.of();
