@@ -274,9 +274,9 @@ class LargeMapsTest extends OnEachServer {
   void aCacheWaitsForTheClearingOfAMapThatContainsItsOwn() {
     CompletableFuture<String> decoded = new CompletableFuture<>();
     ValueCodec<String> slow = ValueCodec.ofText(text -> text, text -> decoded.join());
-    try (MapCache<String> inner = client.kv().map("m/inner/", slow).cache().await()) {
-      client.kv().put("m/inner/a", "").await();
-      map.asMap().clear();
+    try (MapCache<String> inner = client.kv().map("n/inner/", slow).cache().await()) {
+      client.kv().put("n/inner/a", "").await();
+      client.kv().map("n/", slow).asMap().clear();
       Reply<Void> caughtUp = inner.awaitOwnWrites();
       boolean early = caughtUp.isDone();
       decoded.complete("");
