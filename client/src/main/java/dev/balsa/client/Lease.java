@@ -258,8 +258,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * @param checks whether to find out if the lease had ended before, while it had holders. The
-   *     request is not repeated then, because a repetition would find the lease gone, too.
+   * @param checks whether to find out if the lease had ended before, while it had holders
    */
   private Reply<Void> revoke(Supplier<LeaseLostException> lockLoss, boolean checks) {
     RetriedFunction.refuseWrite();
@@ -270,22 +269,36 @@ public final class Lease implements AutoCloseable {
     revoked.completesIn(renewer.engine);
     revoked.logIfIgnored(
         kv.calls.ignoredFailures(), LeaseRevokeRequest.newBuilder().setID(id).build());
-    boolean once = checks && !held.isEmpty();
-    Reply<Header> request = Leases.revoke(kv.calls, id, RetrySafety.ofWrite(!once));
-    request.partOf(revoked);
+    sendRevocation(revoked, checks ? held : List.of(), lockLoss);
+    return revoked;
+  }
+
+  /**
+   * A repetition would find the lease gone, too. So only a first attempt tells these holders of a
+   * loss, and the client repeats it without them.
+   */
+  private void sendRevocation(
+      Reply<Void> revoked, List<QueueTicket> holders, Supplier<LeaseLostException> lockLoss) {
+    Reply<Header> request = Leases.revoke(kv.calls, id, RetrySafety.ofWrite(holders.isEmpty()));
+    if (holders.isEmpty()) {
+      request.partOf(revoked);
+    }
     Recovery.whenDone(
         request,
         (header, failure) -> {
+          if (failure instanceof OutcomeUnknownException && !holders.isEmpty()) {
+            sendRevocation(revoked, List.of(), lockLoss);
+            return;
+          }
           boolean gone =
               failure instanceof InvalidRequestException || ServerError.LEASE_NOT_FOUND.is(failure);
-          if (gone && once) { // it had ended before
-            held.forEach(each -> each.revokedByOwner(false));
+          if (gone) { // it had ended before
+            holders.forEach(each -> each.revokedByOwner(false));
           }
           LeaseLostException lostLock = lockLoss.get();
           revoked.settle(null, lostLock != null ? lostLock : gone ? null : failure);
         },
         revoked::completeExceptionally);
-    return revoked;
   }
 
   /**

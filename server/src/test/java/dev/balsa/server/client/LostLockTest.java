@@ -255,6 +255,11 @@ class LostLockTest extends OnEachServer {
       assertEquals(
           "done",
           mine.locks().withLock("job", TTL, workThat(_ -> tap.loseNextTransactionResponse())));
+      Lease lease = mine.leases().grant(TTL).await();
+      HeldLock lock = mine.locks().acquire("job", lease).await();
+      tap.loseNextRevocationResponse();
+      lease.revoke().await();
+      lock.close();
     }
   }
 

@@ -26,6 +26,7 @@ final class RequestTap implements ClientInterceptor {
   private final AtomicInteger keyWatches = new AtomicInteger();
   private final AtomicInteger holderChecks = new AtomicInteger();
   private final AtomicReference<Status> lostResponse = new AtomicReference<>();
+  private final AtomicReference<Status> lostRevocation = new AtomicReference<>();
   private final AtomicReference<Status> readFailure = new AtomicReference<>();
   private final AtomicReference<BlockingQueue<Runnable>> delayedRead = new AtomicReference<>();
   private final AtomicReference<BlockingQueue<Runnable>> delayedTxn = new AtomicReference<>();
@@ -73,6 +74,11 @@ final class RequestTap implements ClientInterceptor {
   /** The next transaction takes effect, but ends like one whose connection broke. */
   void loseNextTransactionResponse() {
     lostResponse.set(Status.UNAVAILABLE);
+  }
+
+  /** The same for the next revocation of a lease. */
+  void loseNextRevocationResponse() {
+    lostRevocation.set(Status.UNAVAILABLE);
   }
 
   /** Transactions take effect, but end with this status. */
@@ -134,7 +140,8 @@ final class RequestTap implements ClientInterceptor {
             ? delayedRead.getAndSet(null)
             : name.equals("Txn") ? delayedTxn.getAndSet(null) : null;
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
-      private volatile Status replaced = lost;
+      private volatile Status replaced =
+          name.equals("LeaseRevoke") ? lostRevocation.getAndSet(null) : lost;
       private long lastWatchId;
 
       @Override
