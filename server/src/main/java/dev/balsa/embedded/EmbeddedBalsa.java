@@ -242,9 +242,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
     /**
      * Makes this a member of a cluster of application instances, which all start with the same
      * settings. They found the cluster when all addresses answer; later instances join it. The
-     * member opens a {@linkplain #port peer port} and a {@linkplain #clientPort client port}, and
-     * keeps 10 to 20 minutes of history, or less if space runs short. It requires either a {@link
-     * #directory} or a {@link #temporaryDirectory}.
+     * member opens a {@linkplain #port peer port} and a {@linkplain #clientPort client port}. It
+     * requires either a {@link #directory} or a {@link #temporaryDirectory}.
      *
      * @param addresses {@code host} or {@code host:port}, also separated by commas; a DNS name may
      *     stand for several instances

@@ -8,7 +8,6 @@ import dev.balsa.server.config.DerivedSettings;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.UrlList;
-import dev.balsa.server.platform.memory.JvmHeap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -31,8 +30,6 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
 
   private static final int PEER_PORT = 2380;
   private static final int CLIENT_PORT = 2379;
-  private static final long MIN_QUOTA_BYTES = 64L << 20;
-  private static final long MAX_QUOTA_BYTES = 2L << 30;
 
   /**
    * Returns the application's flags together with the defaults.
@@ -78,15 +75,11 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
     all.put(JoinSettings.EPHEMERAL.name(), String.valueOf(temporary));
     // The host's garbage collector also pauses the member.
     all.put("election-timeout", "3000");
-    if (!has("auto-compaction-mode")) {
+    // Temporary storage is often small. A lasting store keeps the history that it had alone.
+    if (temporary && !has("auto-compaction-mode")) {
       all.put("auto-compaction-retention", "10m");
       all.put("balsa-early-compaction", String.valueOf(!has("auto-compaction-retention")));
     }
-    // The key index is on the host's heap, and grows with the store.
-    long quota = JvmHeap.maxBytes() / 4;
-    all.put(
-        "quota-backend-bytes",
-        String.valueOf(Math.max(MIN_QUOTA_BYTES, Math.min(MAX_QUOTA_BYTES, quota))));
     all.putAll(flags);
     return all;
   }

@@ -93,7 +93,7 @@ class FullHistoryTest {
 
   @Test
   @Tag("extended")
-  void theSmallestDefaultQuotaTakesThreeTimesItsSizeInHistory() {
+  void aSmallQuotaTakesThreeTimesItsSizeInHistory() {
     try (EmbeddedBalsa balsa =
             instance(0, 1).flag("quota-backend-bytes", String.valueOf(64 << 20)).start();
         BalsaClient client = patient(balsa)) {

@@ -152,7 +152,6 @@ class FullStoreTest {
     }
   }
 
-  /** The default quota falls when a single member gets the settings for three. */
   @Test
   void aJobFreesAStoreThatIsFarAboveItsQuota() throws Exception {
     try (EmbeddedBalsa balsa = limited("app", 1_000_000).start()) {

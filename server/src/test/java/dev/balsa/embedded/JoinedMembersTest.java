@@ -363,7 +363,6 @@ class JoinedMembersTest {
     BalsaConfig joined = configOf(started(instance(0)));
     assertEquals(new AutoCompaction.Periodic(Duration.ofMinutes(10)), joined.autoCompaction());
     assertEquals(Duration.ofSeconds(3), joined.electionTimeout());
-    assertTrue(joined.quotaBytes() <= Runtime.getRuntime().maxMemory() / 4);
     assertFalse(joined.get(HttpSettings.ENABLE_GRPC_GATEWAY));
     assertEquals("127.0.0.1", joined.listenPeerUrls().get(0).getHost());
     assertEquals(

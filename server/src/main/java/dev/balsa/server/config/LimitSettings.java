@@ -15,7 +15,7 @@ public final class LimitSettings {
           ValueTypes.number("BYTES", Long.MIN_VALUE, Long.MAX_VALUE),
           "0",
           "Store size at which writes are rejected; 0 means 2 GiB, negative unlimited."
-              + " Embedded members may default to less.");
+              + " Embedded members without a directory may default to less.");
 
   /** Not in etcd, which leaves the alarm to the operator. */
   public static final Setting<Boolean> AUTO_DISARM =

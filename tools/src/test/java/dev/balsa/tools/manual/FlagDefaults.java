@@ -38,15 +38,15 @@ final class FlagDefaults {
           entry("--heartbeat-interval", "`100`, or `50` without `join` or `observerOf`"),
           entry("--election-timeout", "`3000`, or `500` without `join` or `observerOf`"),
           entry("--balsa-ephemeral", "true with a `temporaryDirectory`"),
-          entry(
-              "--quota-backend-bytes",
-              "[a quarter of the heap](embedding.md#what-it-takes-from-its-host)"),
+          entry("--quota-backend-bytes", "[the same with a directory](memory.md#disk)"),
           entry("--balsa-auto-disarm", "`true`"),
           entry("--balsa-memory-budget-bytes", "[half of the heap](memory.md#the-budget)"),
           entry("--balsa-heap-share-bytes", "[a quarter of the heap](memory.md#the-budget)"),
           entry("--enable-grpc-gateway", "`false`, unless you turn `--balsa-console` on"),
           entry("--balsa-console", "[off until you set it](tools.md#the-console)"),
-          entry("--auto-compaction-retention", "`10m`, unless you set a mode"),
+          entry(
+              "--auto-compaction-retention",
+              "[ten minutes on temporary storage](undo.md#how-long-history-is-kept)"),
           entry(
               "--balsa-early-compaction",
               "`true`, unless you [choose how much history to keep](undo.md#how-long-history-is-kept)"),
