@@ -174,7 +174,13 @@ record ToolSteps(Dice dice, Keys keys, StoreModel model) {
 
   /** Mirrors a group to another cluster, which has a small heap, too. */
   private Step mirror(Keys.Group group) {
-    Command mirror = ctl("make-mirror", "--prefix", group.prefix(), "--until-equal");
+    Command mirror =
+        ctl(
+            "make-mirror",
+            "--prefix",
+            group.prefix(),
+            "--until-equal",
+            "--expiring-keys=permanent");
     return new Step(
         List.of(mirror),
         session -> {

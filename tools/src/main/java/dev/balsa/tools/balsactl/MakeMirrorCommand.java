@@ -4,6 +4,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.Get;
 import dev.balsa.tools.grammar.DurationConverter;
+import dev.balsa.tools.mirror.ExpiringKeys;
 import dev.balsa.tools.mirror.Mirror;
 import dev.balsa.tools.mirror.MirrorConfig;
 import dev.balsa.tools.mirror.MirrorException;
@@ -28,9 +29,8 @@ import picocli.CommandLine.Parameters;
             + " balsa.mirror/PREFIX>DEST-PREFIX.",
     footer = {
       "",
-      "Not mirrored: revisions, versions and history (the destination has its own), leases"
-          + " (keys are copied without one, and deleted when it expires), users and roles. Use a"
-          + " snapshot to keep these.",
+      "Not mirrored: revisions, versions and history (the destination has its own), leases,"
+          + " users and roles. Use a snapshot to keep these.",
       "",
       "To migrate: start the mirror, stop the writers, run it again with --until-equal, and"
           + " point the clients at the destination."
@@ -82,6 +82,14 @@ final class MakeMirrorCommand extends CtlCommand {
 
   @Option(names = "--until-equal", description = "Exit once the destination has caught up.")
   private boolean untilEqual;
+
+  @Option(
+      names = "--expiring-keys",
+      paramLabel = "refuse|skip|permanent",
+      description =
+          "For keys with a lease, such as locks and sessions: stop (the default), leave them out,"
+              + " or make copies that never expire and are deleted only while the mirror runs.")
+  private ExpiringKeys expiringKeys = ExpiringKeys.refuse;
 
   @Option(
       names = "--report-interval",
@@ -152,7 +160,8 @@ final class MakeMirrorCommand extends CtlCommand {
             !oneByOne,
             overwrite,
             untilEqual,
-            revision);
+            revision,
+            expiringKeys);
     try (BalsaClient destination = destination()) {
       Reporter reporter = new Reporter();
       Mirror mirror = new Mirror(client(), destination, config, reporter);

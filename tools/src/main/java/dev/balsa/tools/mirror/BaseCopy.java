@@ -87,7 +87,7 @@ record BaseCopy(
     Set<Bytes> wanted = new HashSet<>();
     List<Op> puts = new ArrayList<>();
     for (KeyValue kv : chunk) {
-      if (config.includes(kv.key())) {
+      if (config.includes(kv.key()) && config.copies(kv)) {
         wanted.add(config.destination(kv.key()));
         puts.add(Put.of(config.destination(kv.key()), kv.value()));
       }

@@ -1,15 +1,22 @@
 package dev.balsa.tools.mirror;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
+import dev.balsa.client.Compare;
+import dev.balsa.client.Delete;
 import dev.balsa.client.Get;
 import dev.balsa.client.GetResult;
 import dev.balsa.client.KeyRange;
+import dev.balsa.client.KeyValue;
+import dev.balsa.client.Op;
+import dev.balsa.client.Txn;
 import dev.balsa.client.Watch;
 import dev.balsa.client.WatchBatch;
 import dev.balsa.client.WatchEvent;
 import dev.balsa.client.WatchIterator;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,8 +79,40 @@ record ChangeReplicator(
   private boolean isEqual() {
     long revision = destination.position().revision();
     Get changed = Get.range(config.source()).modifiedWithin(revision + 1, 0).keysOnly().limit(1);
+    Txn noLeases = Txn.when(Compare.lease(config.source()).equalTo(0));
+    boolean copiesAll =
+        config.expiringKeys() == ExpiringKeys.permanent
+            || retry.call("the source", () -> source.kv().commit(noLeases)).succeeded();
     GetResult now = retry.call("the source", () -> source.kv().get(changed));
-    return now.kvs().isEmpty() && now.count() - positions() == destination.count();
+    if (!now.kvs().isEmpty()) {
+      return false;
+    }
+    long skipped = copiesAll ? 0 : removeSkipped(now.header().revision());
+    return now.count() - positions() - skipped == destination.count();
+  }
+
+  /** Counts the skipped keys of a revision, and deletes the copies that an earlier run has made. */
+  private long removeSkipped(long revision) {
+    long count = 0;
+    Bytes last = Bytes.EMPTY;
+    GetResult page;
+    do {
+      Get next =
+          Get.range(config.sourceBehind(last)).atRevision(revision).limit(config.maxTxnOps() - 1);
+      page = retry.call("the source", () -> source.kv().get(next));
+      List<Op> deletions = new ArrayList<>();
+      for (KeyValue kv : page.kvs()) {
+        last = kv.key();
+        if (config.includes(last) && !config.copies(kv)) {
+          deletions.add(Delete.key(config.destination(last)));
+        }
+      }
+      if (!deletions.isEmpty()) {
+        destination.write(deletions, destination.position());
+      }
+      count += deletions.size();
+    } while (page.more());
+    return count;
   }
 
   /** The number of other mirrors' positions among the keys. */

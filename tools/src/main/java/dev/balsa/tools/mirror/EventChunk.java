@@ -54,7 +54,11 @@ record EventChunk(List<WatchEvent> events, int end, List<Op> operations) {
     for (WatchEvent event : events) {
       if (config.includes(event.kv().key())) {
         Bytes key = config.destination(event.kv().key());
-        operations.add(event.isPut() ? Put.of(key, event.kv().value()) : Delete.key(key));
+        // A key that is skipped may have a copy from before it got its lease.
+        operations.add(
+            event.isPut() && config.copies(event.kv())
+                ? Put.of(key, event.kv().value())
+                : Delete.key(key));
       }
     }
     return operations;

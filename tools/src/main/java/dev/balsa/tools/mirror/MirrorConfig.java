@@ -2,6 +2,7 @@ package dev.balsa.tools.mirror;
 
 import dev.balsa.client.Bytes;
 import dev.balsa.client.KeyRange;
+import dev.balsa.client.KeyValue;
 
 /**
  * Describes what is mirrored and how.
@@ -14,6 +15,7 @@ import dev.balsa.client.KeyRange;
  * @param untilEqual whether the mirror ends as soon as the destination is up to date
  * @param firstRevision if positive, a new mirror copies no keys and begins with the changes of this
  *     revision
+ * @param expiringKeys what becomes of keys with a lease
  */
 public record MirrorConfig(
     Bytes prefix,
@@ -22,7 +24,8 @@ public record MirrorConfig(
     boolean combines,
     boolean overwrites,
     boolean untilEqual,
-    long firstRevision) {
+    long firstRevision,
+    ExpiringKeys expiringKeys) {
 
   /** The prefix of mirrors' positions, which are not mirrored themselves. */
   static final Bytes POSITIONS = Bytes.of("balsa.mirror/");
@@ -49,6 +52,20 @@ public record MirrorConfig(
 
   boolean includes(Bytes key) {
     return key.startsWith(prefix) && !key.startsWith(POSITIONS);
+  }
+
+  /**
+   * Whether an included key gets a copy.
+   *
+   * @throws MirrorException if it has a lease, and the operator has not chosen
+   */
+  boolean copies(KeyValue kv) {
+    if (kv.lease() != 0 && expiringKeys == ExpiringKeys.refuse) {
+      throw new MirrorException(
+          "the key %s has a lease, and its copy would never expire: run the command again with --expiring-keys=skip to leave such keys out, or with --expiring-keys=permanent to copy them without a lease"
+              .formatted(kv.key()));
+    }
+    return kv.lease() == 0 || expiringKeys == ExpiringKeys.permanent;
   }
 
   KeyRange source() {

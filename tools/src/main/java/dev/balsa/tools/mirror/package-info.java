@@ -23,7 +23,7 @@
  * also removes keys that the source no longer has.
  *
  * <p>A mirror cannot preserve revisions, versions and history of keys (the destination counts its
- * own), leases (keys arrive without one; when a lease ends at the source, the deletion is
- * mirrored), users and roles. A snapshot preserves all of them; see {@code balsautl}.
+ * own), leases (see {@link dev.balsa.tools.mirror.ExpiringKeys}), users and roles. A snapshot
+ * preserves all of them; see {@code balsautl}.
  */
 package dev.balsa.tools.mirror;

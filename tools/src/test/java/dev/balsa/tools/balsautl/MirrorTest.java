@@ -15,6 +15,7 @@ import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.SingleServer;
+import dev.balsa.tools.mirror.ExpiringKeys;
 import dev.balsa.tools.mirror.Mirror;
 import dev.balsa.tools.mirror.MirrorConfig;
 import dev.balsa.tools.mirror.MirrorException;
@@ -110,7 +111,15 @@ class MirrorTest extends OwnDirectory {
   }
 
   private static MirrorConfig config(String prefix, String target, int txnOps, boolean untilEqual) {
-    return new MirrorConfig(Bytes.of(prefix), Bytes.of(target), txnOps, true, false, untilEqual, 0);
+    return new MirrorConfig(
+        Bytes.of(prefix),
+        Bytes.of(target),
+        txnOps,
+        true,
+        false,
+        untilEqual,
+        0,
+        ExpiringKeys.permanent);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.tools.mirror.ExpiringKeys;
 import dev.balsa.tools.mirror.Mirror;
 import dev.balsa.tools.mirror.MirrorConfig;
 import dev.balsa.tools.mirror.MirrorException;
@@ -43,7 +44,9 @@ class RestoredMirrorSourceTest {
               }
             }
           };
-      MirrorConfig all = new MirrorConfig(Bytes.EMPTY, Bytes.EMPTY, 128, true, false, false, 0);
+      MirrorConfig all =
+          new MirrorConfig(
+              Bytes.EMPTY, Bytes.EMPTY, 128, true, false, false, 0, ExpiringKeys.refuse);
       try (BalsaClient source =
           BalsaClient.builder()
               .endpoints("source")
