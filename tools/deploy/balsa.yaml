@@ -13,7 +13,7 @@ data-dir: /var/lib/balsa
 # balsa-join-secret-file: /etc/balsa/secret
 
 # The client URLs. To serve other machines, listen on https://0.0.0.0:2379, advertise an https URL that they can reach, and set
-# balsa-join-secret-file or certificates. An http URL serves everyone who can reach it, also with a secret.
+# balsa-join-secret-file or certificates. An http URL serves everyone who can reach it.
 # listen-client-urls: http://127.0.0.1:2379
 # advertise-client-urls: http://127.0.0.1:2379
 

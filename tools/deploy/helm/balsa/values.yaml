@@ -58,7 +58,7 @@ auth:
     certKeyFilename: tls.key
     caFilename: ca.crt
     # Without certificates, a shared secret authenticates members and encrypts their traffic. Clients need it, too, unless
-    # they have certificates, or rbac with client.secureTransport=false.
+    # they have certificates, or the cluster is insecure.
     joinSecret:
       enabled: true
       # With the key join-secret, such as from openssl rand -hex 32. Default: a random one.

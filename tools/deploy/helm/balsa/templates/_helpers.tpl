@@ -50,11 +50,10 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- else if or $auth.rbac.create $tls.enableAuthentication (and $auth.peer.secureTransport (not $auth.insecure)) }}true{{ end -}}
 {{- end -}}
 
-{{/* Not empty if the join secret protects the client port. Users replace it only if the operator has turned off TLS for clients. */}}
+{{/* Not empty if the join secret protects the client port. */}}
 {{- define "balsa.clientsNeedSecret" -}}
 {{- $auth := .Values.auth -}}
-{{- $plain := and $auth.rbac.create (eq (toString $auth.client.secureTransport) "false") -}}
-{{- if and $auth.peer.joinSecret.enabled (not (or $auth.peer.secureTransport $auth.client.enableAuthentication $plain $auth.insecure)) }}true{{ end -}}
+{{- if and $auth.peer.joinSecret.enabled (not (or $auth.peer.secureTransport $auth.client.enableAuthentication $auth.insecure)) }}true{{ end -}}
 {{- end -}}
 
 {{- define "balsa.clientScheme" -}}

@@ -16,6 +16,8 @@
 {{- fail "a cluster with users admits no new member without auth.peer.secureTransport or auth.peer.joinSecret.enabled" -}}
 {{- else if and (include "balsa.clientsNeedSecret" .) (eq (toString $values.auth.client.secureTransport) "true") -}}
 {{- fail "auth.client.secureTransport would serve clients without the join secret: set it to auto and give them the secret, which encrypts their traffic, or set auth.client.enableAuthentication" -}}
+{{- else if and (include "balsa.clientsNeedSecret" .) $values.auth.rbac.create (eq (toString $values.auth.client.secureTransport) "false") -}}
+{{- fail "auth.client.secureTransport=false would serve clients without the join secret: set it to auto and give them the secret, or set auth.insecure=true until they have it" -}}
 {{- else if not (or $values.auth.peer.secureTransport $values.auth.peer.joinSecret.enabled $values.auth.insecure) -}}
 {{- fail "any pod could join the cluster: set auth.peer.secureTransport or auth.peer.joinSecret.enabled, or else auth.insecure" -}}
 {{- end -}}
@@ -33,7 +35,7 @@
 {{- fail (printf "this upgrade would turn on TLS for clients, which now connect without it: set %sauth.client.secureTransport to true and move them to https, or to false" (include "balsa.valuesPrefix" $)) -}}
 {{- end -}}
 {{- if and (contains "http://0.0.0.0:2379" (toJson .spec.template)) $values.auth.rbac.create (include "balsa.clientsNeedSecret" $) (not $values.forceRollout) -}}
-{{- fail (printf "after this upgrade, clients would need the join secret, and they now connect without it: set %[1]sauth.client.secureTransport=false, or give them the secret and set %[1]sforceRollout=true for this upgrade" (include "balsa.valuesPrefix" $)) -}}
+{{- fail (printf "after this upgrade, clients would need the join secret, and they now connect without it: set %[1]sauth.client.secureTransport=false and %[1]sauth.insecure=true, or give them the secret and set %[1]sforceRollout=true for this upgrade" (include "balsa.valuesPrefix" $)) -}}
 {{- end -}}
 {{- include "balsa.validateImmutable" (list $ .spec) -}}
 {{- end -}}

@@ -86,6 +86,24 @@ class EmbeddedSecretTest {
   }
 
   @Test
+  void aPlainClientUrlOnANetworkIsRefusedBesideTheSecret() {
+    // No machine has this address, so it could not be bound even without the refusal.
+    EmbeddedBalsa.Builder open = instance(0).flag("listen-client-urls", "http://192.0.2.1:2379");
+    String message = assertThrows(ConfigException.class, () -> open.start().close()).getMessage();
+    assertTrue(message.contains("without the join secret"), message);
+    assertTrue(message.contains("insecure()"), message);
+  }
+
+  @Test
+  void theStatusNamesAPlainClientPortBesideTheSecret() {
+    String url = "http://127.0.0.1:" + ports[1];
+    try (EmbeddedBalsa balsa = instance(0).flag("listen-client-urls", url).start()) {
+      Eventually.contains(
+          url, () -> balsa.member(0).monitor().status().orElseThrow().notices().toString());
+    }
+  }
+
+  @Test
   void aClientOfAWaitingMemberIsToldSoWithoutTheWordsOfTls() {
     int port = Ports.free();
     String others = "127.0.0.1:" + ports[0] + ",127.0.0.1:" + ports[1];

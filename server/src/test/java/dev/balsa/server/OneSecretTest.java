@@ -231,7 +231,7 @@ class OneSecretTest extends ServerCluster {
     kill("a");
     start("a", 0, "--balsa-join-secret=" + OLD, "--balsa-insecure");
     put("b", "between");
-    Eventually.contains("also serves callers without the join secret", () -> notices("a"));
+    Eventually.contains("remove --balsa-insecure once all", () -> notices("a"));
 
     kill("b");
     startWithSecret("b", 1, OLD);

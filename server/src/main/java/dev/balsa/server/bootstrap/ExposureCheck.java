@@ -5,15 +5,16 @@ import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.ConfigException;
-import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.config.UrlList;
+import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.logging.Log;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Refuses, or warns of, ports through which anyone on the network can read and write all data. */
@@ -34,10 +35,9 @@ public final class ExposureCheck {
     if (JoinSettings.hasSecret(config) || config.get(JoinSettings.INSECURE)) {
       return;
     }
-    boolean checksCertificates =
-        !config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()
-            && !config.get(PeerTlsSettings.PEER_TRUSTED_CA_FILE).isEmpty();
-    String open = open(config.listenPeerUrls(), checksCertificates);
+    String open =
+        join(
+            unverified(config.listenPeerUrls(), checksPeerCertificates(config)), UrlList::isRemote);
     if (!open.isEmpty()) {
       throw new ConfigException(
           "anyone who can reach %s could join the cluster, and read and change all data. Run %s, copy that file to each machine, and %s"
@@ -58,45 +58,79 @@ public final class ExposureCheck {
   }
 
   /**
-   * @param hasUsers whether authentication is enabled
+   * Shows the open ports in the cluster's status, and warns of those that other machines reach.
+   *
+   * @param hasUsers whether authentication is enabled, which can change at any time
    */
-  static void run(BalsaConfig config, boolean hasUsers, boolean hasPeerPort) {
-    List<URI> clients = new ArrayList<>(config.listenClientUrls());
-    clients.addAll(config.get(HttpSettings.LISTEN_CLIENT_HTTP_URLS));
-    if (!hasUsers) {
-      warn(
-          "client",
-          clients,
+  static void run(
+      BalsaConfig config,
+      HealthBoard board,
+      BooleanSupplier hasUsers,
+      boolean hasClientPort,
+      boolean hasPeerPort) {
+    boolean secret = JoinSettings.hasSecret(config);
+    if (hasClientPort) {
+      boolean verifies =
           JoinSettings.securesClients(config)
-              || !config.get(ClientTlsSettings.TRUSTED_CA_FILE).isEmpty(),
-          "enable authentication, or require certificates with --trusted-ca-file");
+              || !config.get(ClientTlsSettings.TRUSTED_CA_FILE).isEmpty();
+      show(
+          config,
+          board,
+          "client",
+          unverified(config.allListenClientUrls(), verifies),
+          () -> secret || !hasUsers.getAsBoolean(),
+          secret
+              ? "use https once all clients have the join secret or certificates"
+              : "enable authentication, or require certificates with --trusted-ca-file");
     }
-    boolean joins = JoinSettings.isOn(config);
-    if (hasPeerPort && !JoinSettings.hasSecret(config)) {
-      warn(
+    if (hasPeerPort && !JoinSettings.requiresSecret(config)) {
+      show(
+          config,
+          board,
           "peer",
-          config.listenPeerUrls(),
-          !config.get(PeerTlsSettings.PEER_TRUSTED_CA_FILE).isEmpty(),
-          (joins ? "set --balsa-join-secret-file, or " : "")
-              + "require certificates with --peer-trusted-ca-file");
+          unverified(config.listenPeerUrls(), checksPeerCertificates(config)),
+          () -> true,
+          secret
+              ? "remove --balsa-insecure once all members and clients have the join secret"
+              : "set a join secret, or require certificates with --peer-trusted-ca-file");
     }
   }
 
-  private static String open(List<URI> urls, boolean checksCertificates) {
-    return urls.stream()
-        .filter(url -> !SocketFiles.isSocketUrl(url) && !UrlList.isLoopback(UrlList.hostOf(url)))
-        .filter(url -> !(checksCertificates && UrlList.isSecure(url)))
-        .map(URI::toString)
-        .collect(Collectors.joining(","));
+  private static boolean checksPeerCertificates(BalsaConfig config) {
+    return !config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()
+        && !config.get(PeerTlsSettings.PEER_TRUSTED_CA_FILE).isEmpty();
   }
 
-  private static void warn(String port, List<URI> urls, boolean checksCertificates, String remedy) {
-    String open = open(urls, checksCertificates);
-    if (!open.isEmpty()) {
-      LOG.warn(
-          "anyone who can reach the " + port + " port can read and change all data; " + remedy,
-          "urls",
-          open);
+  private static List<URI> unverified(List<URI> urls, boolean checksCertificates) {
+    return urls.stream()
+        .filter(url -> !SocketFiles.isSocketUrl(url))
+        .filter(url -> !(checksCertificates && UrlList.isSecure(url)))
+        .toList();
+  }
+
+  private static String join(List<URI> urls, Predicate<URI> included) {
+    return urls.stream().filter(included).map(URI::toString).collect(Collectors.joining(","));
+  }
+
+  private static void show(
+      BalsaConfig config,
+      HealthBoard board,
+      String port,
+      List<URI> urls,
+      BooleanSupplier isOpen,
+      String remedy) {
+    String text = "anyone who can reach the " + port + " port";
+    // A member with a secret passes for protected from its own machine, too.
+    String shown = join(urls, url -> JoinSettings.hasSecret(config) || UrlList.isRemote(url));
+    if (!shown.isEmpty()) {
+      board.noticeWhile(
+          isOpen,
+          "open-" + port + "-port",
+          "member %s is open to %s at %s: %s".formatted(config.name(), text, shown, remedy));
+    }
+    String remote = join(urls, UrlList::isRemote);
+    if (!remote.isEmpty() && isOpen.getAsBoolean()) {
+      LOG.warn(text + " can read and change all data; " + remedy, "urls", remote);
     }
   }
 }

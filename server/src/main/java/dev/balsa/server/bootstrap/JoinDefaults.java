@@ -220,11 +220,7 @@ public final class JoinDefaults {
       boolean replaced = UrlList.isWildcard(at) || at.equals(bindHost);
       all.add(replaced ? url(url.getScheme(), host, HostPort.of(url).port()) : url);
     }
-    List<URI> remote =
-        all.stream()
-            .filter(
-                url -> !SocketFiles.isSocketUrl(url) && !UrlList.isLoopback(UrlList.hostOf(url)))
-            .toList();
+    List<URI> remote = all.stream().filter(UrlList::isRemote).toList();
     return (remote.isEmpty() ? all : remote).stream().distinct().toList();
   }
 

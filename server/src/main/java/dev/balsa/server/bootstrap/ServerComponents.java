@@ -177,7 +177,12 @@ public final class ServerComponents implements AutoCloseable {
     member.repairs().forEach(repair -> LOG.warn(repair));
     setup.awaitReady(probes, standalone);
     checked.rootUser().run(member, cancelled);
-    ExposureCheck.run(config, memberApi.authority().isEnabled(), setup.hasPeerPort());
+    ExposureCheck.run(
+        config,
+        memberApi.cluster().health(),
+        memberApi.authority()::isEnabled,
+        platform.listens(),
+        setup.hasPeerPort());
   }
 
   /** Opens the ports for clients, and starts the background work that can wait until then. */

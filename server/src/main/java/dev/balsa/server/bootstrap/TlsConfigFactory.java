@@ -10,7 +10,6 @@ import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.DerivedSettings;
 import dev.balsa.server.config.DiscoverySettings;
-import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MonitoringSettings;
 import dev.balsa.server.config.PeerTlsSettings;
@@ -67,8 +66,7 @@ public final class TlsConfigFactory {
     if (JoinSettings.securesClients(config)) {
       return secret.orElseThrow().forClients();
     }
-    List<URI> urls = new ArrayList<>(config.listenClientUrls());
-    urls.addAll(config.get(HttpSettings.LISTEN_CLIENT_HTTP_URLS));
+    List<URI> urls = config.allListenClientUrls();
     List<URI> all = new ArrayList<>(urls);
     all.addAll(config.get(MonitoringSettings.LISTEN_METRICS_URLS));
     if (all.stream().noneMatch(UrlList::isSecure)) {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The complete, immutable configuration of one member. Settings that were not given have their
@@ -127,6 +128,13 @@ public final class BalsaConfig {
   /** Returns the URLs on which clients are served; with a join secret, the default has TLS. */
   public List<URI> listenClientUrls() {
     return clientUrls(MemberSettings.LISTEN_CLIENT_URLS);
+  }
+
+  /** Returns the {@linkplain #listenClientUrls() client URLs}, and those for HTTP alone. */
+  public List<URI> allListenClientUrls() {
+    return Stream.concat(
+            listenClientUrls().stream(), get(HttpSettings.LISTEN_CLIENT_HTTP_URLS).stream())
+        .toList();
   }
 
   private List<URI> clientUrls(Setting<List<URI>> setting) {

@@ -104,7 +104,7 @@ public final class JoinSettings {
     return !config.get(SECRET_FILE).isEmpty() || !config.get(SECRET).isEmpty();
   }
 
-  /** Whether callers need the secret, except at URLs for which the operator has chosen http. */
+  /** Whether callers need the secret, except at plain URLs on loopback and at Unix sockets. */
   public static boolean requiresSecret(BalsaConfig config) {
     return hasSecret(config) && !config.get(INSECURE);
   }

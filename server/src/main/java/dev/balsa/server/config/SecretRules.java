@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Keeps etcd's TLS flags from weakening the join secret. A port's own certificate takes the place
- * of the secret's TLS, so an authority of the operator must then keep callers out. Users do not
- * count: authentication can be disabled through any member, and some calls need no login.
+ * Keeps etcd's URLs and TLS flags from weakening the join secret. A port's own certificate takes
+ * the place of the secret's TLS, so an authority of the operator must then keep callers out. Users
+ * do not count: authentication can be disabled through any member, and some calls need no login.
  */
 public final class SecretRules {
 
@@ -47,6 +47,13 @@ public final class SecretRules {
    * @throws ConfigException if one would serve callers without the secret
    */
   public static void checkClients(BalsaConfig config) {
+    for (URI url : config.allListenClientUrls()) {
+      if (JoinSettings.requiresSecret(config) && UrlList.isRemote(url) && !UrlList.isSecure(url)) {
+        throw new ConfigException(
+            "%s would serve other machines without the join secret: listen on https and advertise that, or set --balsa-insecure until all clients have the secret or certificates"
+                .formatted(url));
+      }
+    }
     if (admitsAnyClient(config)) {
       throw new ConfigException(
           "%s would replace the join secret on the client port, and verifies no one: remove it, because the secret encrypts that port, or set --cert-file with --trusted-ca-file"
@@ -64,7 +71,7 @@ public final class SecretRules {
             : config.get(ClientTlsSettings.TRUSTED_CA_FILE).isEmpty();
     return unverified
         && JoinSettings.requiresSecret(config)
-        && anySecure(config.listenClientUrls(), config.get(HttpSettings.LISTEN_CLIENT_HTTP_URLS));
+        && config.allListenClientUrls().stream().anyMatch(UrlList::isSecure);
   }
 
   private static boolean anySecure(List<URI> some, List<URI> others) {

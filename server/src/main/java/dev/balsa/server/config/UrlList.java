@@ -94,6 +94,11 @@ public final class UrlList {
         || address(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
+  /** Whether other machines may reach a URL: it is neither a Unix socket nor on loopback. */
+  public static boolean isRemote(URI url) {
+    return !url.getScheme().startsWith("unix") && !isLoopback(hostOf(url));
+  }
+
   /** Whether a host stands for all addresses of the machine. */
   public static boolean isWildcard(String host) {
     return address(host).filter(InetAddress::isAnyLocalAddress).isPresent();

@@ -8,6 +8,7 @@ import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.DerivedSettings;
+import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.tls.TestAuthority;
@@ -256,7 +257,8 @@ class AddressChoiceTest {
   @CsvSource({
     "http://10.0.0.1, false, '', client peer",
     "http://0.0.0.0, true, '', peer",
-    "http://10.0.0.1, false, --balsa-join-secret-file=secret, client",
+    "http://10.0.0.1, true, --balsa-join-secret-file=secret --balsa-insecure, client peer",
+    "https://10.0.0.1, false, --balsa-join-secret-file=secret --peer-cert-file=c --peer-key-file=k --peer-trusted-ca-file=a, ''",
     "https://10.0.0.1, false, --auto-tls --peer-auto-tls, client peer",
     "https://10.0.0.1, false, --cert-file=c --key-file=k --trusted-ca-file=a --peer-cert-file=c --peer-key-file=k --peer-trusted-ca-file=a, ''",
     "http://127.0.0.2, false, '', ''",
@@ -264,15 +266,18 @@ class AddressChoiceTest {
     "http://[::ffff:127.0.0.1], false, '', ''",
     "http://localhost, false, '', ''"
   })
-  void portsThatAreOpenToTheNetworkDrawAWarning(
+  void portsThatAreOpenToTheNetworkAreInTheLogAndTheStatus(
       String host, boolean users, String flags, String open) {
     String all =
         "%s --listen-client-urls=%s:1 --listen-peer-urls=%s:2 %s"
             .formatted(JOIN, host, host, flags);
     try (LogTap log = new LogTap(ExposureCheck.class.getName())) {
-      ExposureCheck.run(given(all.strip().split(" ")), users, true);
+      HealthBoard board = new HealthBoard();
+      ExposureCheck.run(given(all.strip().split(" ")), board, () -> users, true, true);
+      String status = board.toReport(_ -> true).getNoticesList().toString();
       for (String port : List.of("client", "peer")) {
         assertEquals(open.contains(port), log.lines.toString().contains("the " + port + " port"));
+        assertEquals(open.contains(port), status.contains("the " + port + " port"), status);
       }
     }
   }

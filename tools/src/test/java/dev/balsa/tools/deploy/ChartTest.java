@@ -144,7 +144,7 @@ class ChartTest {
     "auth.insecure=true, https, true",
     "auth.rbac.create=false, https, true",
     "auth.peer.secureTransport=false, https, false",
-    "'auth.peer.secureTransport=false,auth.client.secureTransport=false', http, false",
+    "'auth.peer.secureTransport=false,auth.client.secureTransport=false,auth.insecure=true', http, false",
     "'auth.peer.secureTransport=false,auth.rbac.create=false', https, false",
     "'auth.rbac.create=false,auth.insecure=true', http, false",
     "auth.client.secureTransport=false, http, false"
@@ -209,7 +209,8 @@ class ChartTest {
     String secret = "auth.peer.secureTransport=false";
     Output refused = upgrade("http", "+++", secret);
     assertTrue(refused.err().contains("clients would need the join secret"), refused.err());
-    for (String choice : List.of("auth.client.secureTransport=false", "forceRollout=true")) {
+    for (String choice :
+        List.of("auth.client.secureTransport=false,auth.insecure=true", "forceRollout=true")) {
       Output chosen = upgrade("http", "+++", secret + "," + choice);
       assertEquals(0, chosen.exit(), chosen.err());
     }
@@ -387,6 +388,7 @@ class ChartTest {
     "backup.uri=s3://b,uri",
     "backup.url=/backups,backup",
     "backup.restore=true,needs backups",
+    "'auth.peer.secureTransport=false,auth.client.secureTransport=false',auth.insecure=true",
     "'auth.rbac.create=false,auth.peer.secureTransport=false,auth.peer.joinSecret.enabled=false',auth.insecure",
     "'auth.client.enableAuthentication=true,auth.client.secureTransport=false',needs auth.client.secureTransport"
   })

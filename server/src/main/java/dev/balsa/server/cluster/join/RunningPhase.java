@@ -35,7 +35,6 @@ final class RunningPhase implements Phase {
   private static final long HEALTHY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private static final int REMEMBERED_PEERS = 16;
-  private static final String OPEN = "join-secret";
 
   private final JoinContext context;
   private final Member member;
@@ -284,7 +283,6 @@ final class RunningPhase implements Phase {
     damaged.show(report(), context.now());
     admission.warnIfClosed();
     compareVoters();
-    showIfOpen();
     requireProofsOnceAllGiveThem();
     alarm.tick();
     if (cluster.status().hasLeader()) {
@@ -332,23 +330,6 @@ final class RunningPhase implements Phase {
             .allMatch(each -> proven.contains(each.id()))) {
       context.file().write(stored.toBuilder().setRequiresProof(true));
       LOG.info("requiring the join secret from all members: every voter has it");
-    }
-  }
-
-  /** A member with a secret passes for protected, so the status says if it is not. */
-  private void showIfOpen() {
-    JoinConfig config = context.config();
-    if (config.secret().isSet()
-        && config.insecure()
-        && !config.peerCertificates()
-        && member.ready().isDone()) {
-      cluster
-          .health()
-          .notice(
-              OPEN,
-              "member "
-                  + config.name()
-                  + " also serves callers without the join secret: remove --balsa-insecure once all have it");
     }
   }
 }

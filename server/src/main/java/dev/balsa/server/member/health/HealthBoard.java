@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
 /**
@@ -22,6 +23,7 @@ public final class HealthBoard {
   private final Map<Key, String> findings =
       new TreeMap<>(Comparator.comparingLong(Key::memberId).thenComparing(Key::condition));
   private final Map<String, Notice> notices = new TreeMap<>();
+  private final Map<String, BooleanSupplier> conditions = new TreeMap<>();
 
   /** Null until it has been measured. */
   private HealthReport.Heap heap;
@@ -60,6 +62,12 @@ public final class HealthBoard {
     notices.put(kind, Notice.newBuilder().setKind(kind).setText(text).build());
   }
 
+  /** As {@link #notice}, but shown only while a condition holds, which must not block. */
+  public synchronized void noticeWhile(BooleanSupplier shown, String kind, String text) {
+    notice(kind, text);
+    conditions.put(kind, shown);
+  }
+
   /** As {@link #notice}, for something that needs an operator; an alert rule fires for it. */
   public synchronized void alarm(String kind, String text) {
     notices.put(kind, Notice.newBuilder().setKind(kind).setText(text).setAlarm(true).build());
@@ -93,7 +101,10 @@ public final class HealthBoard {
 
   /** The notices, and the findings about the given members. */
   public synchronized HealthReport.Builder toReport(LongPredicate isMember) {
-    HealthReport.Builder report = HealthReport.newBuilder().addAllNotices(notices.values());
+    HealthReport.Builder report = HealthReport.newBuilder();
+    notices.values().stream()
+        .filter(each -> conditions.getOrDefault(each.getKind(), () -> true).getAsBoolean())
+        .forEach(report::addNotices);
     report.setTlsReloads(tlsReloads).addAllRefusedPeers(refusedPeers);
     if (heap != null) {
       report.setHeap(heap).setSpace(space);
