@@ -199,6 +199,13 @@ addEventListener('keydown', event => {
   }
 });
 
+// The first click of a double click may have put another button under the pointer: Resume for Pause, or that of the next row.
+addEventListener('click', event => {
+  if (event.detail < 2 || !(/** @type {Element} */ (event.target).closest('button'))) return;
+  event.preventDefault();
+  event.stopPropagation();
+}, true);
+
 let shownAddress = location.hash;
 addEventListener('hashchange', async () => {
   const wanted = location.hash;

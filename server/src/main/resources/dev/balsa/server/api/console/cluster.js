@@ -1,7 +1,7 @@
 // @ts-check
 /** The members, their state and what can be done with them, and charts of this one. */
 import { call, change, throughBalsactl } from './api.js';
-import { button, count, fill, h, icon, refill, size, some, span } from './dom.js';
+import { ask, button, count, fill, h, icon, refill, size, some, span } from './dom.js';
 import { keepFresh } from './fresh.js';
 import { addMember } from './newmember.js';
 import { plot } from './plot.js';
@@ -197,11 +197,12 @@ export default function cluster(_, leaving) {
   /** What a cluster that manages its own membership does, or waits for. */
   function automation() {
     const { self_managing: on, paused, configured_voters: wanted, waiting_for: waiting } = overview;
-    const toggle = () => change(paused ? '/v3/cluster/resume' : '/v3/cluster/pause').finally(again);
+    const toggle = () => (!paused ? change('/v3/cluster/pause')
+      : ask('Resume the automation?', h('p', null, 'It may promote, demote or remove members at once.'), { ok: 'Resume', act: () => change('/v3/cluster/resume') })).finally(again);
     return h('div', { class: 'note automation' + (paused || waiting ? '' : ' good') },
       h('p', null, h('b', null, `Automation is ${!on ? 'not on yet' : paused ? 'paused' : 'on'}. `),
         on && `The cluster should have ${some(wanted, 'voter')}. `, waiting && !paused && `Waiting for ${waiting}.`),
-      on && button(paused ? 'Resume' : 'Pause', toggle, { kind: 'writes administers', title: 'Automatic promotions, demotions and removals' }));
+      on && button(paused ? 'Resume…' : 'Pause', toggle, { kind: 'writes administers', title: 'Automatic promotions, demotions and removals' }));
   }
 
   /** @param {any} own */

@@ -139,7 +139,8 @@ export default function jobs(_, leaving) {
     each.skippable && each.state !== 'waiting' && ifWritable(each, 'skip', button('Skip…', () => confirm(each, 'Skip the due time?', 'Skip', 'The run that is due or failing is given up for good, so that later ones can run.',
       () => put(each, 'skip', Date.parse(each.due) <= Date.now() || each.attempts ? each.due : '')), { kind: 'danger writes' })),
     ifWritable(each, 'paused', each.paused
-      ? button('Resume', () => change('/v3/kv/deleterange', { key: encode(each.name + JOB + 'paused') }).finally(again), { kind: 'writes' })
+      ? button('Resume…', () => confirm(each, 'Resume this job?', 'Resume', 'It may run at once, for a time that it has missed.',
+        () => change('/v3/kv/deleterange', { key: encode(each.name + JOB + 'paused') })), { kind: 'writes' })
       : button('Pause', () => put(each, 'paused').finally(again), { kind: 'writes' })),
   ];
 

@@ -226,6 +226,20 @@ public final class Browser implements AutoCloseable {
     }
   }
 
+  /** Clicks an element as the nth click of a series, of which the second makes a double click. */
+  void clickInSeries(String what, String text, int nth) throws IOException {
+    JsonObject box =
+        run("return arguments[0].getBoundingClientRect().toJSON()", find(what, text))
+            .getAsJsonObject();
+    double x = box.get("x").getAsDouble() + box.get("width").getAsDouble() / 2;
+    double y = box.get("y").getAsDouble() + box.get("height").getAsDouble() / 2;
+    for (String type : List.of("mousePressed", "mouseReleased")) {
+      devTools(
+          "Input.dispatchMouseEvent",
+          Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", nth));
+    }
+  }
+
   /** Replaces the text of a field. */
   void type(String field, String text) throws IOException {
     JsonElement element = find(field, "");

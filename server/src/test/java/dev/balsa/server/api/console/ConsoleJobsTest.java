@@ -87,9 +87,22 @@ class ConsoleJobsTest extends ConsoleFixture {
     browser.answer("Run");
     browser.see(".faint code", "no <b>mail</b> server");
     assertTrue(Jobs.of(balsa.client()).status(name).orElseThrow().lastSuccess().isPresent());
-    browser.click("button", "Resume");
+    browser.click("button", "Resume…");
+    browser.answer("Resume");
     browser.see(".role", "waiting");
     assertEquals(List.of(), browser.complaints());
+  }
+
+  @Test
+  void aDoubleClickOnPauseLeavesTheJobPausedHoweverSlowItIs() throws Exception {
+    dueToday("jobs/a");
+    open("jobs");
+    browser.click("button", "Pause");
+    browser.clickInSeries("button", "Resume", 2);
+    assertEquals(0, browser.count("dialog", ""));
+    browser.clickInSeries("button", "Resume", 1);
+    browser.see("dialog h2", "Resume this job?");
+    assertTrue(balsa.client().kv().get("jobs/a/#job/paused").await().isPresent());
   }
 
   @Test
