@@ -17,6 +17,7 @@ import dev.balsa.client.env.OpenEndpoints;
 import dev.balsa.client.env.RangeCopy;
 import dev.balsa.client.env.RequestTimeout;
 import dev.balsa.client.env.RetriedFunction;
+import dev.balsa.client.env.SharedWrites;
 import dev.balsa.client.env.StmScope;
 import dev.balsa.client.env.TestControl;
 import io.grpc.ClientInterceptor;
@@ -84,6 +85,8 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
             Bytes.EMPTY, CacheEntry::of, (kept, now) -> kept.value.equals(now), true);
     RangeCopy.Factory copies = range -> kv.follower((KeyRange) range, form).start();
     var unused = ClientEnvironment.shared(this, RangeCopy.Factory.class, () -> copies);
+    SharedWrites writes = new RecipeWrites(calls, kv.writes);
+    var unusedWrites = ClientEnvironment.shared(this, SharedWrites.class, () -> writes);
     EndpointWait wait = engine.endpoints()::awaitConnections;
     var unusedToo = ClientEnvironment.shared(this, EndpointWait.class, () -> wait);
     EndpointConflict conflict = () -> engine.endpoints().conflict() != null;

@@ -308,15 +308,17 @@ final class KeyWrites {
 
   /** The turn of a plain write. */
   private static final class PlainTurn<T extends @Nullable Object> extends Turn<Plain<T>> {
+    private final Op op;
 
     private PlainTurn(KeyWrites host, Plain<T> write, Succession succession) {
       super(host, write, succession, false);
+      op = write.op.get();
       applied.add(write);
     }
 
     @Override
     Op op() {
-      return first.op;
+      return op;
     }
 
     @Override
@@ -326,8 +328,7 @@ final class KeyWrites {
 
     @Override
     public boolean removes() {
-      return (first.op instanceof Txn guarded ? guarded.success().get(0) : first.op)
-          instanceof Delete;
+      return (op instanceof Txn guarded ? guarded.success().get(0) : op) instanceof Delete;
     }
 
     @Override

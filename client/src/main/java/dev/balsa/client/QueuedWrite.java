@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import io.grpc.Context;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +37,22 @@ abstract sealed class QueuedWrite<T extends @Nullable Object>
 
   /** A write whose operation does not depend on the stored value. */
   static final class Plain<T extends @Nullable Object> extends QueuedWrite<T> {
-    final Op op;
+    /** Asked when it is the key's turn. */
+    final Supplier<Op> op;
 
     /** Makes the caller's result from that of the operation and the revision. */
     final BiFunction<OpResult, Long, T> result;
 
     Plain(Calls calls, Bytes key, int valueBytes, Op op, BiFunction<OpResult, Long, T> result) {
+      this(calls, key, valueBytes, () -> op, result);
+    }
+
+    Plain(
+        Calls calls,
+        Bytes key,
+        int valueBytes,
+        Supplier<Op> op,
+        BiFunction<OpResult, Long, T> result) {
       super(calls, key, key.size() + valueBytes);
       this.op = op;
       this.result = result;

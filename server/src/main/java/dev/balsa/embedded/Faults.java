@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 public final class Faults {
 
   private static final long MAX_CATCH_UP_SECONDS = 30;
+  private static final long MAX_SETTLE_SECONDS = 2;
 
   private final EmbeddedSettings settings;
   private final EmbeddedThreads threads;
@@ -123,14 +124,16 @@ public final class Faults {
    * on their own threads, as always. During an election, the method first waits for the new leader;
    * if the faults leave no majority, nothing expires.
    *
-   * <p>The scheduled jobs of this cluster's own clients follow the clock. The method returns when
-   * the runs that have become due have succeeded or failed, but waits for 30 s at most. A run that
-   * was already under way loses its lease, and is repeated.
+   * <p>The scheduled jobs and work queues of this cluster's own clients follow the clock. The
+   * method returns when the runs and tasks that have become due have succeeded or failed, but waits
+   * for 30 s at most. A run that was already under way loses its lease, and is repeated. Tasks that
+   * were due already first get 2 s to end.
    */
   public void advanceClock(Duration by) {
     if (by.isNegative()) {
       throw new IllegalArgumentException("the clock cannot be moved backwards: " + LogText.of(by));
     }
+    jobTime.settle().completeOnTimeout(null, MAX_SETTLE_SECONDS, TimeUnit.SECONDS).join();
     clients.expectLosses();
     ClockBarrier barrier = new ClockBarrier(settings, members, network);
     barrier.await(); // a lease's time starts only when a leader has applied its grant

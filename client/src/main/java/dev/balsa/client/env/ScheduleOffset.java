@@ -16,11 +16,16 @@ public final class ScheduleOffset {
   private final AtomicLong millis = new AtomicLong();
   private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
 
-  /** The jobs of a client. */
+  /** The jobs of a client, or a worker of a queue. */
   public interface Follower {
 
     /** Completes when no run is left to do for the times up to now. */
     CompletableFuture<?> catchUp();
+
+    /** Completes when no work is under way that the next advance would cut short. */
+    default CompletableFuture<?> settle() {
+      return CompletableFuture.completedFuture(null);
+    }
   }
 
   /** Returns the offset in an environment; 0 outside tests. */
@@ -51,6 +56,12 @@ public final class ScheduleOffset {
   /** Removes a follower. */
   public void remove(Follower follower) {
     followers.remove(follower);
+  }
+
+  /** Completes when all followers have settled. */
+  public CompletableFuture<Void> settle() {
+    return CompletableFuture.allOf(
+        followers.stream().map(Follower::settle).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Advances the time. The result completes when all followers have caught up. */

@@ -33,6 +33,10 @@ abstract class Attempt {
   private final Map<Bytes, Write> writes = new LinkedHashMap<>();
   private final List<Compare> required = new ArrayList<>();
 
+  // For the recipes, which need more than the isolation level may give.
+  private final List<Compare> guards = new ArrayList<>();
+  private final Map<Bytes, Txn> conditional = new LinkedHashMap<>();
+
   /** Keys that need no request, from a failed commit or from the transaction before this one. */
   private final StmSnapshot earlier;
 
@@ -116,12 +120,39 @@ abstract class Attempt {
     required.add(condition);
   }
 
+  /** Returns the attempt behind a {@code Stm.Tx}. */
+  static Attempt of(Object tx, Kv kv) {
+    if (tx instanceof Attempt attempt && attempt.kv.equals(kv)) {
+      return attempt;
+    }
+    throw new IllegalArgumentException("the tx must be that of an Stm of the same client");
+  }
+
+  /** Reads a key, whose change then repeats the function at every isolation level. */
+  Optional<Bytes> getGuarded(Bytes key) {
+    Optional<Bytes> value = getBytes(key);
+    if (!rules.checksReads() && !writes.containsKey(key)) {
+      long revision = reads.get(key).map(Version::modRevision).orElse(0L);
+      guards.add(Compare.modRevision(KeyRange.key(key)).equalTo(revision));
+    }
+    return value;
+  }
+
+  /** Adds a transaction that may put a new key, unless the function also writes that key. */
+  void include(String key, Txn nested) {
+    conditional.put(Bytes.of(key), nested);
+  }
+
   /**
    * Returns the transaction that commits the writes. It succeeds only if nothing that the isolation
    * level protects has changed, and the required conditions are true.
    */
   Txn commit() {
-    Txn commit = Txn.when().then(writes.values().stream().map(Write::op).toArray(Op[]::new));
+    conditional.keySet().removeAll(writes.keySet());
+    Txn commit =
+        Txn.when(guards.toArray(Compare[]::new))
+            .then(writes.values().stream().map(Write::op).toArray(Op[]::new))
+            .then(conditional.values().toArray(Op[]::new));
     if (rules.checksReads()) {
       for (Map.Entry<Bytes, Optional<Version>> read : reads.entrySet()) {
         long revision = read.getValue().map(Version::modRevision).orElse(0L);

@@ -37,8 +37,13 @@ final class CallbackThread {
 
   /** Prepares a call that the current thread makes with {@link #runHere}. */
   CallbackThread(Callback callback, Runnable afterwards) {
+    this(Thread.currentThread(), callback, afterwards);
+  }
+
+  /** Prepares a call that a pool's thread makes with {@link #runHere}. */
+  CallbackThread(Thread thread, Callback callback, Runnable afterwards) {
     body = bodyOf(callback, afterwards);
-    thread = Thread.currentThread();
+    this.thread = thread;
   }
 
   private Runnable bodyOf(Callback callback, Runnable afterwards) {

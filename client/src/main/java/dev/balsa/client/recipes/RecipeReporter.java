@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the application how a job or group fares: in the log, and through {@link #ready}. One
- * thread reports successes and failures; any thread may log.
+ * Tells the application how a job, group or worker fares: in the log, and through {@link #ready}.
+ * One thread reports successes and failures; any thread may log.
  */
 final class RecipeReporter {
 

@@ -2,8 +2,9 @@
  * Recipes built on the client: {@link dev.balsa.client.recipes.KeyRangeCache a local cache} of a
  * key range, {@link dev.balsa.client.recipes.LeaderWork a task} that only the leader runs, {@link
  * dev.balsa.client.recipes.ScheduledJob jobs} that miss no run, {@link
- * dev.balsa.client.recipes.PartitionGroup partitions} that are spread over the live instances, and
- * {@link dev.balsa.client.recipes.Stm software transactional memory}.
+ * dev.balsa.client.recipes.PartitionGroup partitions} that are spread over the live instances,
+ * {@link dev.balsa.client.recipes.WorkQueue a queue} of tasks for them, and {@link
+ * dev.balsa.client.recipes.Stm software transactional memory}.
  *
  * <pre>{@code
  * Stm.with(client).run(tx -> {

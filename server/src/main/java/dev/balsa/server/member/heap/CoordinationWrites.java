@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Recognizes the writes of leases, locks, elections, barriers, jobs and partitions, which a full
- * member still admits: the work that frees room may depend on them. They are known by the reserved
- * forms of their keys. A key of the application that has such a form only gets to share their
- * reserve.
+ * Recognizes the writes of leases, locks, elections, barriers, jobs, partitions and the workers of
+ * queues, which a full member still admits: the work that frees room may depend on them. They are
+ * known by the reserved forms of their keys. A key of the application that has such a form only
+ * gets to share their reserve.
  */
 public final class CoordinationWrites {
 
@@ -22,8 +22,9 @@ public final class CoordinationWrites {
   /** A lease in hex, a hyphen and another number. */
   private static final int MAX_LOCK_SUFFIX = 33;
 
-  /** The keys of a job and the marks of a barrier have no lease. */
-  private static final List<String> RESERVED_INFIXES = List.of("/#job/", "/#unfinished/");
+  /** The keys of a job, the state of a queue and the marks of a barrier have no lease. */
+  private static final List<String> RESERVED_INFIXES =
+      List.of("/#job/", "/#queue/state/", "/#unfinished/");
 
   private CoordinationWrites() {}
 

@@ -1,0 +1,71 @@
+package dev.balsa.client.recipes;
+
+import dev.balsa.client.Bytes;
+import dev.balsa.client.Get;
+import dev.balsa.client.GetResult;
+import dev.balsa.client.KeyRange;
+import dev.balsa.client.KeyValue;
+import dev.balsa.client.Kv;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A search for the first task of a group: the one whose key was created first.
+ *
+ * <p>A server could sort by that only by reading the whole group, and a key cannot contain its own
+ * revision. So it contains a <i>stamp</i>: the newest revision that its client had seen, which is
+ * lower. No key with a stamp of R or more was created at or before R. The search therefore ends at
+ * the first stamp that reaches the best revision so far, and reads only as many keys as additions
+ * were under way at once.
+ *
+ * <p>Its pages need not be of one revision. An older task would be in any of them, and whoever
+ * removes the task that it finds leaves a marker for the next.
+ */
+final class GroupHead {
+
+  private static final int FIRST_PAGE = 4;
+  private static final int MAX_PAGE = 1_024;
+
+  private final Kv kv;
+  private final PendingRequests requests;
+  private final Bytes prefix;
+  private final Consumer<Optional<KeyValue>> onFound;
+  private KeyValue best;
+
+  private GroupHead(
+      Kv kv, PendingRequests requests, Bytes prefix, Consumer<Optional<KeyValue>> onFound) {
+    this.kv = kv;
+    this.requests = requests;
+    this.prefix = prefix;
+    this.onFound = onFound;
+  }
+
+  static void find(
+      Kv kv, PendingRequests requests, String group, Consumer<Optional<KeyValue>> onFound) {
+    Bytes prefix = Bytes.of(group);
+    new GroupHead(kv, requests, prefix, onFound).read(prefix, prefix.afterPrefix(), FIRST_PAGE);
+  }
+
+  private void read(Bytes from, Bytes to, int limit) {
+    Get page = Get.range(KeyRange.between(from, to)).limit(limit);
+    requests.repeat(() -> kv.get(page), found -> examine(found, limit));
+  }
+
+  /** Of the tasks of one revision, the one with the lowest key was added first. */
+  private void examine(GetResult page, int limit) {
+    for (KeyValue each : page.kvs()) {
+      if (best == null || each.createRevision() < best.createRevision()) {
+        best = each;
+      }
+    }
+    if (page.more()) {
+      Bytes next = page.kvs().getLast().key().plus("\0");
+      Bytes bound = prefix.plus(TaskKeys.hex(best.createRevision()));
+      if (next.compareTo(bound) < 0) {
+        read(next, bound, Math.min(16 * limit, MAX_PAGE));
+        return;
+      }
+    }
+    onFound.accept(Optional.ofNullable(best));
+  }
+}

@@ -1,0 +1,232 @@
+package dev.balsa.client.recipes;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Bytes;
+import dev.balsa.client.CompactedException;
+import dev.balsa.client.Get;
+import dev.balsa.client.GetResult;
+import dev.balsa.client.KeyValue;
+import dev.balsa.client.Watch;
+import dev.balsa.client.WatchBatch;
+import dev.balsa.client.WatchEvent;
+import dev.balsa.client.WatchListener;
+import dev.balsa.client.Watcher;
+import dev.balsa.client.recipes.TaskWindow.Candidate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * What a worker knows of its queue: the other workers, and the tasks that are due first. Watches
+ * keep that up to date, and wake the worker. Thread-safe.
+ */
+final class TaskBoard implements WatchListener, AutoCloseable {
+
+  private static final int MIN_CAPACITY = 512;
+
+  private final BalsaClient client;
+  private final TaskKeys keys;
+  private final String self;
+  private final Wakeup wakeup;
+  private final RecipeReporter reporter;
+  private final Bytes readyPrefix;
+  private final Bytes laterPrefix;
+  private final List<Watcher> watchers = new ArrayList<>();
+
+  // Guarded by this.
+  private final TaskWindow ready;
+  private final TaskWindow later;
+  private final NavigableSet<String> workers;
+  private boolean workerHasLeft;
+  private Throwable stray;
+
+  private volatile boolean outdated;
+  private volatile Throwable failure;
+
+  TaskBoard(
+      WorkerSettings<?> settings,
+      String self,
+      Set<String> workers,
+      Wakeup wakeup,
+      RecipeReporter reporter) {
+    client = settings.store().client();
+    keys = settings.store().keys();
+    this.self = self;
+    this.workers = new TreeSet<>(workers);
+    this.wakeup = wakeup;
+    this.reporter = reporter;
+    readyPrefix = Bytes.of(keys.ready());
+    laterPrefix = Bytes.of(keys.later());
+    int capacity = Math.max(MIN_CAPACITY, 2 * settings.concurrency());
+    ready = new TaskWindow(keys.ready(), capacity, this::runnable);
+    later = new TaskWindow(keys.later(), capacity, this::runnable);
+  }
+
+  /** Follows the changes after the revision at which the workers were read. */
+  void follow(long revision) {
+    for (String prefix : List.of(keys.due(), keys.worker(""))) {
+      watchers.add(client.watches().listen(Watch.prefix(prefix).fromRevision(revision + 1), this));
+    }
+  }
+
+  /** A key that no queue has written must not stop the others. */
+  private Optional<TaskState> runnable(KeyValue stored) {
+    try {
+      return Optional.of(TaskState.parse(stored)).filter(it -> !it.unreadableBy().contains(self));
+    } catch (IllegalStateException damaged) {
+      stray = damaged;
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void onBatch(WatchBatch batch) {
+    boolean isNews = true;
+    try {
+      isNews = apply(batch.events());
+    } catch (RuntimeException | Error e) { // the watch would go on without these events
+      failure = e;
+    }
+    if (isNews) {
+      wakeup.wake();
+    }
+  }
+
+  /** Returns whether the worker may have something to do. */
+  private synchronized boolean apply(List<WatchEvent> events) {
+    boolean isNews = false;
+    for (WatchEvent event : events) {
+      Bytes key = event.kv().key();
+      TaskWindow window = key.startsWith(readyPrefix) ? ready : later;
+      if (key.startsWith(readyPrefix) || key.startsWith(laterPrefix)) {
+        if (event.isPut()) {
+          window.put(event.kv());
+        } else {
+          window.removeOlder(event.kv());
+        }
+        isNews |= event.isPut() || window.needsPage();
+      } else if (event.keyText().startsWith(keys.worker(""))) {
+        String worker = event.keyText().substring(keys.worker("").length());
+        isNews |= event.isPut() ? workers.add(worker) : workers.remove(worker);
+        workerHasLeft |= !event.isPut();
+      }
+    }
+    return isNews;
+  }
+
+  /** A restore that the client has not noticed may lie between the two connections. */
+  @Override
+  public void onResumed(long nextRevision) {
+    outdated = true;
+    wakeup.wake();
+  }
+
+  @Override
+  public void onEnd(RuntimeException reason) {
+    if (reason instanceof CompactedException) {
+      outdated = true;
+    } else {
+      failure = reason;
+    }
+    wakeup.wake();
+  }
+
+  /** Whether it may have missed changes, and has to be replaced. */
+  boolean isOutdated() {
+    return outdated;
+  }
+
+  /** Why it is no longer updated; null while it is. */
+  Throwable failure() {
+    return failure;
+  }
+
+  synchronized Set<String> workers() {
+    return Set.copyOf(workers);
+  }
+
+  /** Returns whether a worker has left since the last call. */
+  synchronized boolean takeDeparture() {
+    boolean left = workerHasLeft;
+    workerHasLeft = false;
+    return left;
+  }
+
+  /** Reads the pages that are needed, and reports a stray key. Only for the worker's thread. */
+  void refill(PendingRequests requests) {
+    for (TaskWindow window : List.of(ready, later)) {
+      nextPage(window)
+          .ifPresent(
+              get -> requests.repeat(() -> client.kv().get(get), page -> loaded(window, page)));
+    }
+    takeStray().ifPresent(reporter::failed);
+  }
+
+  private synchronized Optional<Get> nextPage(TaskWindow window) {
+    return window.nextPage();
+  }
+
+  private synchronized void loaded(TaskWindow window, GetResult page) {
+    window.loaded(page);
+  }
+
+  private synchronized Optional<Throwable> takeStray() {
+    Optional<Throwable> found = Optional.ofNullable(stray);
+    stray = null;
+    return found;
+  }
+
+  /**
+   * Removes and returns some of the tasks that are due first. All workers see the same ones, so
+   * each prefers its own share of them, and few claims collide.
+   */
+  synchronized List<Candidate> take(int wanted, long nowMillis, Predicate<TaskState> mayStart) {
+    int sharers = Math.max(1, workers.size());
+    int share = workers.headSet(self).size();
+    long considered = (long) wanted * sharers;
+    List<Candidate> due = new ArrayList<>();
+    for (TaskWindow window : List.of(ready, later)) {
+      int before = due.size();
+      for (Candidate each : window.first()) {
+        if (due.size() - before == considered || !each.state().isDue(nowMillis)) {
+          break;
+        } else if (mayStart.test(each.state())) {
+          due.add(each);
+        }
+      }
+    }
+    Set<String> uids = new HashSet<>(); // a task may also be here with a key that it had before
+    List<Candidate> taken =
+        due.stream()
+            .filter(each -> uids.add(each.state().uid()))
+            .sorted(Comparator.comparingLong(Candidate::dueMillis))
+            .limit(considered)
+            .sorted(
+                Comparator.comparing(it -> Math.floorMod(it.key().hashCode(), sharers) != share))
+            .limit(wanted)
+            .toList();
+    taken.forEach(each -> (each.key().startsWith(readyPrefix) ? ready : later).remove(each));
+    return taken;
+  }
+
+  /** Returns the time until the next delayed task is due. */
+  synchronized long millisUntilDue(long nowMillis) {
+    for (Candidate each : later.first()) {
+      if (each.dueMillis() > nowMillis) {
+        return each.dueMillis() - nowMillis;
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public void close() {
+    watchers.forEach(Watcher::close);
+  }
+}
