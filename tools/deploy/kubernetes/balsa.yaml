@@ -88,7 +88,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "balsa"
     app.kubernetes.io/instance: "balsa"
-  annotations: {pod-checksum: "ff7a96a7192c42ccf244ff868986799089a039b50b9aa41c1d8d67ac4e9ede33"}
+  annotations: {pod-checksum: "6526abd5d9365c4e3f8b7a2c649a3669fef9c790e4cf65c66fd28f9346c6fb25"}
 spec:
   serviceName: balsa-peers
   replicas: 3
