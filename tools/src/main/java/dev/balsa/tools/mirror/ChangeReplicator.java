@@ -43,6 +43,7 @@ record ChangeReplicator(
         if (batch.isPresent()) {
           repeat(batch.get());
         } else if (config.untilEqual() && isEqual()) {
+          reportProgress(destination.position().revision());
           return;
         }
         long seen = Math.max(changes.watcher().nextRevision() - 1, 0);

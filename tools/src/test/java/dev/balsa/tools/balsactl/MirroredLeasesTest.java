@@ -82,6 +82,7 @@ class MirroredLeasesTest {
 
   private void assertEqual(Output output, String... names) {
     assertTrue(output.exit() == 0 && output.out().contains("equal"), output::toString);
+    assertFalse(output.out().contains("up to revision 0"), output::out);
     assertEquals(List.of(names), copies());
   }
 
