@@ -5,6 +5,7 @@ import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
 import dev.balsa.client.Get;
 import dev.balsa.client.GetResult;
+import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Watch;
 import dev.balsa.client.WatchBatch;
@@ -35,6 +36,7 @@ final class TaskBoard implements WatchListener, AutoCloseable {
   private final String self;
   private final Wakeup wakeup;
   private final RecipeReporter reporter;
+  private final int capacity;
   private final Bytes readyPrefix;
   private final Bytes laterPrefix;
   private final List<Watcher> watchers = new ArrayList<>();
@@ -63,7 +65,7 @@ final class TaskBoard implements WatchListener, AutoCloseable {
     this.reporter = reporter;
     readyPrefix = Bytes.of(keys.ready());
     laterPrefix = Bytes.of(keys.later());
-    int capacity = Math.max(MIN_CAPACITY, 2 * settings.concurrency());
+    capacity = Math.max(MIN_CAPACITY, 2 * settings.concurrency());
     ready = new TaskWindow(keys.ready(), capacity, this::runnable);
     later = new TaskWindow(keys.later(), capacity, this::runnable);
   }
@@ -162,13 +164,14 @@ final class TaskBoard implements WatchListener, AutoCloseable {
   void refill(PendingRequests requests) {
     for (TaskWindow window : List.of(ready, later)) {
       nextPage(window)
+          .map(range -> Get.range(range).limit(capacity))
           .ifPresent(
               get -> requests.repeat(() -> client.kv().get(get), page -> loaded(window, page)));
     }
     takeStray().ifPresent(reporter::failed);
   }
 
-  private synchronized Optional<Get> nextPage(TaskWindow window) {
+  private synchronized Optional<KeyRange> nextPage(TaskWindow window) {
     return window.nextPage();
   }
 

@@ -1,7 +1,6 @@
 package dev.balsa.client.recipes;
 
 import dev.balsa.client.Bytes;
-import dev.balsa.client.Get;
 import dev.balsa.client.GetResult;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
@@ -74,14 +73,17 @@ final class TaskWindow {
     return loadingFrom == null && !horizon.equals(end) && candidates.size() <= capacity / 2;
   }
 
-  /** Returns the next page if one is needed. Until it arrives, no event is dropped as too far. */
-  Optional<Get> nextPage() {
+  /**
+   * Returns the range of the next page if one is needed. Until that arrives, no event is dropped as
+   * too far.
+   */
+  Optional<KeyRange> nextPage() {
     if (!needsPage()) {
       return Optional.empty();
     }
     loadingFrom = horizon;
     horizon = end;
-    return Optional.of(Get.range(KeyRange.between(loadingFrom, end)).limit(capacity));
+    return Optional.of(KeyRange.between(loadingFrom, end));
   }
 
   void loaded(GetResult page) {
