@@ -79,6 +79,26 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>scheduler</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.github.kagkarlsson</groupId>
+          <artifactId>db-scheduler</artifactId>
+          <version>16.7.1</version>
+        </dependency>
+        <dependency>
+          <groupId>org.postgresql</groupId>
+          <artifactId>postgresql</artifactId>
+          <version>42.7.15</version>
+        </dependency>
+        <dependency>
+          <groupId>com.zaxxer</groupId>
+          <artifactId>HikariCP</artifactId>
+          <version>7.1.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 
   <build>

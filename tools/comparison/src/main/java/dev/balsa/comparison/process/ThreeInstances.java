@@ -29,9 +29,15 @@ public final class ThreeInstances implements AutoCloseable {
    * @param program options of the JVM, the main class, and its arguments before the {@link Place}
    */
   public double start(Path libraries, List<String> program, Path work) throws IOException {
+    return start(3, libraries, program, work);
+  }
+
+  /** The same for the first few. */
+  public double start(int count, Path libraries, List<String> program, Path work)
+      throws IOException {
     List<Integer> ports = freePorts(9);
     long startNanos = System.nanoTime();
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < count; i++) {
       Place place = new Place(i, ports, work.resolve("member-" + i));
       instances.add(new InstanceProcess(libraries, program, place));
     }
