@@ -128,6 +128,7 @@ record ToolSteps(Dice dice, Keys keys, StoreModel model) {
         ctl("history", "--pattern", "d/*/00000*"),
         ctl("job list", group.prefix()),
         ctl("group list", group.prefix()),
+        ctl("queue list", group.prefix()),
         ctl("diff", group.prefix(), "--prefix", "--from", past),
         ctl("undo", group.prefix(), "--prefix", "--to", past, "--dry-run"));
   }

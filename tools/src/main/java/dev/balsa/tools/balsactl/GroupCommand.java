@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /** The commands {@code balsactl group …}. */
 @Command(name = "group", description = "Shows the partition groups of Java applications.")
-final class GroupCommand extends CtlCommand {
+final class GroupCommand extends RecipeCommand {
 
   @Command(
       name = "list",
@@ -25,7 +25,7 @@ final class GroupCommand extends CtlCommand {
       @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Of the groups' names.")
           String prefix) {
     List<GroupStatus> groups =
-        PartitionGroups.of(client()).list(prefix == null ? "" : bytes(prefix).toStringUtf8());
+        PartitionGroups.of(client()).list(prefix == null ? "" : text(prefix));
     Table table =
         new Table(
             List.of("NAME", "PARTITIONS", "INSTANCES", "RUNNING NOWHERE"),
@@ -52,7 +52,7 @@ final class GroupCommand extends CtlCommand {
               paramLabel = "NAME",
               description = "The group's name, after the client's namespace if it has one.")
           String argument) {
-    String name = bytes(argument).toStringUtf8();
+    String name = text(argument);
     String missing = "no live instance has a group " + name + "; see balsactl group list";
     GroupStatus group =
         PartitionGroups.of(client())
@@ -74,10 +74,6 @@ final class GroupCommand extends CtlCommand {
     }
     return print(
         CommandOutput.of(() -> json(group)).simple(() -> octets(lines)).table(() -> owners));
-  }
-
-  private static List<String> octets(List<String> lines) {
-    return lines.stream().map(RawBytes::of).toList();
   }
 
   /** Writes ascending numbers as in {@code 0-3, 7}. */

@@ -1,19 +1,16 @@
 package dev.balsa.tools.balsactl;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import dev.balsa.client.recipes.JobStatus;
 import dev.balsa.client.recipes.Jobs;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The commands {@code balsactl job …}. */
 @Command(name = "job", description = "Shows and steers the scheduled jobs of Java applications.")
-final class JobCommand extends CtlCommand {
+final class JobCommand extends RecipeCommand {
 
   private static final String NAME = "The job's name, after the client's namespace if it has one.";
 
@@ -31,8 +28,7 @@ final class JobCommand extends CtlCommand {
                   jobs.forEach(each -> all.add(new JobStatusView(each).json()));
                   return all;
                 })
-            .simple(
-                () -> JobStatusView.table(jobs).asciiLines().stream().map(RawBytes::of).toList())
+            .simple(() -> octets(JobStatusView.table(jobs).asciiLines()))
             .table(() -> JobStatusView.table(jobs)));
   }
 
@@ -41,9 +37,7 @@ final class JobCommand extends CtlCommand {
       description = "Prints a job's leader, last success, last error, attempts and next time.")
   int status(@Parameters(paramLabel = "NAME", description = NAME) String name) {
     JobStatusView view = new JobStatusView(existing(text(name)));
-    return print(
-        CommandOutput.of(view::json)
-            .simple(() -> view.lines().stream().map(RawBytes::of).toList()));
+    return print(CommandOutput.of(view::json).simple(() -> octets(view.lines())));
   }
 
   @Command(
@@ -105,18 +99,8 @@ final class JobCommand extends CtlCommand {
     return report(done);
   }
 
-  private int report(String done) {
-    JsonObject json = new JsonObject();
-    json.addProperty("result", done);
-    return print(CommandOutput.of(() -> json).simple(RawBytes.escaped(RawBytes.of(done))));
-  }
-
   private Jobs jobs() {
     return Jobs.of(client());
-  }
-
-  private static String text(String argument) {
-    return bytes(argument).toStringUtf8();
   }
 
   private JobStatus existing(String name) {
@@ -125,13 +109,5 @@ final class JobCommand extends CtlCommand {
             () ->
                 new UserError(
                     UserError.FAILED, "there is no job " + name + "; see balsactl job list"));
-  }
-
-  private static <T> T checked(Supplier<T> call) {
-    try {
-      return call.get();
-    } catch (IllegalStateException | NoSuchElementException e) {
-      throw new UserError(UserError.FAILED, e.getMessage());
-    }
   }
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
 /** The status of a scheduled job, for people and as JSON. */
 record JobStatusView(JobStatus job) {
 
-  private static final String NONE = "-";
+  static final String NONE = "-";
 
   static Table table(List<JobStatus> jobs) {
     return new Table(
@@ -31,7 +31,7 @@ record JobStatusView(JobStatus job) {
         job.leader().orElse(NONE),
         time(job.lastSuccess()),
         time(job.next()),
-        late(),
+        duration(job.late()),
         Integer.toString(job.attempts()));
   }
 
@@ -43,7 +43,7 @@ record JobStatusView(JobStatus job) {
     lines.add("Instances:    " + job.instances().size());
     lines.add("Due:          " + time(job.due()));
     lines.add("Attempts:     " + job.attempts());
-    lines.add("Late:         " + late());
+    lines.add("Late:         " + duration(job.late()));
     lines.add("Next:         " + time(job.next()));
     lines.add("Last success: " + time(job.lastSuccess()));
     lines.add("Last error:   " + job.lastError().map(JobStatusView::where).orElse(NONE));
@@ -77,12 +77,12 @@ record JobStatusView(JobStatus job) {
     return job.isPaused() && job.state() != JobStatus.State.PAUSED ? state + ", paused" : state;
   }
 
-  private String late() {
-    Duration late = job.late().truncatedTo(ChronoUnit.SECONDS);
-    return late.isZero() ? NONE : late.toString().substring(2).toLowerCase(Locale.ROOT);
+  static String duration(Duration exact) {
+    Duration whole = exact.truncatedTo(ChronoUnit.SECONDS);
+    return whole.isZero() ? NONE : whole.toString().substring(2).toLowerCase(Locale.ROOT);
   }
 
-  private static String time(Optional<Instant> time) {
+  static String time(Optional<Instant> time) {
     return time.map(found -> found.truncatedTo(ChronoUnit.SECONDS).toString()).orElse(NONE);
   }
 
