@@ -27,7 +27,7 @@ class PublicNamesTest {
           dev\\.balsa\\.spring\\.(
               BalsaClientCustomizer|BalsaReady|JsonMaps|LeaderElection|LeadershipChanged
             | config\\.ConfigurationChanged
-            | scheduling\\.(BalsaPartitioned|BalsaScheduled|RecipeMetrics)
+            | scheduling\\.(BalsaPartitioned|BalsaScheduled|BalsaWorker|RecipeMetrics)
             | test\\.WithBalsa
           )(\\$.+)?
           """,

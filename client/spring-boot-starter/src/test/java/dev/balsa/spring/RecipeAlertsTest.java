@@ -3,6 +3,8 @@ package dev.balsa.spring;
 import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.client.recipes.WorkQueue;
+import dev.balsa.client.recipes.Worker;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.pages.Examples;
 import dev.balsa.programs.Eventually;
@@ -21,7 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The alerts about jobs and partitions, on the metrics of real ones. */
+/** The alerts about jobs, partitions and queues, on the metrics of real ones. */
 @Tag("extended")
 @Needs(Program.PROMTOOL)
 @BalsaTest
@@ -78,6 +80,22 @@ class RecipeAlertsTest {
       fires();
       broken.countDown();
       fires("BalsaPartitionWithoutOwner/critical");
+    }
+  }
+
+  @Test
+  void aQueueIsOverdueWithoutAWorkerAndHasDeadLettersWithAFailingOne(EmbeddedBalsa balsa) {
+    WorkQueue<String> queue = WorkQueue.of(balsa.client(), "mails", String.class);
+    try (RecipeMetrics metrics = RecipeMetrics.of(queue)) {
+      metrics.bindTo(registry);
+      queue.add("hello").await();
+      fires();
+      balsa.faults().advanceClock(Duration.ofMinutes(6));
+      fires("BalsaQueueOverdue/critical");
+      broken.countDown();
+      try (Worker _ = queue.worker(1).attempts(1).start(_ -> work())) {
+        fires("BalsaQueueHasDeadLetters/warning");
+      }
     }
   }
 }

@@ -13,6 +13,7 @@ import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.Partition;
 import dev.balsa.client.recipes.PartitionGroup;
+import dev.balsa.client.recipes.WorkQueue;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.pages.Examples;
 import dev.balsa.spring.config.ConfigurationChanged;
@@ -202,6 +203,7 @@ class SharedWorkTest {
   void prometheusGetsEverySeriesOfTheAlertsUntilTheApplicationStops() throws Exception {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     try (var context = application(Billing.class, Service.class, Mailboxes.class)) {
+      context.registerBean(WorkQueue.class, () -> WorkQueue.of(balsa.client(), "q", String.class));
       context.registerBean(PrometheusMeterRegistry.class, () -> registry);
       context.refresh();
       context.getBean(Billing.class).fails = true;
@@ -220,7 +222,7 @@ class SharedWorkTest {
               + Files.readString(Examples.root().resolve("client/jobs-and-partitions.md"));
       List<String> names =
           Pattern.compile("balsa_\\w+").matcher(shipped).results().map(MatchResult::group).toList();
-      assertEquals(8, names.size(), names::toString);
+      assertEquals(11, names.size(), names::toString);
       names.forEach(name -> assertTrue(page.contains("\n" + name + "{name=\""), name));
       context.stop();
       assertEquals(List.of(), registry.getMeters());

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The alerts about jobs and partitions fire, but not for one instance that is cut off. */
+/** The alerts about jobs, partitions and queues fire, but not for one instance that is cut off. */
 @Needs(Program.PROMTOOL)
 class JobAlertsTest {
 
@@ -45,6 +45,38 @@ class JobAlertsTest {
                   exp_annotations:
                     summary: Partitions run nowhere.
                     description: "2 partition(s) of stuck in shop have no owner, or keep failing on it: see balsactl group status stuck."
+        - interval: 1m
+          input_series:
+            - {series: 'balsa_queue_oldest_due_age_seconds{job="shop",instance="a",name="stuck"}', values: 0+60x20}
+            - {series: 'balsa_queue_oldest_due_age_seconds{job="shop",instance="b",name="stuck"}', values: NaN+0x20}
+            - {series: 'balsa_queue_oldest_due_age_seconds{job="shop",instance="a",name="fine"}', values: NaN+0x20}
+            - {series: 'balsa_queue_oldest_due_age_seconds{job="shop",instance="b",name="fine"}', values: 0 400 NaN 9+0x17}
+            - {series: 'balsa_queue_oldest_due_age_seconds{job="shop",instance="a",name="cut"}', values: 0+0x5 NaN+0x14}
+            - {series: 'balsa_queue_dead_letters{job="shop",instance="a",name="stuck"}', values: 0 3+0x9}
+            - {series: 'balsa_queue_dead_letters{job="shop",instance="b",name="stuck"}', values: NaN+0x10}
+            - {series: 'balsa_queue_dead_letters{job="shop",instance="a",name="fine"}', values: 0+0x10}
+          alert_rule_test:
+            - {eval_time: 3m, alertname: BalsaQueueOverdue}
+            - {eval_time: 7m, alertname: BalsaQueueOverdue}
+            - eval_time: 8m
+              alertname: BalsaQueueOverdue
+              exp_alerts:
+                - exp_labels: {severity: critical, job: shop, name: stuck}
+                  exp_annotations:
+                    summary: Tasks wait too long for a worker.
+                    description: "A task of stuck in shop has been due for over 5 minutes, or no instance can read the queue: see balsactl queue status stuck."
+                - exp_labels: {severity: critical, job: shop, name: cut}
+                  exp_annotations:
+                    summary: Tasks wait too long for a worker.
+                    description: "A task of cut in shop has been due for over 5 minutes, or no instance can read the queue: see balsactl queue status cut."
+            - {eval_time: 1m, alertname: BalsaQueueHasDeadLetters}
+            - eval_time: 2m
+              alertname: BalsaQueueHasDeadLetters
+              exp_alerts:
+                - exp_labels: {severity: warning, job: shop, name: stuck}
+                  exp_annotations:
+                    summary: Tasks have used up their attempts.
+                    description: "stuck in shop has 3 dead letter(s): balsactl queue dead-letters stuck says why."
       """;
 
   @Test

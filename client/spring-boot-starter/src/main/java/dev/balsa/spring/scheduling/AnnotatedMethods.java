@@ -17,7 +17,9 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
-/** Finds the methods with {@link BalsaScheduled} or {@link BalsaPartitioned}. */
+/**
+ * Finds the methods with {@link BalsaScheduled}, {@link BalsaPartitioned} or {@link BalsaWorker}.
+ */
 record AnnotatedMethods(ConfigurableListableBeanFactory beans) {
 
   /** A method and one of its annotations. */
@@ -60,7 +62,7 @@ record AnnotatedMethods(ConfigurableListableBeanFactory beans) {
   }
 
   static final List<Class<? extends Annotation>> ANNOTATIONS =
-      List.of(BalsaScheduled.class, BalsaPartitioned.class);
+      List.of(BalsaScheduled.class, BalsaPartitioned.class, BalsaWorker.class);
 
   /** Looks at types instead of instances, so that the method of a lazy bean runs, too. */
   List<Found> find() {

@@ -2,6 +2,7 @@ package dev.balsa.spring.scheduling;
 
 import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.Partition;
+import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -25,7 +26,7 @@ record BeanMethod(BeanFactory beans, String beanName, Method method) {
    * Checks the declaration. Calls go through the bean's proxy, so that advice such as a transaction
    * applies.
    *
-   * @param parameter {@link JobRun}, which is optional, or {@link Partition}
+   * @param parameter {@link JobRun}, which is optional, {@link Partition}, or that of a worker
    */
   Invoker invoker(Class<?> parameter) {
     if (!beans.isSingleton(beanName)) {
@@ -61,6 +62,12 @@ record BeanMethod(BeanFactory beans, String beanName, Method method) {
     if (AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)) {
       throw new IllegalArgumentException("remove @Scheduled, which runs it on every instance");
     }
+  }
+
+  ObservationRegistry observations() {
+    return beans
+        .getBeanProvider(ObservationRegistry.class)
+        .getIfUnique(() -> ObservationRegistry.NOOP);
   }
 
   /** Returns the name that Spring gives to a {@code @Scheduled} method. */

@@ -7,6 +7,8 @@ import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.Partition;
 import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.client.recipes.WorkQueue;
+import dev.balsa.client.recipes.Worker;
 import java.lang.annotation.Annotation;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -37,6 +39,17 @@ sealed interface Declaration {
               resolver.apply(group.partitions()),
               resolver.apply(group.ttl())));
     }
+    if (annotation instanceof BalsaWorker worker) {
+      return Optional.of(
+          new QueueWorker(
+              target,
+              resolver.apply(worker.queue()),
+              resolver.apply(worker.concurrency()),
+              resolver.apply(worker.attempts()),
+              resolver.apply(worker.backoff()),
+              resolver.apply(worker.maxBackoff()),
+              resolver.apply(worker.ttl())));
+    }
     BalsaScheduled job = (BalsaScheduled) annotation;
     String cron = resolver.apply(job.cron());
     if (!cron.equals(Scheduled.CRON_DISABLED)) {
@@ -58,14 +71,21 @@ sealed interface Declaration {
     }
   }
 
-  /** Names the job or group in messages; no two declarations may share it. */
+  /** Names the job, group or queue in messages; no two declarations may share it. */
   String subject();
 
-  /** Checks the settings, and returns what starts the job or group. */
+  /** Checks the settings, and returns what starts the job, group or worker. */
   Supplier<RunningRecipe> prepare(BalsaClient client);
 
-  private static Duration duration(String ttl) {
-    return DurationStyle.detectAndParse(ttl, ChronoUnit.SECONDS);
+  private static Duration duration(String text) {
+    return DurationStyle.detectAndParse(text, ChronoUnit.SECONDS);
+  }
+
+  private static int number(String attribute, String text) {
+    if (!text.matches("\\d{1,9}")) {
+      throw new IllegalArgumentException(attribute + " must be a number, not \"" + text + '"');
+    }
+    return Integer.parseInt(text);
   }
 
   /** A method with {@link BalsaScheduled}. */
@@ -128,13 +148,42 @@ sealed interface Declaration {
     @Override
     public Supplier<RunningRecipe> prepare(BalsaClient client) {
       BeanMethod.Invoker invoker = target.invoker(Partition.class);
-      if (!partitions.matches("\\d{1,9}")) {
-        throw new IllegalArgumentException(
-            "partitions must be a number, not \"" + partitions + '"');
-      }
       PartitionGroup.Builder group =
-          PartitionGroup.builder(client, name, Integer.parseInt(partitions)).ttl(duration(ttl));
+          PartitionGroup.builder(client, name, number("partitions", partitions)).ttl(duration(ttl));
       return () -> RunningRecipe.of(group.run(invoker::invoke));
+    }
+  }
+
+  /** A method with {@link BalsaWorker}. */
+  record QueueWorker(
+      BeanMethod target,
+      String name,
+      String concurrency,
+      String attempts,
+      String backoff,
+      String maxBackoff,
+      String ttl)
+      implements Declaration {
+
+    @Override
+    public String subject() {
+      return "queue " + name;
+    }
+
+    @Override
+    public Supplier<RunningRecipe> prepare(BalsaClient client) {
+      WorkerMethod method = new WorkerMethod(target, name);
+      WorkQueue<?> queue = method.queue(client);
+      Worker.Builder<?> builder =
+          queue
+              .worker(number("concurrency", concurrency))
+              .attempts(number("attempts", attempts))
+              .backoff(duration(backoff), duration(maxBackoff))
+              .ttl(duration(ttl));
+      return () -> {
+        Worker worker = builder.start(method::handle);
+        return new RunningRecipe(worker::shutdown, worker::close, queue);
+      };
     }
   }
 }

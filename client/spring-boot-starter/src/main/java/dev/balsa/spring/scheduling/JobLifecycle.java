@@ -3,6 +3,8 @@ package dev.balsa.spring.scheduling;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.client.recipes.WorkQueue;
+import dev.balsa.client.recipes.Worker;
 import dev.balsa.spring.config.ConfigurationChanged;
 import dev.balsa.spring.config.RejectionSource;
 import java.lang.System.Logger.Level;
@@ -31,7 +33,8 @@ import org.springframework.scheduling.config.ScheduledTask;
 
 /**
  * Runs the annotated methods while the application runs. It has the last phase, so they start after
- * everything that they may need, and stop before it. Beans that are jobs or groups stop with them.
+ * everything that they may need, and stop before it. Beans that are jobs, groups or workers stop
+ * with them.
  */
 final class JobLifecycle
     implements SmartInitializingSingleton, SmartLifecycle, DisposableBean, RejectionSource {
@@ -41,7 +44,7 @@ final class JobLifecycle
   /** Registers metrics, without a reference to Micrometer, which an application may lack. */
   interface Meters {
 
-    /** Returns what removes the metrics of a job or group again. */
+    /** Returns what removes the metrics of a job, group or queue again. */
     Runnable register(Object recipe);
   }
 
@@ -195,7 +198,6 @@ final class JobLifecycle
   public synchronized void start() {
     running = true;
     startMissing();
-    recipeBeans().forEach(this::measure);
   }
 
   private void startMissing() {
@@ -205,6 +207,7 @@ final class JobLifecycle
         keepJvmAlive();
       }
     }
+    recipeBeans().forEach(this::measure); // also a queue whose worker has moved to another one
   }
 
   /** A job is not disabled if another method runs it. */
@@ -235,6 +238,10 @@ final class JobLifecycle
         found.add(RunningRecipe.of(job));
       } else if (bean instanceof PartitionGroup group) {
         found.add(RunningRecipe.of(group));
+      } else if (bean instanceof Worker worker) {
+        found.add(RunningRecipe.of(worker));
+      } else if (bean instanceof WorkQueue<?> queue) {
+        found.add(RunningRecipe.of(queue));
       }
     }
     return found;

@@ -2,6 +2,7 @@ package dev.balsa.spring.scheduling;
 
 import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.client.recipes.WorkQueue;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
@@ -14,7 +15,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
-/** Auto-configuration of the methods with {@link BalsaScheduled} or {@link BalsaPartitioned}. */
+/**
+ * Auto-configuration of the methods with {@link BalsaScheduled}, {@link BalsaPartitioned} or {@link
+ * BalsaWorker}.
+ */
 @AutoConfiguration
 public class JobsAutoConfiguration {
 
@@ -43,7 +47,7 @@ public class JobsAutoConfiguration {
     return jobs::scheduledTasks;
   }
 
-  /** The metrics of jobs and groups. */
+  /** The metrics of jobs, groups and queues. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(MeterRegistry.class)
   static class Measured {
@@ -52,9 +56,11 @@ public class JobsAutoConfiguration {
     JobLifecycle.Meters balsaJobMeters(ObjectProvider<MeterRegistry> registry) {
       return recipe -> {
         RecipeMetrics metrics =
-            recipe instanceof ScheduledJob job
-                ? RecipeMetrics.of(job)
-                : RecipeMetrics.of((PartitionGroup) recipe);
+            switch (recipe) {
+              case ScheduledJob job -> RecipeMetrics.of(job);
+              case WorkQueue<?> queue -> RecipeMetrics.of(queue);
+              default -> RecipeMetrics.of((PartitionGroup) recipe);
+            };
         registry.ifUnique(metrics::bindTo);
         return metrics::close;
       };

@@ -45,11 +45,7 @@ final class ObservedJob implements Runnable {
     this.invoker = invoker;
     this.requestRun = requestRun;
     bean = target.beans().getBean(target.beanName());
-    registry =
-        target
-            .beans()
-            .getBeanProvider(ObservationRegistry.class)
-            .getIfUnique(() -> ObservationRegistry.NOOP);
+    registry = target.observations();
     task = new CronTask(this, cron);
   }
 

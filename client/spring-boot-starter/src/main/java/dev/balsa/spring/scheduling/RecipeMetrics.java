@@ -3,6 +3,7 @@ package dev.balsa.spring.scheduling;
 import dev.balsa.client.recipes.JobStatus;
 import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.client.recipes.WorkQueue;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -13,9 +14,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * The Micrometer gauges of a job or partition group, with the tag {@code name}. Reading them sends
- * no request. The starter registers them for annotated methods and for beans; the class also works
- * without Spring. Thread-safe.
+ * The Micrometer gauges of a job, partition group or work queue, with the tag {@code name}. Only
+ * those of a queue send a request. The starter registers them for annotated methods and for beans;
+ * the class also works without Spring. Thread-safe.
  */
 public final class RecipeMetrics implements MeterBinder, AutoCloseable {
 
@@ -89,6 +90,31 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
             null,
             "Partitions that have no owner or keep failing on it; all while this instance is cut off",
             () -> group.status().idle().size()));
+  }
+
+  /**
+   * Returns the gauges {@code balsa.queue.*}. They share one request in each scrape, and are NaN if
+   * it fails or takes more than a second.
+   */
+  public static RecipeMetrics of(WorkQueue<?> queue) {
+    QueueSampler sampler = new QueueSampler(queue);
+    return new RecipeMetrics(
+        queue.name(),
+        new Reading(
+            "balsa.queue.backlog",
+            null,
+            "Tasks that wait for a worker, or for their turn in a group",
+            sampler.gauge(status -> (double) status.backlog())),
+        new Reading(
+            "balsa.queue.oldest.due.age",
+            SECONDS,
+            "For how long the next task to start has been due",
+            sampler.gauge(status -> status.oldestDueAge().toMillis() / 1e3)),
+        new Reading(
+            "balsa.queue.dead.letters",
+            null,
+            "Tasks that have used up their attempts",
+            sampler.gauge(status -> (double) status.deadLetters())));
   }
 
   private static double seconds(Optional<Instant> time) {

@@ -2,6 +2,8 @@ package dev.balsa.spring.scheduling;
 
 import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.client.recipes.WorkQueue;
+import dev.balsa.client.recipes.Worker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -10,9 +12,10 @@ import java.util.function.Predicate;
 import org.springframework.scheduling.config.ScheduledTask;
 
 /**
- * A job or group that has been started.
+ * A job, group or worker that has been started.
  *
- * @param measured the {@link ScheduledJob} or {@link PartitionGroup}; null if it has no metrics
+ * @param measured the {@link ScheduledJob}, {@link PartitionGroup} or {@link WorkQueue}; null if it
+ *     has no metrics
  * @param task what Actuator shows of an annotated job
  */
 record RunningRecipe(
@@ -33,6 +36,15 @@ record RunningRecipe(
     return new RunningRecipe(group::shutdown, group::close, group);
   }
 
+  static RunningRecipe of(Worker worker) {
+    return new RunningRecipe(worker::shutdown, worker::close, null);
+  }
+
+  /** A queue has metrics, but nothing to stop. */
+  static RunningRecipe of(WorkQueue<?> queue) {
+    return new RunningRecipe(() -> {}, _ -> true, queue);
+  }
+
   /** Closes recipes side by side, so that none begins new work while another one finishes. */
   static CompletableFuture<Void> closeAll(List<RunningRecipe> recipes, Duration timeout) {
     recipes.forEach(each -> each.shutdown().run());
@@ -42,7 +54,7 @@ record RunningRecipe(
           if (!closeWithin(interrupted, CLEANUP_TIMEOUT).isEmpty()) {
             JobLifecycle.LOG.log(
                 System.Logger.Level.WARNING,
-                "a job or partition has not ended {0} s after its interrupt. The shutdown continues,"
+                "a job, partition or task has not ended {0} s after its interrupt. The shutdown continues,"
                     + " and another instance takes over when the lease has expired",
                 CLEANUP_TIMEOUT.toSeconds());
           }

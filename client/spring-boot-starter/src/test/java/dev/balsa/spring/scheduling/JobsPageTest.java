@@ -18,12 +18,14 @@ class JobsPageTest {
                 "dev.balsa.client.*",
                 "dev.balsa.client.recipes.*",
                 "dev.balsa.spring.scheduling.*",
+                "java.io.*",
                 "java.time.*",
                 "java.util.*"),
             """
             BalsaClient client; dev.balsa.embedded.Faults faults; void assertTrue(boolean is) {}
             void deliverUntilInterrupted(Partition partition) {} void report(JobRun run) {}
             void deliverNextMail(Partition partition) {}
+            record Delivery() {} void send(Delivery delivery) {}
             """);
     Path client = Examples.root().resolve("client");
     for (String section : List.of("Jobs in Spring", "Testing")) {
@@ -31,7 +33,7 @@ class JobsPageTest {
     }
     examples.addJavadocBelow(
         client.resolve("spring-boot-starter/src/main/java/dev/balsa/spring/scheduling"));
-    assertEquals(5, examples.size());
+    assertEquals(6, examples.size());
     assertEquals("", examples.mistakes());
   }
 }
