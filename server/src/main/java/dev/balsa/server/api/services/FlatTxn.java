@@ -7,17 +7,22 @@ import dev.balsa.server.state.apply.KeptValues;
 import dev.balsa.server.state.apply.OpDecoder;
 import dev.balsa.server.state.apply.TxnCost;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /**
- * Checks the usual transaction, which writes and has no nested ones, without the generated classes.
- * It only recognizes valid ones: {@link RequestChecks#txn} judges all others and names the fault.
+ * Checks the usual transaction, which writes and is nested at most twice, without the generated
+ * classes. It only recognizes valid ones: {@link RequestChecks#txn} judges all others and names the
+ * fault.
  */
 final class FlatTxn {
 
   /** The cost of a transaction that has another form or may have a fault. */
   static final long OTHER = -1;
+
+  /** As in a batch of conditional writes, each of which has a condition inside. */
+  private static final int MAX_NESTING = 2;
 
   private FlatTxn() {}
 
@@ -34,11 +39,24 @@ final class FlatTxn {
     } catch (IOException e) {
       return OTHER; // the generated classes report the fault
     }
-    int ops = Math.max(txn.compares().size(), Math.max(txn.success().size(), txn.failure().size()));
     if (in.sorts()
         || KeptValues.areMany(txn)
-        || ops > maxOps
         || (onlyReads(txn.success()) && onlyReads(txn.failure()))) {
+      return OTHER;
+    }
+    List<Op> success = new ArrayList<>();
+    List<Op> failure = new ArrayList<>();
+    long cost = cost(txn, maxOps, MAX_NESTING, success, failure);
+    return cost == OTHER || mayChangeAKeyTwice(success) || mayChangeAKeyTwice(failure)
+        ? OTHER
+        : cost;
+  }
+
+  /** Also collects the operations of each branch, at any depth. */
+  private static long cost(
+      Op.Txn txn, int maxOps, int nesting, List<Op> success, List<Op> failure) {
+    int ops = Math.max(txn.compares().size(), Math.max(txn.success().size(), txn.failure().size()));
+    if (ops > maxOps || nesting < 0) {
       return OTHER;
     }
     for (Compare compare : txn.compares()) {
@@ -46,28 +64,28 @@ final class FlatTxn {
         return OTHER;
       }
     }
-    long success = cost(txn.success());
-    long failure = cost(txn.failure());
-    return success == OTHER || failure == OTHER ? OTHER : Math.max(success, failure);
+    long then = cost(txn.success(), maxOps - ops, nesting, success);
+    long orElse = cost(txn.failure(), maxOps - ops, nesting, failure);
+    return then == OTHER || orElse == OTHER ? OTHER : Math.max(then, orElse);
   }
 
-  private static long cost(List<Op> branch) {
+  private static long cost(List<Op> branch, int maxNestedOps, int nesting, List<Op> all) {
     long sum = 0;
     for (Op op : branch) {
-      boolean plain =
+      long cost =
           switch (op) {
-            case Op.Put put -> RequestChecks.put(put) == null;
-            case Op.Range read -> hasKey(read.range());
-            case Op.Delete delete -> hasKey(delete.range());
-            case Op.Txn _ -> false;
+            case Op.Put put -> RequestChecks.put(put) == null ? TxnCost.of(put) : OTHER;
+            case Op.Range read -> hasKey(read.range()) ? 0 : OTHER;
+            case Op.Delete delete -> hasKey(delete.range()) ? 0 : OTHER;
+            case Op.Txn nested -> cost(nested, maxNestedOps, nesting - 1, all, all);
           };
-      if (!plain) {
+      if (cost == OTHER) {
         return OTHER;
-      } else if (op instanceof Op.Put put) {
-        sum += TxnCost.of(put);
       }
+      sum += cost;
+      all.add(op);
     }
-    return branch.size() > 1 && mayChangeAKeyTwice(branch) ? OTHER : sum;
+    return sum;
   }
 
   private static boolean onlyReads(List<Op> branch) {
@@ -84,6 +102,9 @@ final class FlatTxn {
   }
 
   private static boolean mayChangeAKeyTwice(List<Op> branch) {
+    if (branch.size() < 2) {
+      return false;
+    }
     byte[][] puts = new byte[branch.size()][];
     int count = 0;
     for (Op op : branch) {

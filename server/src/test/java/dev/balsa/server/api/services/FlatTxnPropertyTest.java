@@ -71,6 +71,28 @@ class FlatTxnPropertyTest {
         FlatTxn.cost(batch.toByteArray(), maxOps));
   }
 
+  @Property(tries = 10_000)
+  void acceptsNoNestedBatchThatIsInvalid(@ForAll long seed) throws IOException {
+    assertAgrees(nestedBatch(new Random(seed), 3).toByteArray());
+  }
+
+  private static TxnRequest nestedBatch(Random random, int nesting) {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int i = random.nextInt(3); i > 0; i--) {
+      RequestOp.Builder op =
+          random.nextInt(4) > 0 ? txn.addSuccessBuilder() : txn.addFailureBuilder();
+      switch (random.nextInt(nesting == 0 ? 2 : 4)) {
+        case 0 -> op.getRequestPutBuilder().setKey(oneOfFewKeys(random));
+        case 1 ->
+            op.getRequestDeleteRangeBuilder()
+                .setKey(oneOfFewKeys(random))
+                .setRangeEnd(random.nextBoolean() ? oneOfFewKeys(random) : ByteString.EMPTY);
+        default -> op.setRequestTxn(nestedBatch(random, nesting - 1));
+      }
+    }
+    return txn.build();
+  }
+
   /** On both sides of the highest bit, and some are prefixes of others. */
   private static ByteString oneOfFewKeys(Random random) {
     byte[] key = {(byte) (125 + random.nextInt(6)), (byte) random.nextInt(2)};
@@ -92,6 +114,10 @@ class FlatTxnPropertyTest {
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
             .build();
     assertEquals(TxnCost.puts(update), FlatTxn.cost(update.toByteArray(), MAX_OPS));
+    TxnRequest batch =
+        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(update)).build();
+    assertEquals(TxnCost.puts(update), FlatTxn.cost(batch.toByteArray(), 2));
+    assertEquals(OTHER, FlatTxn.cost(batch.toByteArray(), 1));
     assertNotEquals(OTHER, FlatTxn.cost(update.toByteArray(), 1));
     assertEquals(OTHER, FlatTxn.cost(update.toByteArray(), 0));
   }
@@ -162,7 +188,7 @@ class FlatTxnPropertyTest {
                       .setRangeEnd(bytes(random, 3))
                       .setPrevKv(random.nextBoolean()))
               .build();
-      case 5 -> op.setRequestTxn(TxnRequest.getDefaultInstance()).build();
+      case 5 -> op.setRequestTxn(txn(random)).build();
       case 6 -> op.build();
       default ->
           op.setRequestRange(
