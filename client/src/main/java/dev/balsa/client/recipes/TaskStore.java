@@ -60,13 +60,18 @@ record TaskStore(BalsaClient client, TaskKeys keys) {
             .or(() -> task.id().map(keys::id))
             .orElseGet(() -> keys.value(task.uid()));
     return (Reply<Boolean>)
-        SharedWrites.of(client).submit(order, value.size() + STATE_BYTES, () -> addOp(task, value));
+        SharedWrites.of(client)
+            .submit(order, value.size() + STATE_BYTES, () -> adding(task, value));
   }
 
-  Txn addOp(TaskState unstamped, Bytes value) {
+  /** The application may commit an operation twice. */
+  Txn addOp(TaskState task, Bytes value) {
+    return adding(task, value).and(Compare.absent(keys.value(task.uid())));
+  }
+
+  private Txn adding(TaskState unstamped, Bytes value) {
     TaskState task = stamped(unstamped);
-    String valueKey = keys.value(task.uid());
-    Txn add = keys.enqueue(task).put(valueKey, value).when(Compare.absent(valueKey));
+    Txn add = keys.enqueue(task).put(keys.value(task.uid()), value).when();
     Txn unique = task.id().map(id -> add.and(Compare.absent(keys.id(id)))).orElse(add);
     return keys.markerIfFirst(task).map(unique::then).orElse(unique);
   }
