@@ -17,6 +17,7 @@ public final class QueueComparison {
       """
       usage: pg_virtualenv -o fsync=on run queues    compare with db-scheduler; takes six minutes
              run queues --minutes N                  print the rate of one instance of Balsa for each minute
+             run queue-sizes                         measure a worker beside a thousand and a million tasks
       pg_virtualenv is part of Debian's package postgresql. Its data lie in TMPDIR, which must be on a disk.""";
 
   private static final long WARM_UP_MILLIS = 40_000;
