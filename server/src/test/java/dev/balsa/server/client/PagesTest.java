@@ -60,6 +60,8 @@ class PagesTest {
         <T> T readValue(String text, Class<T> type) throws IOException;
       }
       SharedMap<Item> items; SharedMap.Entry<Item> read; Item item; HeldLock lock; Mapper mapper;
+      record Delivery() {} Delivery delivery, reminder; WorkQueue<Delivery> deliveries, reminders;
+      void send(Delivery delivery) {} SharedMap<Order> orders; Order order; String id;
       """;
 
   private static void assertCompile(Examples examples, int atLeast) {
