@@ -25,10 +25,6 @@ import java.util.Optional;
 /** The place that a member's settings name for a restore: a snapshot, a directory or a bucket. */
 record RestoreSource(BalsaConfig config, Environment environment, BackupStore store) {
 
-  private boolean isFile() {
-    return store.isLocal() && Files.isRegularFile(path());
-  }
-
   private Path path() {
     return store.path("").toAbsolutePath();
   }
@@ -42,7 +38,8 @@ record RestoreSource(BalsaConfig config, Environment environment, BackupStore st
 
   /** Changes with the content, and is much cheaper than a search. */
   List<?> version() throws IOException {
-    return isFile() ? List.of(Files.size(path()), Files.getLastModifiedTime(path())) : store.list();
+    Optional<Instant> written = store.timeAsFile();
+    return written.isPresent() ? List.of(written.get()) : store.list();
   }
 
   /** Lists the directory or the bucket. */
@@ -68,8 +65,9 @@ record RestoreSource(BalsaConfig config, Environment environment, BackupStore st
    * @throws IOException if what is there cannot be restored
    */
   Optional<RestorableState> find() throws IOException {
-    if (isFile()) {
-      return Optional.of(SavedSnapshot.verify(path(), identities(), scratch()));
+    Optional<Instant> written = store.timeAsFile();
+    if (written.isPresent()) {
+      return Optional.of(SavedSnapshot.verify(store, written.get(), identities(), scratch()));
     }
     BackupListing listing = list();
     if (listing.own().isEmpty() || !JoinSettings.isOn(config)) {

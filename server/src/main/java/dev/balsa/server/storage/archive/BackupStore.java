@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -17,6 +19,9 @@ import java.util.function.Predicate;
  * <p>{@link Object#toString} gives the location as the operator wrote it.
  */
 public interface BackupStore extends AutoCloseable {
+
+  /** The name of the location itself. */
+  String ITSELF = "";
 
   /** A file that is being written. It belongs to one thread. */
   interface Upload extends Closeable {
@@ -55,6 +60,12 @@ public interface BackupStore extends AutoCloseable {
    * @throws UnreadableFileException if the store refuses this file
    */
   InputStream open(String name) throws IOException;
+
+  /**
+   * When the location itself was written, if it is a file and no folder. That file has the name
+   * {@link #ITSELF}.
+   */
+  Optional<Instant> timeAsFile() throws IOException;
 
   /** The size of a file. */
   long sizeBytes(String name) throws IOException;

@@ -9,11 +9,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -28,6 +31,13 @@ public record DirectoryStore(Disk disk, Path directory) implements BackupStore {
   @Override
   public InputStream open(String name) throws IOException {
     return new DiskInputStream(openFile(name));
+  }
+
+  @Override
+  public Optional<Instant> timeAsFile() throws IOException {
+    return Files.isRegularFile(directory)
+        ? Optional.of(Files.getLastModifiedTime(directory).toInstant())
+        : Optional.empty();
   }
 
   private DiskFile openFile(String name) throws IOException {

@@ -77,7 +77,7 @@ public final class BackupFile implements Closeable {
       throw new IOException(
           "expected a local file; for a bucket, use --backup-dir s3://BUCKET/PREFIX");
     }
-    if (startsWith(path, GZIP)) {
+    if (startsWith(Files.newInputStream(path), GZIP)) {
       throw new IOException(path + " is compressed; unpack it with gunzip");
     }
     if (!isSealed(path)) {
@@ -96,12 +96,17 @@ public final class BackupFile implements Closeable {
    */
   public static BackupFile open(
       BackupStore store, BackupName name, Identities identities, Path scratch) throws IOException {
-    Path path = store.path(name.text());
+    return open(store, name.text(), name.sealed(), identities, scratch);
+  }
+
+  static BackupFile open(
+      BackupStore store, String name, boolean sealed, Identities identities, Path scratch)
+      throws IOException {
     if (store.isLocal()) {
-      return open(path, identities, scratch);
+      return open(store.path(name), identities, scratch);
     }
-    try (InputStream in = store.open(name.text())) {
-      return copy(path, in, name.sealed() ? identities : null, scratch);
+    try (InputStream in = store.open(name)) {
+      return copy(store.path(name), in, sealed ? identities : null, scratch);
     }
   }
 
@@ -148,11 +153,16 @@ public final class BackupFile implements Closeable {
 
   /** Whether a file is encrypted, in age's format. */
   public static boolean isSealed(Path path) throws IOException {
-    return startsWith(path, SEALED);
+    return isSealed(Files.newInputStream(path));
   }
 
-  private static boolean startsWith(Path path, byte[] magic) throws IOException {
-    try (InputStream in = Files.newInputStream(path)) {
+  /** The same for a stream, which is closed. */
+  static boolean isSealed(InputStream content) throws IOException {
+    return startsWith(content, SEALED);
+  }
+
+  private static boolean startsWith(InputStream in, byte[] magic) throws IOException {
+    try (in) {
       return Arrays.equals(in.readNBytes(magic.length), magic);
     }
   }

@@ -1,21 +1,21 @@
 package dev.balsa.server.storage.restore;
 
 import dev.balsa.mvcc.MvccException;
+import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Identities;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
 /**
- * A snapshot of Balsa or etcd in a file.
+ * A snapshot of Balsa or etcd in a file, or in an object of a bucket.
  *
  * @param id from its checksum, so two members have the same only if they have the same content
  * @param time when the file was written
  */
 public record SavedSnapshot(
-    Path file, Identities identities, long id, Instant time, boolean isEncrypted)
+    BackupStore file, Identities identities, long id, Instant time, boolean isEncrypted)
     implements RestorableState {
 
   /**
@@ -23,13 +23,14 @@ public record SavedSnapshot(
    *
    * @param scratch a decrypted copy goes into this directory, or one above it
    */
-  public static SavedSnapshot verify(Path file, Identities identities, Path scratch)
-      throws IOException {
-    boolean encrypted = BackupFile.isSealed(file);
+  public static SavedSnapshot verify(
+      BackupStore file, Instant time, Identities identities, Path scratch) throws IOException {
+    boolean encrypted = BackupFile.isSealed(file.open(BackupStore.ITSELF));
     if (encrypted && identities.isEmpty()) {
       throw new IOException("it is encrypted, and --balsa-backup-identity is not set");
     }
-    try (BackupFile backup = BackupFile.open(file, identities, scratch)) {
+    try (BackupFile backup =
+        BackupFile.open(file, BackupStore.ITSELF, encrypted, identities, scratch)) {
       if (!backup.hasChecksum()) {
         throw new IOException(
             "it has no checksum at its end, so it is truncated or was copied from a data directory;"
@@ -37,8 +38,7 @@ public record SavedSnapshot(
       }
       backup.verifyChecksum(RestoreProgress.NONE);
       long id = backup.checksumPrefix() | 1;
-      return new SavedSnapshot(
-          file, identities, id, Files.getLastModifiedTime(file).toInstant(), encrypted);
+      return new SavedSnapshot(file, identities, id, time, encrypted);
     } catch (MvccException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -57,7 +57,9 @@ public record SavedSnapshot(
 
   @Override
   public Restored restore(RestoreConfig config, long wallMicros, long issued) throws IOException {
-    try (BackupFile backup = BackupFile.open(file, identities, config.dataDir().toAbsolutePath())) {
+    Path scratch = config.dataDir().toAbsolutePath();
+    try (BackupFile backup =
+        BackupFile.open(file, BackupStore.ITSELF, isEncrypted, identities, scratch)) {
       RestoredMemberWriter.Result result =
           new RestoredMemberWriter(config, RestoreProgress.NONE, true)
               .run(

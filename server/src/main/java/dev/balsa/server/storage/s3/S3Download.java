@@ -34,7 +34,7 @@ final class S3Download extends InputStream {
     this.connection = connection;
     this.name = name;
     GetObjectRequest whole =
-        GetObjectRequest.builder().bucket(location.bucket()).key(location.prefix() + name).build();
+        GetObjectRequest.builder().bucket(location.bucket()).key(location.key(name)).build();
     this.request = whole;
     this.body = connection.read(name, s3 -> s3.getObject(whole));
     this.sizeBytes = body.response().contentLength();

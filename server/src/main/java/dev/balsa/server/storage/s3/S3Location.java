@@ -79,6 +79,11 @@ public record S3Location(
     return text.equals("true");
   }
 
+  /** The key of an object below the prefix; for the empty name, that which the URL itself names. */
+  String key(String name) {
+    return name.isEmpty() ? prefix.substring(0, prefix.length() - 1) : prefix + name;
+  }
+
   /** The URL without options. */
   @Override
   public String toString() {

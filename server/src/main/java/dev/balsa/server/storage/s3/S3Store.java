@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
@@ -105,15 +108,32 @@ public final class S3Store implements BackupStore {
     return new S3Download(connection, location, name);
   }
 
+  /** Lists first, because a policy that allows only a folder refuses the key of its name. */
+  @Override
+  public Optional<Instant> timeAsFile() throws IOException {
+    if (location.prefix().isEmpty() || !list().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(head(ITSELF).lastModified());
+    } catch (IOException e) {
+      if (S3Error.of(e.getCause()).filter(S3Error::isMissing).isEmpty()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
   @Override
   public long sizeBytes(String name) throws IOException {
-    return connection
-        .call(
-            "read",
-            name,
-            s3 ->
-                s3.headObject(head -> head.bucket(location.bucket()).key(location.prefix() + name)))
-        .contentLength();
+    return head(name).contentLength();
+  }
+
+  private HeadObjectResponse head(String name) throws IOException {
+    return connection.call(
+        "read",
+        name,
+        s3 -> s3.headObject(head -> head.bucket(location.bucket()).key(location.key(name))));
   }
 
   @Override
