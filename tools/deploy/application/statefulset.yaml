@@ -11,6 +11,8 @@ spec:
     metadata: {labels: {app: orders}}
     spec:
       terminationGracePeriodSeconds: 60
+      # A new volume belongs to root. The image's user gets this group, whatever its own is, and so may write there.
+      securityContext: {fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch}
       containers:
         - name: orders
           image: REGISTRY/orders

@@ -98,6 +98,11 @@ class DeployingPageTest {
     }
   }
 
+  @Test
+  void anImageThatDoesNotRunAsRootMayWriteItsVolume() {
+    assertEquals(1000, value(statefulSet, "spec.template.spec.securityContext.fsGroup"));
+  }
+
   @Nested
   @Tag("extended")
   @TestInstance(TestInstance.Lifecycle.PER_CLASS)
