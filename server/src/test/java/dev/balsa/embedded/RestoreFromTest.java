@@ -222,6 +222,61 @@ class RestoreFromTest {
   }
 
   @Test
+  void aMemberWithoutItsVolumeStartsBesideItsBackupsOnlyIfItMayRestoreThem() {
+    archive(withBackups("volume"), "invoice 500");
+
+    assertRefused(withBackups("unmounted"), "missing volume: check that " + directory);
+    assertRefused(withBackups("unmounted"), "start with flag(\"balsa-backup-restore\", \"true\")");
+
+    for (String loss : List.of("unmounted", "lost-again")) {
+      archive(withBackups(loss).flag("balsa-backup-restore", "true"), "invoice 500");
+      assertRefused(withBackups("other"), "so no empty cluster is founded");
+    }
+    try (EmbeddedBalsa balsa = withBackups("last").flag("balsa-backup-restore", "true").start()) {
+      assertEquals("invoice 500", value(balsa));
+    }
+  }
+
+  @Test
+  void backupsWithoutTheNameOfTheirClusterPreventAnEmptyStartToo() throws IOException {
+    archive(withBackups("volume"), "of 0.3.0");
+    Files.delete(directory.resolve("backups").resolve(backups(".*\\.cluster").getFirst()));
+
+    assertRefused(withBackups("unmounted"), "To restore them, set restoreFrom() to that place");
+  }
+
+  @Test
+  void aClusterOfAnotherNameSharesTheDirectory() {
+    archive(withBackups("orders"), "first");
+    archive(withBackups("invoices").clusterName("invoices"), "second");
+  }
+
+  @Test
+  void anUnusedStoreRestartsBesideItsOwnBackupsButNotBesideThoseOfAnother() {
+    in("below-the-mount-point").start().close();
+    try (EmbeddedBalsa _ = withBackups("volume").start()) {
+      Eventually.until("a backup", () -> !backups(".*\\.db").isEmpty());
+    }
+    try (EmbeddedBalsa balsa = withBackups("volume").start()) {
+      put(balsa, "invoice 500");
+    }
+
+    assertRefused(withBackups("below-the-mount-point"), "so no empty cluster is founded");
+  }
+
+  @Test
+  void anUnusedStoreIsReplacedByTheBackupAlsoIfItIsEncrypted() throws IOException {
+    Path file = save(EmbeddedBalsa.builder());
+    Path key = Files.writeString(directory.resolve("key"), "ab".repeat(32));
+    for (var builder : List.of(in("plain"), in("encrypted").encryptionKey(key))) {
+      builder.start().close();
+      try (EmbeddedBalsa balsa = builder.restoreFrom(file).start()) {
+        assertEquals("swordfish", value(balsa));
+      }
+    }
+  }
+
+  @Test
   void membersThatCannotRestoreSaySo() {
     Path file = directory.resolve("backup.db");
     for (var builder : List.of(EmbeddedBalsa.builder(), in("data").members(3))) {

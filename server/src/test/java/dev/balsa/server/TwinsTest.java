@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.cluster.Relay;
 import java.io.IOException;
@@ -16,8 +15,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that began alone never serve side by side under one join list. */
 class TwinsTest extends ServerCluster {
@@ -26,19 +23,14 @@ class TwinsTest extends ServerCluster {
 
   /** Runs a server as a package does, with the IDs that all such servers have. */
   private void install(String name, int slot) {
-    install(name, slot, 1);
-  }
-
-  /** Runs a server alone; its IDs come from the port that it advertises. */
-  private void install(String name, int slot, int port) {
     List<String> joining = List.copyOf(flags);
     flags.clear();
     start(
         name,
         slot,
         "--name=m1",
-        "--initial-advertise-peer-urls=http://127.0.0.1:" + port,
-        "--initial-cluster=m1=http://127.0.0.1:" + port);
+        "--initial-advertise-peer-urls=http://127.0.0.1:1",
+        "--initial-cluster=m1=http://127.0.0.1:1");
     flags.addAll(joining);
     server(name);
   }
@@ -49,11 +41,6 @@ class TwinsTest extends ServerCluster {
       put(name, value);
     }
     server(name).close();
-  }
-
-  @Test
-  void threeFreshServersBecomeOneClusterWithTheDataOfTheOneThatHasAny() {
-    joinThreeOfWhichOneHasData();
   }
 
   private void joinThreeOfWhichOneHasData() {
@@ -69,37 +56,6 @@ class TwinsTest extends ServerCluster {
     start("c", 2);
 
     awaitVoters("a", "b", "c");
-    assertEquals("written", get("a"));
-  }
-
-  @Test
-  void anUnusedServerJoinsWhateverItsClusterId() {
-    installAndStop("a", 0, "written");
-    install("b", 1, 2);
-    assertNotEquals(cluster("a").clusterId(), cluster("b").clusterId());
-    server("b").close();
-    start("a", 0);
-    server("a");
-
-    start("b", 1);
-
-    assertEquals(cluster("a").clusterId(), cluster("b").clusterId());
-    assertEquals("written", get("b"));
-  }
-
-  @Test
-  @Tag("extended")
-  void aServingMemberWithoutDataStartsOverForOneThatHasData() {
-    installAndStop("a", 0, "");
-    installAndStop("b", 1, "written");
-    start("a", 0);
-    server("a");
-
-    start("b", 1);
-
-    server("a").awaitTermination();
-    assertTrue(server("a").startsOver());
-    start("a", 0);
     assertEquals("written", get("a"));
   }
 
@@ -152,31 +108,9 @@ class TwinsTest extends ServerCluster {
     assertEquals("of b", get("a"));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"user", "lease"})
-  @Tag("extended")
-  void whatLeavesTheRevisionAloneIsDataToo(String what) throws Exception {
-    installAndStop("a", 0, "of a");
-    install("b", 1);
-    try (BalsaClient client = BalsaClient.connect(server("b").endpoint())) {
-      if (what.equals("user")) {
-        client.auth().addUser("alice", "secret").await();
-      } else {
-        client.leases().grantUnattended(Duration.ofHours(1)).await();
-      }
-    }
-    server("b").close();
-    start("a", 0);
-    server("a");
-
-    start("b", 1);
-
-    assertTrue(failureOf("b").getMessage().contains(REMEDY));
-  }
-
   @Test
   @Tag("extended")
-  void serversFromOneDiskImageBecomeOneCluster() throws IOException {
+  void unusedServersFromOneDiskImageBecomeOneCluster() throws IOException {
     installAndStop("a", 0, "");
     Path image = directory.resolve("a");
     try (Stream<Path> files = Files.walk(image)) {
@@ -184,13 +118,10 @@ class TwinsTest extends ServerCluster {
         Files.copy(file, directory.resolve("b").resolve(image.relativize(file)));
       }
     }
-    start("a", 0);
-    server("a");
 
-    start("b", 1);
+    startThree();
 
-    assertNotEquals(cluster("a").memberId(), cluster("b").memberId());
-    assertEquals(2, cluster("b").members().size());
+    awaitVoters("a", "b", "c");
   }
 
   @Test

@@ -7,7 +7,6 @@ import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
-import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MemorySettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.member.MemberApi;
@@ -130,9 +129,7 @@ public final class BackupSetup implements AutoCloseable {
                 new BackupDirectory(
                     store,
                     memberApi.cluster().memberId(),
-                    JoinSettings.isOn(config)
-                        ? config.get(ClusterSettings.INITIAL_CLUSTER_TOKEN)
-                        : ""),
+                    config.get(ClusterSettings.INITIAL_CLUSTER_TOKEN)),
                 environment,
                 metrics.backup,
                 memberApi.reads()::catchUp,
@@ -177,10 +174,9 @@ public final class BackupSetup implements AutoCloseable {
    * @throws ConfigException if they are invalid
    */
   static void check(BalsaConfig config, Environment environment) {
-    if (config.get(BackupSettings.RESTORE)
-        && (!JoinSettings.isOn(config) || config.get(BackupSettings.DIRECTORY).isEmpty())) {
+    if (config.get(BackupSettings.RESTORE) && config.get(BackupSettings.DIRECTORY).isEmpty()) {
       throw new ConfigException(
-          "--balsa-backup-restore needs --balsa-join and --balsa-backup-dir; otherwise use --balsa-restore-from");
+          "--balsa-backup-restore needs --balsa-backup-dir; otherwise use --balsa-restore-from");
     }
     if (BackupSettings.lacksChoice(config)) {
       throw new ConfigException("--balsa-backup-dir is set, and " + CHOICE);

@@ -2,18 +2,24 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.client.pem.FileErrors;
 import dev.balsa.server.cluster.join.Backups;
+import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.Setting;
+import dev.balsa.server.member.HistoryId;
+import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.archive.BackupClaim;
+import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.backup.ClusterLabel;
 import dev.balsa.server.storage.directory.DataMoves;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.restore.BackupListing;
@@ -31,6 +37,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -71,15 +78,16 @@ final class FoundingBackups implements Backups, AutoCloseable {
     this.own = source(BackupSettings.DIRECTORY);
   }
 
+  /** Whether the settings name a place that may have backups. */
+  static boolean areConfigured(BalsaConfig config) {
+    return BackupSettings.restores(config) || !config.get(BackupSettings.DIRECTORY).isEmpty();
+  }
+
   private Optional<RestoreSource> source(Setting<String> place) {
     return config.get(place).isEmpty()
         ? Optional.empty()
         : Optional.of(
             new RestoreSource(config, environment, BackupSetup.store(place, config, environment)));
-  }
-
-  private List<RestoreSource> sources() {
-    return Stream.of(given, own).flatMap(Optional::stream).toList();
   }
 
   @Override
@@ -90,10 +98,13 @@ final class FoundingBackups implements Backups, AutoCloseable {
       // What this member cannot read may differ from what another one would restore.
       return given.isPresent()
           ? Finding.disputed(cannotRestore(FileErrors.say(e)))
-          : Finding.waitFor(
-              "cannot tell whether this cluster has backups, so no empty one is founded: "
-                  + FileErrors.say(e));
+          : Finding.waitFor(cannotTell(e));
     }
+  }
+
+  private static String cannotTell(IOException cause) {
+    return "cannot tell whether this cluster has backups, so no empty one is founded: "
+        + FileErrors.say(cause);
   }
 
   private String cannotRestore(String reason) {
@@ -102,16 +113,18 @@ final class FoundingBackups implements Backups, AutoCloseable {
   }
 
   private Finding inspect() throws IOException {
-    List<List<?>> present = new ArrayList<>();
-    for (RestoreSource source : sources()) {
-      present.add(source.version());
-    }
+    List<List<?>> present =
+        List.of(given.isEmpty() ? List.of() : given.get().version(), listOwn().files());
     if (found != null && present.equals(versions)) {
       return found.finding();
     }
     found = null;
     versions = present;
     return given.isPresent() ? inspectGiven(given.get()) : inspectOwn(own.orElseThrow());
+  }
+
+  private BackupListing listOwn() throws IOException {
+    return own.isEmpty() ? BackupListing.ofAll(List.of()) : own.get().list();
   }
 
   private Finding inspectGiven(RestoreSource source) throws IOException {
@@ -136,7 +149,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
     // No record tells of a restore before the backups began, or of a setting that has never acted.
     if (config.get(BackupSettings.RESTORE)
         && !source.isSamePlace(own.orElseThrow())
-        && !own.orElseThrow().list().isEmpty()) {
+        && !listOwn().isEmpty()) {
       throw new IOException(
           "%s asks for the backups in %s, which may be newer. Remove either that or %s"
               .formatted(
@@ -153,7 +166,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
     if (!BackupSettings.isOn(config)) {
       return Optional.empty();
     }
-    long highest = own.orElseThrow().list().highestRevision();
+    long highest = listOwn().highestRevision();
     return RestoreRecord.readAll(own.orElseThrow().store()).stream()
         .filter(record -> record.stateId() == state.id() && record.firstRevision() <= highest)
         .findFirst();
@@ -167,7 +180,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
       return waitFor(
           "has backups that do not name their cluster",
           "set " + BackupSettings.DIRECTORY + " to another place",
-          "");
+          "set " + BackupSettings.RESTORE_FROM + " to that place, or ");
     }
     String has =
         "has backups of the cluster \"%s\""
@@ -236,13 +249,12 @@ final class FoundingBackups implements Backups, AutoCloseable {
     // An encrypted member has already written its keys, and a restore overwrites nothing.
     String files = config.memberDir() + (walElsewhere ? " and " + config.walDir() : "");
     return Finding.waitFor(
-        ("%s %s, so no empty cluster is founded. To restore them, %sstop one member, %srun balsautl"
+        ("%s To restore them, %sstop one member, %srun balsautl"
                 + " snapshot restore --backup-dir '%s' --data-dir %s%s%s --name %s"
                 + " --initial-advertise-peer-urls %s, and"
                 + " start it again. To start empty, %s")
             .formatted(
-                own.orElseThrow().store(),
-                has,
+                refusal(has),
                 otherWay,
                 key.isEmpty() ? "" : "move everything in " + files + " away, ",
                 config.get(BackupSettings.DIRECTORY),
@@ -254,6 +266,12 @@ final class FoundingBackups implements Backups, AutoCloseable {
                     .map(URI::toString)
                     .collect(Collectors.joining(",")),
                 startEmpty));
+  }
+
+  private String refusal(String has) {
+    return ("%s %s, so no empty cluster is founded. The likely cause is a missing volume: check"
+            + " that %s is mounted.")
+        .formatted(own.orElseThrow().store(), has, config.dataDir());
   }
 
   /**
@@ -280,12 +298,54 @@ final class FoundingBackups implements Backups, AutoCloseable {
   }
 
   /**
-   * Restores a member without {@code --balsa-join}, and orders that its next start use the result.
-   * Only an operator can help it, so it does not wait.
+   * Whether the member's directory has backups that its unused store cannot have taken. A copy of a
+   * disk from before the first write has the same founding as the later backups.
    */
-  void restoreAlone() throws IOException {
+  boolean areOfOtherData() throws IOException {
+    List<String> founding =
+        DirectoryEntry.HISTORY.marker(environment.disk(), config.walDir()).values();
+    BackupListing listing = requireListing();
+    Map<BackupName, Long> claims = BackupClaim.foundings(listing.files());
+    return listing.highestRevision() > 1
+        || listing.backups().stream()
+            .map(backup -> HistoryId.format(claims.getOrDefault(backup, BackupClaim.UNKNOWN)))
+            .anyMatch(taker -> !founding.contains(taker));
+  }
+
+  private BackupListing requireListing() throws StartException {
+    try {
+      return listOwn();
+    } catch (IOException e) {
+      throw new StartException(cannotTell(e), e);
+    }
+  }
+
+  /**
+   * Returns if a member without {@code --balsa-join} may found an empty cluster. Only an operator
+   * can help it, so it does not wait.
+   *
+   * @throws RestartRequiredException if it has restored a backup, which the next start moves in
+   */
+  void beforeFounding(MemberConfig founder) throws IOException {
+    if (founder.firstMembers().size() > 1) {
+      // The other founders may have started first, and have taken backups already.
+      List<Long> others =
+          new ArrayList<>(founder.firstMembers().stream().map(MemberInfo::id).toList());
+      others.removeAll(List.of(founder.memberId()));
+      if (requireListing().backups().stream().anyMatch(each -> !others.contains(each.memberId()))) {
+        throw new StartException(
+            refusal("has backups that may be this cluster's")
+                + " If the data are lost, rebuild this member (balsactl member rebuild), or restore"
+                + " each member with balsautl snapshot restore. To start empty, set "
+                + BackupSettings.DIRECTORY
+                + " to another place");
+      }
+      return;
+    }
     Finding finding = check();
-    if (!finding.restorable()) {
+    if (finding.equals(Finding.NONE)) {
+      return;
+    } else if (!finding.restorable()) {
       throw new StartException(finding.reason());
     }
     long id = MemberIds.ofOther(environment.secrets("restored-id").nextLong() | 1);
@@ -293,6 +353,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
     DataMoves moves = new DataMoves(MemberFiles.of(environment.disk(), config));
     restore(new MemberInfo(id, config.name(), urls, List.of(), false), moves.prepareRestore());
     moves.orderMoveIn();
+    throw new RestartRequiredException("a backup was restored");
   }
 
   @Override
@@ -315,7 +376,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
             MemberFiles.of(environment.disk(), dataDir).walDir(),
             revision -> List.of(self),
             this::encryption);
-    long issued = own.isEmpty() ? 0 : own.get().list().highestRevision();
+    long issued = listOwn().highestRevision();
     RestorableState.Restored restored =
         state.restore(restore, environment.clock().wallMicros(), issued);
     RestoredMemberWriter.Result result = restored.result();
@@ -362,6 +423,6 @@ final class FoundingBackups implements Backups, AutoCloseable {
   /** Also ends a call that waits for a bucket. */
   @Override
   public void close() {
-    sources().forEach(source -> source.store().close());
+    Stream.of(given, own).flatMap(Optional::stream).forEach(source -> source.store().close());
   }
 }

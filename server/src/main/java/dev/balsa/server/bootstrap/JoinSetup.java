@@ -7,7 +7,6 @@ import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.cluster.join.JoinRules;
 import dev.balsa.server.cluster.join.Joiner;
 import dev.balsa.server.cluster.peer.JoinCalls;
-import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
@@ -131,8 +130,7 @@ final class JoinSetup implements AutoCloseable {
   }
 
   private Backups backups() {
-    if (config.get(BackupSettings.DIRECTORY).isEmpty()
-        && config.get(BackupSettings.RESTORE_FROM).isEmpty()) {
+    if (!FoundingBackups.areConfigured(config)) {
       return Backups.NONE;
     }
     backups = new FoundingBackups(config, platform.environment());

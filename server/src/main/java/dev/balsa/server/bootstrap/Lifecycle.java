@@ -9,6 +9,7 @@ import dev.balsa.server.cluster.join.Joiner;
 import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberRemovedException;
+import dev.balsa.server.member.OriginCheck;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
@@ -37,6 +38,7 @@ import java.util.function.Supplier;
  * <pre>
  *   prepare        lets StartPolicy decide, and finishes the moves that the last life has ordered
  *   findIdentity   with --balsa-join: asks the others who this member is, or if it may be rebuilt
+ *   checkOrigin    has the member's start end early if it finds an unused store that is in the way
  *   run            takes the member that the driver has started, or else startFailed the reason
  *   mayServe       completes when the member may get clients
  *   stop           hands over to the other members, unless the member has failed
@@ -73,6 +75,12 @@ public final class Lifecycle implements AutoCloseable {
   @FunctionalInterface
   public interface Attempt<T> {
     T start() throws IOException;
+  }
+
+  /** A question that may take a look at the backups. */
+  @FunctionalInterface
+  public interface Condition {
+    boolean holds() throws IOException;
   }
 
   private final MemberFiles files;
@@ -154,6 +162,23 @@ public final class Lifecycle implements AutoCloseable {
             ? Joiner.start(config, environment, network, backups, rules)
             : Joiner.startDamaged(config, environment, network, damage);
     return joiner;
+  }
+
+  /**
+   * Returns the check with which the member opens its data. An unused store counts as empty: where
+   * an empty member would do anything but found a cluster of one, the store is set aside before the
+   * member runs, and the next start is an empty member's.
+   *
+   * @param otherReason whether that is so without {@code --balsa-join}, too
+   */
+  public OriginCheck checkOrigin(OriginCheck next, Condition otherReason) {
+    return origin -> {
+      if (origin.unused() && found != null && (flags.join() || otherReason.holds())) {
+        new DataMoves(files).orderSetAsideUnused();
+        throw new RestartRequiredException("no client has written to this member's store");
+      }
+      next.check(origin);
+    };
   }
 
   /** Takes the member that has been started. */

@@ -1,7 +1,6 @@
 package dev.balsa.server.bootstrap;
 
 import dev.balsa.server.api.audit.AuditLog;
-import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
@@ -12,6 +11,7 @@ import dev.balsa.server.etcdcompat.takeover.EtcdTakeover;
 import dev.balsa.server.member.JoinedCluster;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberConfig;
+import dev.balsa.server.member.OriginCheck;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.maintenance.MemberTasks;
 import dev.balsa.server.platform.env.SupervisedEnvironment;
@@ -124,14 +124,17 @@ final class MemberSetup {
    */
   Member start(Action first, WaitingProbes probes, TlsServer tls, Metrics metrics, AuditLog audit)
       throws IOException {
-    boolean hasBackup = !config.get(BackupSettings.RESTORE_FROM).isEmpty();
-    if (hasBackup && first != Action.FOUND) {
-      LOG.info("starting with existing data; --balsa-restore-from acts only where there are none");
+    if (!config.get(BackupSettings.RESTORE_FROM).isEmpty() && first != Action.FOUND) {
+      LOG.info("found a store; --balsa-restore-from acts only if no client has written to it");
     }
+    boolean founds = first == Action.FOUND && !joins() && !IdentityResolver.joins(config);
     if (joins()) {
       probes.answer(join::waitingFor);
-    } else if (hasBackup && first == Action.FOUND && !IdentityResolver.joins(config)) {
-      restoreAlone(probes);
+    } else if (founds && BackupSettings.restores(config) && IdentityResolver.expectsPeers(config)) {
+      // A member that has lost its disk could not tell whether the others still have their data.
+      throw new ConfigException(
+          "a restore at the start needs --balsa-join or a single member; restore each member of a"
+              + " fixed list with balsautl snapshot restore");
     }
     MemberConfig memberConfig = MemberConfigFactory.of(config, platform.log());
     PeerLink.Network network;
@@ -146,11 +149,20 @@ final class MemberSetup {
           peerPort.network(
               memberConfig.membership().joined().map(JoinedCluster::members).orElse(List.of()));
     }
+    // Only its keys show whether an encrypted store without a log is empty.
+    if (founds && FoundingBackups.areConfigured(config) && prepare() == Action.FOUND) {
+      probes.answer(() -> "looking for backups, or restoring one");
+      try (FoundingBackups backups = new FoundingBackups(config, environment)) {
+        backups.beforeFounding(memberConfig);
+      }
+    }
+    OriginCheck origin =
+        lifecycle.checkOrigin(memberConfig.membership().originCheck(), this::replacesUnusedStore);
 
     var certificates = TlsConfigFactory.monitored(config, tls, peerPort, secret);
     member =
         Member.start(
-            memberConfig,
+            memberConfig.withOriginCheck(origin),
             environment,
             platform.store(),
             metrics,
@@ -169,22 +181,13 @@ final class MemberSetup {
     return member;
   }
 
-  /** Restores a cluster of one, and ends this start so that the next one moves the files in. */
-  private void restoreAlone(WaitingProbes probes) throws IOException {
-    if (IdentityResolver.expectsPeers(config)) {
-      // A member that has lost its disk could not tell whether the others still have their data.
-      throw new ConfigException(
-          "--balsa-restore-from needs --balsa-join or a single member; restore each member of a"
-              + " fixed list with balsautl snapshot restore");
+  /** Whether an empty member would restore, wait for others or refuse, and not serve alone. */
+  private boolean replacesUnusedStore() throws IOException {
+    if (BackupSettings.restores(config) || config.initialCluster().peerUrls().size() > 1) {
+      return true;
     }
-    prepareFiles((others, self) -> "");
-    // Only its keys show whether an encrypted store without a log is empty.
-    if (prepare() == Action.FOUND) {
-      probes.answer(() -> "restoring a backup");
-      try (FoundingBackups backups = new FoundingBackups(config, environment)) {
-        backups.restoreAlone();
-      }
-      throw new RestartRequiredException("a backup was restored");
+    try (FoundingBackups backups = new FoundingBackups(config, environment)) {
+      return backups.areOfOtherData();
     }
   }
 

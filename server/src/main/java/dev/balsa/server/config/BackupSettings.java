@@ -67,12 +67,11 @@ public final class BackupSettings {
           "1h",
           "Timeout after which the backup command is killed and retried.");
 
-  /** Whether a self-managing cluster without data restores itself. */
+  /** Whether a self-managing cluster or a single member without data restores itself. */
   public static final Setting<Boolean> RESTORE =
       Setting.off(
           "balsa-backup-restore",
-          "With --balsa-join: if all members have lost their data, restore the newest backup and"
-              + " archived log.");
+          "If all members have lost their data, restore the newest backup and archived log.");
 
   /** Empty for none. */
   public static final Setting<String> RESTORE_FROM =
@@ -108,6 +107,11 @@ public final class BackupSettings {
   /** Whether the settings ask this member to take scheduled backups. */
   public static boolean isOn(BalsaConfig config) {
     return !config.get(DIRECTORY).isEmpty() && !config.get(READ_ONLY);
+  }
+
+  /** Whether the settings ask for a restore if no member has data. */
+  public static boolean restores(BalsaConfig config) {
+    return config.get(RESTORE) || !config.get(RESTORE_FROM).isEmpty();
   }
 
   /** Whether the member is encrypted, and the user has not asked for plain backups. */

@@ -173,7 +173,7 @@ record Bootstrap(
         requireStart(files, found.with(contents(recovered, store, location.hadLog())));
       }
       location.noteLog();
-      return start(store, recovered, firstMembers);
+      return start(store, recovered, firstMembers, found.hasLog());
     } catch (IOException | RuntimeException | Error e) {
       recovered.wal().close();
       throw e;
@@ -210,7 +210,8 @@ record Bootstrap(
     return MemberIds.clusterId(firstMembers.stream().map(MemberInfo::id).toList());
   }
 
-  private Start start(Store store, Recovered recovered, List<MemberInfo> firstMembers)
+  private Start start(
+      Store store, Recovered recovered, List<MemberInfo> firstMembers, boolean hadLog)
       throws IOException {
     HardState state = recovered.hardState();
     List<Entry> entries = recovered.entries();
@@ -218,6 +219,17 @@ record Bootstrap(
     ClusterSnapshot facts = ClusterState.load(store).snapshot();
     List<String> repairs = new ArrayList<>(recovered.repairs());
     boolean fresh = state.isEmpty() && recovered.snapshot().isEmpty();
+    boolean unused =
+        hadLog
+            && membership.foundingVoters() == 0
+            && UnusedStore.is(store, facts, metadata, entries);
+    if (unused || !(fresh || membership.forceNewCluster())) {
+      membership
+          .originCheck()
+          .check(
+              new OriginCheck.Origin(
+                  metadata.clusterId(), facts.members(), isJustRestored(recovered, facts), unused));
+    }
     if (fresh && isFounder(metadata, firstMembers)) {
       // A new log, or one whose first batch was cut short by a crash: nothing was acknowledged
       // yet, so the batch is simply written again.
@@ -230,12 +242,6 @@ record Bootstrap(
       recovered.wal().append(state, entries, true);
     } else if (fresh) {
       entries = List.of(); // the leader sends all entries, again if necessary
-    } else if (!membership.forceNewCluster()) {
-      membership
-          .originCheck()
-          .check(
-              new OriginCheck.Origin(
-                  metadata.clusterId(), facts.members(), isJustRestored(recovered, facts)));
     }
 
     long applied = store.appliedIndex();

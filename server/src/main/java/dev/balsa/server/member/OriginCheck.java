@@ -1,7 +1,7 @@
 package dev.balsa.server.member;
 
-import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.MemberInfo;
+import java.io.IOException;
 import java.util.List;
 
 /** Checks at the start whether a member's data belong to the intended cluster. */
@@ -17,8 +17,10 @@ public interface OriginCheck {
    * @param members all members of that cluster, as far as the store has applied the log
    * @param justRestored whether the data were restored by a tool and no member has started with
    *     them yet
+   * @param unused whether the member has founded the cluster alone, without a join list, and no
+   *     client has ever written to it
    */
-  record Origin(long clusterId, List<MemberInfo> members, boolean justRestored) {
+  record Origin(long clusterId, List<MemberInfo> members, boolean justRestored, boolean unused) {
     public Origin {
       members = List.copyOf(members);
     }
@@ -27,7 +29,7 @@ public interface OriginCheck {
   /**
    * Called before the member votes or serves clients.
    *
-   * @throws StartException if the data belong to another cluster
+   * @throws IOException if the member must not start with these data
    */
-  void check(Origin origin) throws StartException;
+  void check(Origin origin) throws IOException;
 }

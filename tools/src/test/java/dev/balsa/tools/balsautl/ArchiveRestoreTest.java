@@ -24,6 +24,7 @@ import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.SingleServer;
 import dev.balsa.server.config.BackupSettings;
+import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.BackupClaim;
@@ -97,6 +98,7 @@ class ArchiveRestoreTest extends OwnDirectory {
   private BalsaServer member(Path data, String recipient, String command) throws IOException {
     BalsaServer member =
         SingleServer.onFreePort(data)
+            .set(ClusterSettings.INITIAL_CLUSTER_TOKEN, data.getFileName().toString())
             .set(BackupSettings.DIRECTORY, backups.toString())
             .set(BackupSettings.LAG, Duration.ofSeconds(1))
             .set(BackupSettings.RECIPIENT, recipient)
@@ -434,7 +436,8 @@ class ArchiveRestoreTest extends OwnDirectory {
         HeldState state = new HeldState(member.clientPort())) {
       state.put("greeting", "hello again", 0);
     }
-    List<String> all = names(backups).stream().filter(name -> !name.endsWith("delivered")).toList();
+    List<String> all =
+        names(backups).stream().filter(name -> !name.matches(".*(delivered|\\.cluster)")).toList();
     try (BalsaServer member = member("", command)) {
       Eventually.until("all files are copied", () -> names(away).containsAll(all));
       assertEquals(1, member.clientAddresses().size());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.embedded.ClusterAdmin;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
@@ -25,6 +26,7 @@ import dev.balsa.tools.balsautl.FaultyProxy.Fault;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,6 +73,14 @@ class ObjectStorageTest extends OwnDirectory {
         .set(BackupSettings.LAG, Duration.ofSeconds(1));
   }
 
+  /** Only a member with data starts while it cannot read its backups. */
+  private void writeWithoutBackups() throws IOException {
+    try (BalsaServer server = SingleServer.onFreePort(directory.resolve("member")).start();
+        BalsaClient client = BalsaClient.connect(server.endpoint())) {
+      client.kv().put("earlier", "data").await();
+    }
+  }
+
   private static List<BackupName> backups(BackupStore store) throws IOException {
     return store.list().stream().flatMap(name -> BackupName.parse(name).stream()).toList();
   }
@@ -96,7 +106,8 @@ class ObjectStorageTest extends OwnDirectory {
       write(store, "not-ours.txt", new byte[1]);
       client.kv().put("greeting", "hello").await();
       Eventually.until("a backup", () -> !backups(store).isEmpty());
-      List<String> early = store.list();
+      List<String> early =
+          store.list().stream().filter(name -> !name.endsWith(".cluster")).toList();
       client.kv().put("greeting", "again").await();
       Eventually.value(
           "early files are removed",
@@ -126,10 +137,38 @@ class ObjectStorageTest extends OwnDirectory {
           "only in the log", client.kv().get("greeting").await().orElseThrow().value().utf8());
     }
     SingleServer empty = SingleServer.onFreePort(directory.resolve("empty"));
+    String refusal =
+        assertThrows(IOException.class, empty.set(BackupSettings.DIRECTORY, url)::start)
+            .getMessage();
+    assertTrue(refusal.contains("missing volume"), refusal);
     try (BalsaServer server = empty.set(BackupSettings.RESTORE_FROM, url).start();
         BalsaClient client = BalsaClient.connect(server.endpoint())) {
       assertEquals(
           "only in the log", client.kv().get("greeting").await().orElseThrow().value().utf8());
+    }
+  }
+
+  @Test
+  void aMemberStartsFromASnapshotInABucket() throws Exception {
+    String url = s3.newBucket("saved");
+    Path file = directory.resolve("monday.db");
+    try (BalsaServer server = SingleServer.onFreePort(directory.resolve("member")).start();
+        BalsaClient client = BalsaClient.connect(server.endpoint());
+        BackupStore store = open(url)) {
+      client.kv().put("greeting", "hello").await();
+      new ClusterAdmin(client).saveSnapshot(file);
+      write(store, "monday.db", Files.readAllBytes(file));
+    }
+    SingleServer empty = SingleServer.onFreePort(directory.resolve("empty"));
+    empty.set(BackupSettings.RESTORE_FROM, url.replace("?", "tuesday.db?"));
+    String refusal = assertThrows(IOException.class, empty::start).getMessage();
+    assertTrue(
+        refusal.contains("tuesday.db, so no cluster is founded: it does not exist"), refusal);
+
+    empty.set(BackupSettings.RESTORE_FROM, url.replace("?", "monday.db?"));
+    try (BalsaServer server = empty.start();
+        BalsaClient client = BalsaClient.connect(server.endpoint())) {
+      assertEquals("hello", client.kv().get("greeting").await().orElseThrow().value().utf8());
     }
   }
 
@@ -255,6 +294,7 @@ class ObjectStorageTest extends OwnDirectory {
   @Test
   @Tag("extended")
   void aBucketThatNeverAnswersDelaysNoWriteAndDoesNotPreventAStop() throws Exception {
+    writeWithoutBackups();
     AtomicInteger hanging = new AtomicInteger();
     try (FaultyProxy proxy =
         new FaultyProxy(
@@ -266,7 +306,7 @@ class ObjectStorageTest extends OwnDirectory {
       try (BalsaServer server = member(S3Server.url("silent", proxy.port())).start();
           BalsaClient client = BalsaClient.connect(server.endpoint())) {
         Eventually.value("both agents hang", hanging::get, seen -> seen >= 2);
-        assertEquals(2, client.kv().put("greeting", "hello").await().revision());
+        assertEquals(3, client.kv().put("greeting", "hello").await().revision());
       }
       assertTrue(hanging.get() < 10, "the stop waited for all retries");
     }
@@ -274,6 +314,11 @@ class ObjectStorageTest extends OwnDirectory {
 
   @Test
   void aMissingBucketIsNamedAndBackupsBeginOnceItExists() throws Exception {
+    String refusal =
+        assertThrows(IOException.class, member(S3Server.url("late", s3.port()))::start)
+            .getMessage();
+    assertTrue(refusal.matches("cannot tell whether .* does not exist; create it"), refusal);
+    writeWithoutBackups();
     AtomicBoolean asked = new AtomicBoolean();
     try (FaultyProxy proxy =
         new FaultyProxy(

@@ -245,6 +245,7 @@ class RunbooksTest {
     startWithGreeting("balsa", 1, 2, 3);
     site.machine(3).close();
     site.ctl(M1, "put greeting again");
+    site.start("balsa", 4); // as the package does when it is installed
     site.follow("operations.md", "Replace a member");
     assertEquals("again", value(M4, "greeting"));
     assertVoters(M4, "m1", "m2", "m4");

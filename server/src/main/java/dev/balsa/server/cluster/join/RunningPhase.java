@@ -253,11 +253,9 @@ final class RunningPhase implements Phase {
     }
   }
 
-  /** Nothing that a twin says is about this cluster. One that is about to join needs no alarm. */
+  /** Nothing that a twin says is about this cluster. */
   private void noteTwin(Report self, Report twin) {
-    if (self.getHasLeader()
-        && !TwinPolicy.yields(self, twin)
-        && (twin.getHasLeader() || (twin.getPending() && !TwinPolicy.isDisposable(twin)))) {
+    if (self.getHasLeader() && !TwinPolicy.yields(self, twin) && TwinPolicy.leads(twin)) {
       alarm.raise(new Lineage(self, twin));
     }
   }

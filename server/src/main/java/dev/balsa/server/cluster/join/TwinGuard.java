@@ -6,8 +6,6 @@ import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.HistoryId;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.platform.errors.StartException;
-import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.state.auth.AuthSnapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +25,6 @@ public final class TwinGuard {
 
   /** The kind of the notice that says why a member does not serve yet. */
   public static final String NOTICE = "twin";
-
-  private static final Log LOG = Log.of(TwinGuard.class);
 
   private final JoinContext context;
   private final Member member;
@@ -58,16 +54,9 @@ public final class TwinGuard {
     return mayServe.isDone();
   }
 
-  /** Completes a report that has the members and the revision. */
+  /** Completes a report that has the members. */
   void describe(Report.Builder report) {
-    AuthSnapshot auth = member.api().authority().snapshot();
-    boolean unused =
-        member.ready().isDone()
-            && report.getRevision() == 1
-            && member.store().leases().size() == 0
-            && auth.userNames().isEmpty()
-            && auth.roleNames().isEmpty();
-    report.setFoundingId(cluster.foundingId()).setUnused(unused);
+    report.setFoundingId(cluster.foundingId());
     report.setPending(pending && !member.failure().isDone());
     if (!mayServe.isDone() && TwinPolicy.isOnlyVoter(report.buildPartial())) {
       report.setHasLeader(false); // so that no member joins it
@@ -159,12 +148,6 @@ public final class TwinGuard {
 
   private void giveWay(Report self, Report twin) throws IOException {
     String found = describe(twin);
-    if (pending && TwinPolicy.isDisposable(self)) {
-      LOG.warn(found + "; no client has written here, so this member joins it instead");
-      context.moves().orderSetAsideUnused();
-      member.stop(new RestartRequiredException(found));
-      return;
-    }
     IOException cause =
         pending
             ? new StartException(

@@ -8,15 +8,14 @@ import java.util.List;
 
 /**
  * Decides which of two twins goes on. Twins are clusters with one name and separate logs: servers
- * that each began alone, or were started from one disk image.
+ * that each began alone, or were started from one disk image. Each has data, because an unused
+ * store is set aside before its member runs.
  */
 final class TwinPolicy {
 
-  /** A member of an earlier release never reports that it is unused, or that it waits. */
   private static final Comparator<Report> RANK =
       Comparator.<Report, Boolean>comparing(report -> voters(report).size() > 1)
           .thenComparing(report -> report.getMembersCount() > 1)
-          .thenComparing(report -> !report.getUnused())
           .thenComparing(Report::getHasLeader);
 
   private TwinPolicy() {}
@@ -38,15 +37,16 @@ final class TwinPolicy {
 
   /**
    * A cluster ID comes from names and URLs, so it differs between servers that began alone with
-   * their own. A restore or a recovery is meant to replace another cluster; beside one with data,
-   * it goes on, and raises an alarm.
+   * their own. A restore or a recovery is meant to replace another cluster, so it goes on, and
+   * raises an alarm.
    */
   private static boolean areNamesakes(Report one, Report other) {
     return one.getClusterId() != 0
         && other.getClusterId() != 0
         && one.getClusterName().equals(other.getClusterName())
         && (isOnlyVoter(one) || isOnlyVoter(other))
-        && (isDisposable(one) || isDisposable(other) || !(isSuccessor(one) || isSuccessor(other)));
+        && !isSuccessor(one)
+        && !isSuccessor(other);
   }
 
   private static boolean isSuccessor(Report member) {
@@ -59,19 +59,11 @@ final class TwinPolicy {
   }
 
   /**
-   * Whether a member has to give way to a twin. One with other voters never does. Of two equals
-   * with data, each does: only an operator knows which data count.
+   * Whether a member has to give way to a twin. One with other voters never does. Of two equals,
+   * each does: only an operator knows which data count.
    */
   static boolean yields(Report self, Report twin) {
-    int order = RANK.compare(self, twin);
-    return isOnlyVoter(self)
-        && leads(twin)
-        && (order == 0 ? !isDisposable(self) || self.getProcess() < twin.getProcess() : order < 0);
-  }
-
-  /** Whether neither a client nor another member has anything in a member's cluster. */
-  static boolean isDisposable(Report member) {
-    return member.getUnused() && member.getMembersCount() == 1;
+    return isOnlyVoter(self) && leads(twin) && RANK.compare(self, twin) <= 0;
   }
 
   static boolean isOnlyVoter(Report member) {

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 final class AuthTables {
 
   /** The auth revision of a cluster that never had a user or a role. */
-  private static final long FIRST_REVISION = 1;
+  static final long FIRST_REVISION = 1;
 
   private static final byte[] ENABLED = bytes("authEnabled");
   private static final byte[] REVISION = bytes("authRevision");

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The file {@code balsa-8e9e05c52164694d.cluster}, which holds the name of the self-managing
- * cluster that a member's backups belong to. IDs change with every founding, so only the name tells
- * a cluster without disks which backups are its own.
+ * The file {@code balsa-8e9e05c52164694d.cluster}, which holds the name of the cluster that a
+ * member's backups belong to. IDs change with every founding, so only the name tells a cluster
+ * without disks which backups are its own.
  */
 public final class ClusterLabel {
 

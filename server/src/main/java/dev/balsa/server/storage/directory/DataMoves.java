@@ -40,7 +40,7 @@ public final class DataMoves {
   private static final String DAMAGED = "damaged";
 
   /** Takes the place of a member ID for a cluster of one to which no client has written. */
-  private static final String UNUSED = "unused";
+  static final String UNUSED = "unused";
 
   private static final int COPY_BYTES = 1 << 20;
 

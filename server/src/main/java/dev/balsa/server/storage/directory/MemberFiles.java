@@ -83,6 +83,14 @@ public record MemberFiles(Disk disk, Path dataDir, Path walDir) {
     return List.copyOf(copies);
   }
 
+  /** The same without the unused stores, which hold nothing. */
+  public List<Path> formerData() throws IOException {
+    String unused = DirectoryEntry.SET_ASIDE.with(DataMoves.UNUSED);
+    return setAside().stream()
+        .filter(copy -> !copy.getFileName().toString().startsWith(unused))
+        .toList();
+  }
+
   /**
    * Records that another process runs under this member's ID. That outlasts the process: restarted
    * during a partition, a copy could otherwise complete a second quorum.

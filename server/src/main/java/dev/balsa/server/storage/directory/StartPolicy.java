@@ -35,6 +35,7 @@ import java.util.Optional;
  * before it writes an entry. A file that it then finds damaged has the effect of {@code
  * member/damaged}, until the file is put back; a missing encryption key ends the start. The other
  * members have their say only afterwards, and may still turn away a member that founds or resumes.
+ * A store to which no client has written is not data, and may be set aside then, too.
  *
  * <p>[INVARIANT] No start serves a store with another cluster's log, or begins a new log beside
  * existing data. None gives up data: only the cluster can allow a rebuild, and the data are set

@@ -17,7 +17,7 @@ record ExposedCopies(Disk plainDisk, Path dataDir, Path walDir) {
   /** The copies that are not fully encrypted under this key of the operator. */
   List<Path> notUnder(String operatorKey) throws IOException {
     List<Path> exposed = new ArrayList<>();
-    for (Path copy : new MemberFiles(plainDisk, dataDir, walDir).setAside()) {
+    for (Path copy : new MemberFiles(plainDisk, dataDir, walDir).formerData()) {
       if (!isUnder(operatorKey, DirectoryEntry.MEMBER.in(copy)) && !isUnder(operatorKey, copy)) {
         exposed.add(copy);
       }

@@ -47,16 +47,19 @@ public record BackupListing(List<String> files, Set<Long> own, Set<Long> foreign
 
   /** Whether there is no backup that may be this cluster's. */
   public boolean isEmpty() {
-    return foreign.equals(writers(files));
+    return backups().isEmpty();
+  }
+
+  /** The backups that may be this cluster's. */
+  public List<BackupName> backups() {
+    return ArchiveDirectory.backupsIn(files).stream()
+        .filter(backup -> !foreign.contains(backup.memberId()))
+        .toList();
   }
 
   /** The highest revision of the backups that may be this cluster's; 0 if there is none. */
   public long highestRevision() {
-    return ArchiveDirectory.backupsIn(files).stream()
-        .filter(backup -> !foreign.contains(backup.memberId()))
-        .mapToLong(BackupName::revision)
-        .max()
-        .orElse(0);
+    return backups().stream().mapToLong(BackupName::revision).max().orElse(0);
   }
 
   /**

@@ -107,7 +107,7 @@ public final class DataDirectories {
             || disk.exists(DirectoryEntry.UNFINISHED_OLD.in(dataDir)),
         DirectoryEntry.CLUSTER_FORMAT.marker(disk, files.walDir()).number(),
         new DataMoves(files).areOrdered(),
-        !files.setAside().isEmpty() || !DirectoryEntry.REBUILT.listIn(disk, dataDir).isEmpty(),
+        !files.formerData().isEmpty() || !DirectoryEntry.REBUILT.listIn(disk, dataDir).isEmpty(),
         new DamageMarker(disk, files.memberDir()).read(),
         etcd(files),
         log(files),
