@@ -7,6 +7,7 @@ import dev.balsa.raft.Message;
 import dev.balsa.server.api.audit.AuditFilter;
 import dev.balsa.server.cluster.join.JoinRules;
 import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.OriginCheck;
 import dev.balsa.server.member.membership.AutopilotPolicy;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.wal.disk.Disk;
@@ -66,6 +67,11 @@ class InjectionPoints {
 
   JoinRules joinRules() {
     return JoinRules.SAFE;
+  }
+
+  /** What a machine does about the data that its start has opened. */
+  OriginCheck originCheck(Machine machine, OriginCheck real) {
+    return real;
   }
 
   /** The ID by which a member knows its files in a backup directory. */

@@ -12,6 +12,7 @@ import dev.balsa.server.member.MaintenanceConfig;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.NodeConfig;
+import dev.balsa.server.member.OriginCheck;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.platform.errors.DataDamagedException;
@@ -73,6 +74,11 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
   /** Whether the data on this disk began without a join list. */
   private boolean twin;
 
+  /** Whether a client has written to them. */
+  boolean written;
+
+  private final Installation installation;
+
   /** Its {@code --balsa-voters}. */
   private int voters;
 
@@ -90,6 +96,7 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
     this.voters = world.settings.managed.voters();
     this.delays = SimRandom.of(seed, "start");
     this.ephemeral = delays.oneIn(world.settings.managed.ephemeralOneIn());
+    this.installation = new Installation(this, seed);
     this.zone = "zone-" + place % world.settings.managed.zones();
   }
 
@@ -131,8 +138,14 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
   void wipe() {
     super.wipe();
     twin = false;
+    written = false;
     memberId = 0;
     clusterId = 0;
+  }
+
+  /** Lets the next start of an empty machine be that of a freshly installed package. */
+  void install() {
+    installation.order();
   }
 
   /** Sets or clears {@code --force-new-cluster} for the next start. */
@@ -192,7 +205,9 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
       clusterId = 0;
       logs++;
     }
-    if (standalone != null) {
+    if (installation.begins(process)) {
+      return;
+    } else if (standalone != null) {
       start(new Identity(standalone.id(), List.of(standalone), 0, false, Optional.empty(), false));
       return;
     }
@@ -297,8 +312,12 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
   }
 
   private void start(Identity identity) {
+    OriginCheck origin = lifecycle.checkOrigin(OriginCheck.NONE, () -> false);
     try {
-      startMember(identity.applyTo(memberConfig()));
+      startMember(
+          identity
+              .applyTo(memberConfig())
+              .withOriginCheck(world.injectionPoints.originCheck(this, origin)));
     } catch (IOException | MvccException failure) {
       startFailed(failure);
       return;
@@ -467,6 +486,7 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
 
   @Override
   void closeProcess() {
+    installation.close();
     lifecycle.close();
     super.closeProcess();
     lifecycle.recordFailure();

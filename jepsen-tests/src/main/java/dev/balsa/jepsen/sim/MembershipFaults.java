@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /**
  * What happens to a self-managing cluster besides the faults of {@link SimNemesis}: machines come,
- * go, move and lose their disks, DNS fails, and an operator interferes.
+ * go, move, lose their disks and are reinstalled, DNS fails, and an operator interferes.
  */
 final class MembershipFaults {
 
@@ -21,6 +21,7 @@ final class MembershipFaults {
   private final SimWorld world;
   private final ManagedCluster cluster;
   private final SimRandom random;
+  private final SimRandom installations;
   private boolean over;
 
   /** Removals that an operator repeats, and damaged disks that have yet to be replaced. */
@@ -30,6 +31,7 @@ final class MembershipFaults {
     this.world = world;
     this.cluster = cluster;
     this.random = SimRandom.of(world.seed, "membership faults");
+    this.installations = SimRandom.of(world.seed, "installations");
   }
 
   void start() {
@@ -113,7 +115,15 @@ final class MembershipFaults {
         && cluster.machines().size() < MAX_RUNNING
         && world.machines.size() < ManagedCluster.CAPACITY - RESERVE) {
       count("machine added");
-      cluster.addMachine().boot();
+      ManagedMachine added = cluster.addMachine();
+      installSometimes(added);
+      added.boot();
+    }
+  }
+
+  private void installSometimes(ManagedMachine empty) {
+    if (!world.settings.managed.onlyDnsFaults() && installations.nextBoolean()) {
+      empty.install();
     }
   }
 
@@ -122,6 +132,7 @@ final class MembershipFaults {
       count(cluster.checks.newest() == null ? "wipe during founding" : "wipe");
       powerOff(machine);
       cluster.wipe(machine);
+      installSometimes(machine);
       if (random.nextBoolean()) {
         cluster.move(machine);
       }
@@ -244,6 +255,7 @@ final class MembershipFaults {
     if (!machine.isRetired() && machine.id() == memberId) {
       powerOff(machine);
       cluster.wipe(machine);
+      installSometimes(machine);
     }
   }
 

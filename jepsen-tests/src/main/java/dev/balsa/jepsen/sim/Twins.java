@@ -1,8 +1,8 @@
 package dev.balsa.jepsen.sim;
 
-import dev.balsa.server.state.apply.MemberInfo;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -10,17 +10,19 @@ import java.util.TreeSet;
 /**
  * New machines each run a cluster of one with the same flags, and so with the same IDs. They share
  * a backup directory, and clients write to some. Then they get {@code --balsa-join}. Two foundings
- * must never serve while they reach each other, and none may give up data ({@code twins}).
+ * must never serve while they reach each other, none may give up data, and no machine may answer
+ * from an empty store while another has data ({@code twins}).
  */
 final class Twins {
   private static final long STEP_NANOS = 50_000_000L;
-  private static final MemberInfo PACKAGED =
-      new MemberInfo(0x7e1, "default", List.of("http://localhost:2380"), List.of(), false);
 
   private final Episode episode;
   private final SimWorld world;
   private final SimRandom random;
   private final List<ManagedMachine> machines = new ArrayList<>();
+
+  /** The number of machines to which clients have written while they ran alone. */
+  private long withData;
 
   Twins(Episode episode) {
     this.episode = episode;
@@ -43,21 +45,27 @@ final class Twins {
     runAlone();
     join();
     keepOne();
+    reinstallOne();
+    if (withData <= 1) {
+      episode.requireWrites("twins");
+    }
   }
 
   private void runAlone() {
     SharedBackups backups = new SharedBackups();
     boolean shares = random.oneIn(2);
     for (ManagedMachine machine : machines) {
-      machine.runAlone(PACKAGED);
+      machine.runAlone(Installation.MEMBER);
       machine.sharedBackups = shares ? backups.mountOn(machine) : null;
       machine.boot();
       episode.await(machine::serves, "a cluster of one serves");
-      for (int i = random.oneIn(2) ? 0 : (int) random.between(1, 5); i > 0; i--) {
+      for (int i = random.oneIn(3) ? (int) random.between(1, 5) : 0; i > 0; i--) {
         episode.write(machine);
+        machine.written = true;
       }
       episode.pass(random.logBetween(1, SimBackups.INTERVAL_NANOS / 4));
     }
+    withData = machines.stream().filter(machine -> machine.written).count();
     if (shares) {
       world.count("mistake shared-backups");
       for (int round = 0; round < 4; round++) {
@@ -80,6 +88,7 @@ final class Twins {
       episode.isolate(List.of(random.pick(machines)));
     }
     List<ManagedMachine> order = new ArrayList<>(machines);
+    Collections.rotate(order, random.nextInt(order.size()));
     order.add(random.pick(machines));
     order.add(random.pick(machines));
     for (ManagedMachine machine : order) {
@@ -102,9 +111,20 @@ final class Twins {
   private void watch(long nanos, boolean reachEachOther) {
     for (long passed = 0; passed < nanos; passed += STEP_NANOS) {
       episode.pass(STEP_NANOS);
+      machines.forEach(this::requireData);
       if (reachEachOther) {
         requireOne(machines.stream().filter(Twins::isOnlyVoter).toList());
       }
+    }
+  }
+
+  private void requireData(ManagedMachine machine) {
+    if (withData > 0
+        && machine.joiner() != null
+        && machine.serves()
+        && machine.store().view().revision() == 1) {
+      throw BrokenPromiseException.safety(
+          "twins", machine.name() + " serves an empty store: " + world.statuses());
     }
   }
 
@@ -134,7 +154,7 @@ final class Twins {
   private void keepOne() {
     List<ManagedMachine> stuck = new ArrayList<>();
     for (ManagedMachine machine : machines) {
-      if (machine.id() == PACKAGED.id() && !machine.serves()) {
+      if (machine.id() == Installation.MEMBER.id() && !machine.serves()) {
         if (machine.isUp()) {
           machine.kill();
         }
@@ -145,7 +165,7 @@ final class Twins {
       stuck.remove(random.pick(stuck));
     }
     for (ManagedMachine machine : stuck) {
-      if (!machine.hasStoredData()) {
+      if (!machine.written) {
         throw BrokenPromiseException.safety(
             "twins", machine.name() + " is unused, but has not joined");
       }
@@ -154,6 +174,20 @@ final class Twins {
     machines.forEach(Machine::boot);
     episode.await(this::areOneCluster, "the twins are one cluster");
     episode.write(random.pick(machines));
+  }
+
+  /** Its unused store has the IDs of the founder, if the cluster has grown from one machine. */
+  private void reinstallOne() {
+    episode.converge("the configured number of members vote");
+    if (episode.voters().size() >= 3) {
+      ManagedMachine machine = random.pick(machines);
+      machine.kill();
+      world.managed.wipe(machine);
+      machine.install();
+      machine.boot();
+      episode.write(random.pick(episode.allBut(List.of(machine))));
+      episode.await(this::areOneCluster, "the reinstalled machine has joined");
+    }
   }
 
   private boolean areOneCluster() {
@@ -165,7 +199,7 @@ final class Twins {
 
   /** Checks a machine that has set aside the data with which it began alone. */
   static void givesUpData(ManagedMachine machine) {
-    if (machine.hasStoredData()) {
+    if (machine.written) {
       throw BrokenPromiseException.safety("twins", machine.name() + " has given up written data");
     }
     machine.world.count("twins that joined another");

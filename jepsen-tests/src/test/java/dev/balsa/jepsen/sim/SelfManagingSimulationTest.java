@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import dev.balsa.server.cluster.join.JoinProto.Report;
 import dev.balsa.server.cluster.join.JoinRules;
 import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.OriginCheck;
 import dev.balsa.server.member.membership.AutopilotPolicy;
 import dev.balsa.server.member.membership.Step;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -57,6 +58,7 @@ class SelfManagingSimulationTest {
         List.of(
             "fault crash-during-founding",
             "fault wipe",
+            "fault unused-store",
             "fault all-at-new-addresses",
             "fault dns",
             "fault machine-added",
@@ -157,6 +159,41 @@ class SelfManagingSimulationTest {
                 return false; // equal cluster IDs pass for one cluster
               }
             }));
+  }
+
+  @Test
+  @Tag("extended")
+  void anUnusedStoreThatCountsAsDataIsFound() {
+    InjectionPoints bug =
+        new InjectionPoints() {
+          @Override
+          OriginCheck originCheck(Machine machine, OriginCheck real) {
+            return OriginCheck.NONE;
+          }
+        };
+    assertFound("one-cluster", bug);
+    assertFound("twins", bug);
+  }
+
+  @Test
+  @Tag("extended")
+  void judgingAStoreWithoutItsLogIsFound() {
+    assertFound(
+        "twins",
+        new InjectionPoints() {
+          @Override
+          OriginCheck originCheck(Machine machine, OriginCheck real) {
+            boolean looksUnused =
+                machine.id() == Installation.MEMBER.id() && !machine.hasStoredData();
+            return origin ->
+                real.check(
+                    new OriginCheck.Origin(
+                        origin.clusterId(),
+                        origin.members(),
+                        origin.justRestored(),
+                        origin.unused() || (looksUnused && origin.members().size() <= 1)));
+          }
+        });
   }
 
   @Test
