@@ -6,6 +6,7 @@ import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.SortOrder;
 import dev.balsa.mvcc.SortTarget;
 import dev.balsa.mvcc.View;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -110,24 +111,25 @@ final class KeyTree {
   }
 
   /**
-   * Finds the keys of a range that contain a text anywhere, ignoring the case of ASCII letters. If
-   * the name of a branch contains the text, the result is the branch instead of all its keys,
-   * unless it reaches out of the range: the caller may have no permission to count the keys there.
+   * Finds the keys of a range that contain a text anywhere, ignoring case. If the name of a branch
+   * contains the text, the result is the branch instead of all its keys, unless it reaches out of
+   * the range: the caller may have no permission to count the keys there.
    *
    * @param from as for {@link #read}
    * @return up to {@code limit} entries; fewer, with a next page, if many keys had to be searched
    */
   Level search(byte[] text, KeyRange range, byte[] from, int limit) {
     KeyRange whole = range.isSingle() ? new KeyRange(range.key(), successor(range.key())) : range;
+    byte[] folded = folded(text);
     return whole.isEmpty()
         ? new Level(List.of(), null, 0)
-        : collect(whole, from, limit, each -> matchOf(text, whole, each));
+        : collect(whole, from, limit, each -> matchOf(text, folded, whole, each));
   }
 
   /** Null if the key does not contain the text. */
-  private Entry matchOf(byte[] text, KeyRange whole, KeyValue candidate) {
+  private Entry matchOf(byte[] text, byte[] folded, KeyRange whole, KeyValue candidate) {
     byte[] key = candidate.key();
-    int found = indexOfIgnoringCase(text, key);
+    int found = indexOfIgnoringCase(text, folded, key);
     if (found < 0) {
       return null;
     }
@@ -225,27 +227,48 @@ final class KeyTree {
 
   private static int indexOf(byte[] wanted, byte[] text, int from) {
     for (int i = from; wanted.length > 0 && i <= text.length - wanted.length; i++) {
-      if (Arrays.equals(text, i, i + wanted.length, wanted, 0, wanted.length)) {
+      if (isAt(wanted, text, i)) {
         return i;
       }
     }
     return -1;
   }
 
-  private static int indexOfIgnoringCase(byte[] wanted, byte[] text) {
+  /** The wanted bytes also match as they are, because they may be a part of a character. */
+  private static int indexOfIgnoringCase(byte[] wanted, byte[] foldedWanted, byte[] text) {
+    byte[] folded = folded(text);
     for (int i = 0; i <= text.length - wanted.length; i++) {
-      int same = 0;
-      while (same < wanted.length && lower(text[i + same]) == lower(wanted[same])) {
-        same++;
-      }
-      if (same == wanted.length) {
+      if (isAt(wanted, text, i) || isAt(foldedWanted, folded, i)) {
         return i;
       }
     }
     return -1;
   }
 
-  private static int lower(byte letter) {
-    return letter >= 'A' && letter <= 'Z' ? letter + 'a' - 'A' : letter;
+  private static boolean isAt(byte[] wanted, byte[] text, int at) {
+    return Arrays.equals(text, at, at + wanted.length, wanted, 0, wanted.length);
+  }
+
+  /**
+   * Folds the case of UTF-8. Every byte keeps its position, so other bytes stay as they are, and so
+   * do the few letters whose cases differ in length.
+   */
+  private static byte[] folded(byte[] text) {
+    byte[] folded = text.clone();
+    for (int i = 0; i < text.length; i++) {
+      int length =
+          Integer.numberOfLeadingZeros(~text[i] << 24); // of the character that begins here
+      if (length == 0) {
+        folded[i] = (byte) Character.toLowerCase(text[i]);
+      } else if (length > 1 && i + length <= text.length) {
+        int letter = new String(text, i, length, StandardCharsets.UTF_8).codePointAt(0);
+        int lower = Character.toLowerCase(Character.toUpperCase(letter));
+        byte[] bytes = Character.toString(lower).getBytes(StandardCharsets.UTF_8);
+        if (lower != letter && bytes.length == length) {
+          System.arraycopy(bytes, 0, folded, i, length);
+        }
+      }
+    }
+    return folded;
   }
 }

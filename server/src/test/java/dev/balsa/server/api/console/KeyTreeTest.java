@@ -100,6 +100,18 @@ class KeyTreeTest {
   }
 
   @Test
+  void aSearchIgnoresTheCaseOfEveryAlphabetAndFindsAPartOfACharacter() {
+    try (Store store = store("Ärger/1", "ΟΔΟΣ", "x-ärger")) {
+      KeyTree tree = new KeyTree(store.view(), bytes(""), SLASH);
+      assertEquals(
+          List.of("x-ärger", "Ärger/ 1"), texts(tree.search(bytes("äRGER"), ALL, bytes(""), 9)));
+      assertEquals(List.of("ΟΔΟΣ"), texts(tree.search(bytes("οδος"), ALL, bytes(""), 9)));
+      byte[] half = {(byte) 0x84, 'r'};
+      assertEquals(List.of("Ärger/ 1"), texts(tree.search(half, ALL, bytes(""), 9)));
+    }
+  }
+
+  @Test
   void aCompactionWhileALevelIsReadDoesNotChangeIt() {
     try (Store store = store("a/1", "c/1")) {
       View view = store.view();
