@@ -46,7 +46,7 @@ function upcoming(millis) {
 }
 
 /** @template T @param {string[]} all @param {(name: string) => Promise<T|null>} read @returns {Promise<T[]>} */
-async function readAll(all, read) {
+export async function readAll(all, read) {
   const found = [];
   for (let at = 0; at < all.length; at += AT_ONCE) found.push(...await Promise.all(all.slice(at, at + AT_ONCE).map(read)));
   return found.flatMap(each => (each ? [each] : []));

@@ -1,78 +1,95 @@
 // @ts-check
 /**
- * Locks and elections: holders and waiting clients.
+ * The queues of locks and elections.
  *
- * Both are keys "NAME/LEASE", the lease in hexadecimal, with a suffix if it has several in one queue; the
- * oldest key is the holder's. A candidate's key has the value that it proclaims, that of a lock is empty.
- * Jobs and partition groups have keys of the same form, and a page of their own.
+ * A queue is the keys "NAME/LEASE", with a suffix if a lease has several, in the order of their creation. They do not
+ * say who holds what: a mutex, a semaphore and a barrier look alike, and so do a reader and a candidate. So the page
+ * calls nobody the holder. Jobs and partition groups have keys of the same form, and a page of their own.
  */
 import { call } from './api.js';
-import { beginning, decode, encode } from './bytes.js';
-import { button, fill, h, icon, keyText, refill, some, span } from './dom.js';
+import { beginning, decode, prefixRange } from './bytes.js';
+import { button, count, fill, h, icon, keyText, refill, some, span, when } from './dom.js';
 import { keepFresh } from './fresh.js';
+import { readAll } from './jobs.js';
 import { hex, ifOwn, inspect, revoke } from './leases.js';
 import { GROUP, JOB } from './recipes.js';
 import { address } from './route.js';
 import { problem } from './trouble.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
-/** @typedef {{key: Bytes, lease: any, kv: any}} Place */
 
-/** Leases that are searched for locks. */
+/** Leases that are searched for the names of queues at first, and keys that are read of each. */
 const MOST = 1000;
-const AT_ONCE = 50;
+/** Places that a card lists. */
+const LISTED = 20;
+const PREVIEW = 200;
 const REFRESH_MILLIS = 4000;
+
+/**
+ * The prefix of the queue that a key belongs to, by the rule of the Java client's QueueKeys; empty if there is none.
+ *
+ * @param {Bytes} key @param {string} lease
+ */
+function queueOf(key, lease = '0') {
+  const prefix = key.slice(0, key.lastIndexOf('/') + 1);
+  const isNamed = [hex(lease), BigInt(lease).toString(16), lease].some(id => (key + '-').startsWith(prefix + id + '-'));
+  return lease !== '0' && isNamed && !key.includes(JOB) && !key.includes(GROUP) ? prefix : '';
+}
 
 /** @type {import('./app.js').MakePage} */
 export default function locks(_, leaving) {
   const list = h('div', { class: 'members' });
   const summary = h('p');
+  const more = h('div');
+  let searched = MOST;
 
   /** @param {AbortSignal} signal */
   async function load(signal) {
     const options = { signal };
     const { leases: all = [] } = await call('/v3/lease/leases', {}, options);
-    /** @type {Map<Bytes, Place[]>} */
-    const found = new Map();
-    for (let at = 0; at < Math.min(all.length, MOST); at += AT_ONCE) {
-      const some = await Promise.all(all.slice(at, at + AT_ONCE).map((/** @type {any} */ lease) => inspect(lease.ID, options)));
-      for (const lease of some) {
-        const end = new RegExp(`/${hex(lease.ID)}(-[0-9a-f]+)?$`);
-        for (const key of lease.keys) {
-          const name = key.replace(end, '');
-          if (name !== key && !key.includes(JOB) && !key.includes(GROUP)) found.set(name, [...(found.get(name) || []), { key, lease, kv: null }]);
-        }
-      }
-    }
-    const places = [...found.values()].flat();
-    await Promise.all(places.map(async place => {
-      place.kv = (await call('/v3/kv/range', { key: encode(place.key), serializable: true }, options)).kvs?.[0];
-    }));
-    fill(summary, some(found.size, 'lock or election', 'locks and elections') + '.',
-      all.length > MOST && ` Searched the first ${MOST} of ${all.length} leases.`);
-    refill(list, !found.size && h('div', { class: 'nothing' }, icon('locks'), h('h3', null, 'No locks or elections'),
-      h('p', null, 'Clients that hold or wait for a lock, or stand for election, appear here. ', h('code', null, 'etcdctl lock my-lock'))), [...found].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, queue]) =>
-      card(name, queue.filter(place => place.kv).sort((a, b) => Number(BigInt(a.kv.create_revision) - BigInt(b.kv.create_revision))))));
+    const leases = await readAll(all.slice(0, searched).map((/** @type {any} */ lease) => lease.ID), ID => inspect(ID, options));
+    const prefixes = new Set(leases.flatMap(lease => lease.keys.map((/** @type {Bytes} */ key) => queueOf(key, lease.ID))).filter(Boolean));
+    const cards = await readAll([...prefixes].sort(), prefix => card(prefix, options));
+    fill(summary, some(cards.length, 'queue') + '.', all.length > searched && ` Searched ${count(searched)} of ${count(all.length)} leases for their names.`,
+      !!cards.length && ' Clients are served in this order. The keys do not say how many at once: one for a mutex or an election, several for a semaphore or a read lock.');
+    refill(list, cards, !cards.length && h('div', { class: 'nothing' }, icon('locks'), h('h3', null, 'No locks or elections'),
+      h('p', null, 'Clients that hold or wait for a lock, or stand for election, appear here. ', h('code', null, 'etcdctl lock my-lock'))));
+    refill(more, all.length > searched && button('Search more leases', () => {
+      searched += MOST;
+      return again();
+    }, { kind: 'more' }));
   }
 
-  /** @param {Bytes} name @param {Place[]} queue the first has it */
-  function card(name, queue) {
-    if (!queue.length) return null;
-    const [holder, ...others] = queue;
-    const election = queue.some(place => place.kv.value);
-    /** @param {Place} place */
-    const who = place => h('a', { href: address('keys', { key: place.key }) }, place.kv.value ? keyText(beginning(decode(place.kv.value), 200)) : h('code', null, hex(place.lease.ID)));
+  /** @param {Bytes} prefix @param {{signal: AbortSignal}} options */
+  async function card(prefix, options) {
+    const query = { ...prefixRange(prefix), sort_target: 'CREATE', sort_order: 'ASCEND', limit: MOST, keys_only: true, serializable: true };
+    const oldest = await call('/v3/kv/range', query, options).catch(e => (e.isDenied ? { denied: true } : Promise.reject(e)));
+    /** @type {any[]} */
+    const queue = (oldest.kvs || []).filter((/** @type {any} */ kv) => queueOf(decode(kv.key), kv.lease) === prefix);
+    const note = oldest.denied ? 'You may not read the whole queue.' : oldest.more && `Read the oldest ${count(MOST)} of ${count(oldest.count)} keys with this prefix.`;
+    if (!queue.length && !note) return null;
+    const places = await Promise.all(queue.slice(0, LISTED).map((kv, i) => place(kv, i + 1, options)));
     return h('article', { class: 'card member' },
-      h('header', null, h('h2', null, keyText(name)), h('span', { class: 'role leader' }, election ? 'election' : 'lock')),
-      h('dl', null,
-        h('dt', null, election ? 'Leader' : 'Holder'), h('dd', null, who(holder)),
-        h('dt', null, 'Session'), h('dd', null, 'expires in ', span(holder.lease.TTL), ' unless renewed'),
-        h('dt', null, election ? 'Candidates' : 'Waiting'), h('dd', null, others.length ? others.slice(0, 20).map((place, i) => [i ? ', ' : '', who(place)]) : 'none', others.length > 20 && ` and ${others.length - 20} more`)),
-      h('div', { class: 'bar' }, ifOwn(button(election ? 'End the leader’s session…' : 'Release…', () => revoke(holder.lease).then(() => again()), { kind: 'danger writes', title: 'Revokes the lease of the holder, with all locks under it; the next one in line follows' }), holder.lease)));
+      h('header', null, h('h2', null, h('a', { href: address('keys', { at: prefix }) }, keyText(prefix.slice(0, -1))))),
+      h('ol', { class: 'queue' }, places, queue.length > LISTED && h('li', null, `and ${queue.length - LISTED} more`)), note && h('p', { class: 'faint' }, note));
+  }
+
+  /**
+   * A client in a queue, with all that the store knows about it.
+   *
+   * @param {any} kv @param {number} position @param {{signal: AbortSignal}} options
+   */
+  async function place(kv, position, options) {
+    const lease = await inspect(kv.lease, options);
+    // One byte more than is shown tells whether the cut is inside a character.
+    const { changes: [put] } = await call('/balsa/changes', { key: kv.key, before: String(BigInt(kv.mod_revision) + 1n), limit: 1, preview: PREVIEW + 1 }, options);
+    return h('li', null, h('b', null, position + '.'),
+      h('p', null, h('a', { href: address('keys', { key: decode(kv.key) }) }, h('code', null, hex(kv.lease))), put?.preview && [' ', keyText(beginning(decode(put.preview), PREVIEW))],
+        h('small', null, (put?.time_ms || put?.user) && ['written ', when(put.time_ms), put.user && ' by ' + put.user, '; '], `expires in ${span(lease.TTL)} unless renewed`)),
+      ifOwn(button('Revoke…', () => revoke(lease).then(() => again()), { kind: 'danger writes', title: 'Revokes this lease, with all its keys' }), lease));
   }
 
   /** @type {() => Promise<void>} */
   const again = keepFresh(leaving, REFRESH_MILLIS, load, (e, loaded) => loaded || refill(list, problem(e, again)));
-  return { element: h('div', { class: 'page' }, h('header', null, h('h1', null, 'Locks and elections'), summary), list) };
+  return { element: h('div', { class: 'page' }, h('header', null, h('h1', null, 'Locks and elections'), summary), list, more) };
 }
-

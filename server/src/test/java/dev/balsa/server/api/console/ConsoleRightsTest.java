@@ -75,7 +75,7 @@ class ConsoleRightsTest extends ConsoleFixture {
             List.of("keys?key=none", "does not exist"),
             List.of("cluster", "Storage of this member"),
             List.of("leases", "lock/"),
-            List.of("locks", "Holder"),
+            List.of("locks", "unless renewed"),
             List.of("jobs", "cleanup"),
             List.of("access", "These are your roles"),
             List.of("keys?key=a", "version 2"))) {
