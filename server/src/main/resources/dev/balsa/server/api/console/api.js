@@ -19,6 +19,9 @@ if (linkToken) {
   history.replaceState(null, '', location.pathname + location.hash);
 }
 
+// Another tab has logged out, or has opened a new link, which may be another user's.
+addEventListener('storage', event => event.key === LINK && location.reload());
+
 const currentToken = () => (throughBalsactl ? localStorage.getItem(LINK) : sessionStorage.getItem(TOKEN));
 
 /** The gRPC codes of requests that were not applied. */
@@ -30,18 +33,20 @@ const HTTP_REFUSALS = [400, 401, 403, 404, 405, 413, 429];
 /** A connection that answers nothing for so long counts as lost. */
 const SILENCE_MILLIS = 5000;
 
+const NOT_LOGGED_IN = /invalid auth token|user name is empty|revision of auth store is old|authentication failed/;
+
 /** An error of the server, in its words. */
 export class CallError extends Error {
   /** @param {string} message @param {number} status @param {number} code */
   constructor(message, status, code) {
-    super(message);
+    super(throughBalsactl && NOT_LOGGED_IN.test(message) ? message + '; start balsactl console again with valid credentials' : message);
     this.status = status;
     this.code = code;
   }
 
   /** Whether a login may help. */
   get wantsLogin() {
-    return /invalid auth token|user name is empty|revision of auth store is old/.test(this.message);
+    return !throughBalsactl && NOT_LOGGED_IN.test(this.message);
   }
 
   get isDenied() {
@@ -170,8 +175,8 @@ async function request(path, body, options) {
     try {
       return await send(path, body, options, token);
     } catch (e) {
-      if (options.quiet || throughBalsactl || !(e instanceof CallError && e.wantsLogin)) throw e;
-      if (token === currentToken()) {
+      if (options.quiet || !(e instanceof CallError && e.wantsLogin)) throw e;
+      if (asking || token === currentToken()) {
         asking ??= askForLogin().finally(() => { asking = null; });
         if (!(await asking)) throw e;
       }

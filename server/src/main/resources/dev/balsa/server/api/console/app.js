@@ -1,12 +1,19 @@
 // @ts-check
 /** The frame around the pages: navigation, the user, the state of this member. */
-import { call, loginWith, login, logout, noAnswer, promptly, throughBalsactl, user } from './api.js';
+import access from './access.js';
+import { call, loginWith, login, logout, promptly, throughBalsactl, user } from './api.js';
+import changes from './changes.js';
+import cluster from './cluster.js';
 import { ask, button, complain, discard, field, fill, h, icon, notify, renewTimes } from './dom.js';
-import { markStale, refreshAll, retryFailed, staleNote } from './fresh.js';
-import * as keys from './keys.js';
+import { markStale, refreshAll, staleNote } from './fresh.js';
+import jobs from './jobs.js';
+import keys from './keys.js';
+import leases from './leases.js';
+import live from './live.js';
+import load from './load.js';
+import locks from './locks.js';
 import { readAbout, renewOffers } from './rights.js';
 import { address, discardEdits, go, here, losesEdits } from './route.js';
-import { problem } from './trouble.js';
 
 /**
  * A page: its content, what to do when only the parameters in the address change, when its first content is there, and
@@ -16,17 +23,21 @@ import { problem } from './trouble.js';
  * @typedef {(params: import('./route.js').Params, leaving: AbortSignal) => Page} MakePage
  */
 
-/** @type {[string, import('./dom.js').Icon, string, string, () => Promise<{default: MakePage}>][]} */
+/**
+ * All scripts are loaded at the start: a browser never retries one that has failed in an outage.
+ *
+ * @type {[string, import('./dom.js').Icon, string, string, MakePage][]}
+ */
 const PAGES = [
-  ['keys', 'keys', 'Keys', 'k', async () => keys],
-  ['history', 'history', 'History', 'h', () => import('./changes.js')],
-  ['live', 'live', 'Live', 'l', () => import('./live.js')],
-  ['cluster', 'cluster', 'Cluster', 'c', () => import('./cluster.js')],
-  ['load', 'load', 'Load', 'd', () => import('./load.js')],
-  ['leases', 'leases', 'Leases', 'e', () => import('./leases.js')],
-  ['locks', 'locks', 'Locks', 'o', () => import('./locks.js')],
-  ['jobs', 'jobs', 'Jobs', 'j', () => import('./jobs.js')],
-  ['access', 'access', 'Access', 'a', () => import('./access.js')],
+  ['keys', 'keys', 'Keys', 'k', keys],
+  ['history', 'history', 'History', 'h', changes],
+  ['live', 'live', 'Live', 'l', live],
+  ['cluster', 'cluster', 'Cluster', 'c', cluster],
+  ['load', 'load', 'Load', 'd', load],
+  ['leases', 'leases', 'Leases', 'e', leases],
+  ['locks', 'locks', 'Locks', 'o', locks],
+  ['jobs', 'jobs', 'Jobs', 'j', jobs],
+  ['access', 'access', 'Access', 'a', access],
 ];
 
 const LOOK_MILLIS = 3000;
@@ -40,7 +51,7 @@ const main = h('main', { id: 'main', tabindex: '-1' });
 const links = h('nav', { 'aria-label': 'Pages' }, PAGES.map(([name, sign, title]) =>
   h('a', { href: address(name), 'data-page': name }, icon(sign), h('span', null, title))));
 const state = h('a', { id: 'state', href: address('cluster') });
-const person = h('span', { id: 'person' });
+const person = h('span', { id: 'person' }, user() && button(user(), logOut, { icon: 'user', kind: 'quiet', title: 'Log out ' + user() }));
 
 let shown = '';
 let leaving = new AbortController();
@@ -67,15 +78,8 @@ async function show() {
   }
   leaving.abort();
   leaving = new AbortController();
-  const { signal } = leaving;
   shown = found[0];
-  page = null;
-  const made = await found[4]().catch(() => ({
-    // A browser remembers that a script has failed.
-    default: () => ({ element: problem(noAnswer(), () => location.reload()) || h('div') }),
-  }));
-  if (signal.aborted) return;
-  page = made.default(params, signal);
+  page = found[4](params, leaving.signal);
   document.title = found[2] + ' · Balsa';
   fill(main, page.element);
   main.scrollTop = 0;
@@ -93,7 +97,7 @@ async function lookAround(signal) {
     if (/** @type {any} */ (e).status !== 403) throw e;
     refused = true;
     leaving.abort();
-    fill(main, h('div', { class: 'nothing', role: 'alert' }, icon('locks'), h('h3', null, 'The console is not available as ' + location.hostname),
+    fill(main, h('div', { class: 'nothing', role: 'alert' }, icon('locks'), h('h3', null, 'The console is not available' + (throughBalsactl ? '' : ' as ' + location.hostname)),
       h('p', null, /** @type {Error} */ (e).message)));
   }
 }
@@ -118,7 +122,7 @@ async function look() {
     state.textContent = gone ? 'unreachable' : '';
     markStale(look, gone ? e : null); // a page asks for a login by itself
   }
-  if (wasGone && !gone) retryFailed(); // their requests may hang on the old connections
+  if (wasGone && !gone) refreshAll(true); // their requests may hang on the old connections
 }
 
 async function keepLooking() {
@@ -139,9 +143,18 @@ async function logOut() {
   location.reload();
 }
 
-function showPerson() {
-  const name = user();
-  fill(person, name && button(name, logOut, { icon: 'user', kind: 'quiet', title: 'Log out ' + name }));
+/**
+ * Another user gets a new page. Nothing of the last one may stay: no value, no typed text, and no request that waits for the login.
+ *
+ * @param {FormData} form
+ */
+async function logIn(form) {
+  const last = user();
+  await login(String(form.get('name')), String(form.get('password')));
+  if (user() === last) return lookAround();
+  discardEdits();
+  location.reload();
+  return new Promise(() => {});
 }
 
 loginWith(async () => {
@@ -149,9 +162,8 @@ loginWith(async () => {
     h('p', null, farewell || 'This server requires a user. Only this tab keeps your token.'),
     field('Name', h('input', { name: 'name', required: true, autofocus: true, autocomplete: 'username', value: user() })),
     field('Password', h('input', { name: 'password', type: 'password', autocomplete: 'current-password' })),
-  ], { ok: 'Log in', act: form => login(String(form.get('name')), String(form.get('password'))).then(() => lookAround()) });
+  ], { ok: 'Log in', act: logIn });
   farewell = null;
-  showPerson();
   if (done) refreshAll();
   return !!done;
 });
@@ -239,5 +251,4 @@ if (farewell && throughBalsactl) notify(farewell);
 addEventListener('beforeunload', event => {
   if (losesEdits({ page: '', params: {} })) event.preventDefault();
 });
-showPerson();
 setTimeout(keepLooking, LOOK_MILLIS);

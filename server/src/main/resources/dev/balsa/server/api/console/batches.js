@@ -1,5 +1,5 @@
 // @ts-check
-/** Writes any number of keys in transactions that the server accepts, and records the outcome for each key. */
+/** Writes or deletes any number of keys in transactions that the server accepts, and records the outcome for each key. */
 import { call, CallError } from './api.js';
 import { encode } from './bytes.js';
 
@@ -8,9 +8,10 @@ import { encode } from './bytes.js';
 /**
  * Keys to write, and how far that has come.
  *
- * @typedef {{pairs: Pair[], keep: boolean, outcomes: Map<Bytes, string>, interruption?: string, begun?: string}} Transfer
+ * @typedef {{pairs: Pair[], keep: boolean, outcomes: Map<Bytes, string>, interruption?: string, begun?: string, deleteUpTo?: string}} Transfer
  *   keep: whether existing keys stay as they are; outcomes: one of the constants, or the server's reason to refuse the key;
- *   interruption: why the last run ended early; begun: a revision from before the first write
+ *   interruption: why the last run ended early; begun: a revision from before the first write;
+ *   deleteUpTo: deletes the keys instead, and keeps those that were written after this revision
  */
 /** @typedef {Pair & {expires?: boolean}} Write expires: whether the stored key is known to have a lease */
 
@@ -26,7 +27,8 @@ const MAX_BYTES = 400000;
 
 const MAX_RETRIES = 8;
 
-const TOO_LARGE = /too large|larger than max/i;
+export const TOO_MANY = /too many operations/;
+export const TOO_LARGE = /too large|larger than max/i;
 const NO_LEASE = /requested lease not found/;
 
 /** @param {Transfer} transfer @param {Pair} pair */
@@ -64,6 +66,16 @@ function transaction({ key: bytes, value, lease, expires }, keep, gone) {
     failure: keep ? [{ request_range: { key, keys_only: true } }] : [] };
 }
 
+/**
+ * The transaction that deletes ranges, unless one of their keys was written after a revision.
+ *
+ * @param {{key: string}[]} ranges as the gateway takes them @param {string} revision
+ */
+export const deletion = (ranges, revision) => ({
+  compare: ranges.map(range => ({ ...range, target: 'MOD', result: 'LESS', mod_revision: String(BigInt(revision) + 1n) })),
+  success: ranges.map(range => ({ request_delete_range: range })),
+});
+
 /** @param {object[]} transactions @returns {Promise<any[]>} the answer to each */
 async function commit(transactions) {
   // Nesting needs room in --max-txn-ops, which may be 1.
@@ -95,7 +107,7 @@ async function isStored({ key, value }) {
  * @param {() => void} progressed
  */
 export async function writeAll(transfer, stop, progressed) {
-  const { keep, outcomes } = transfer;
+  const { keep, outcomes, deleteUpTo } = transfer;
   /** @type {Write[]} the next one is last */
   const queue = unfinished(transfer).reverse();
   /** @type {Set<string|undefined>} leases that have ended during the run */
@@ -129,9 +141,10 @@ export async function writeAll(transfer, stop, progressed) {
 
   /** @param {Write[]} batch */
   async function write(batch) {
-    const answers = await commit(batch.map(each => transaction(each, keep, isGone(each))));
+    const answers = await commit(batch.map(each => (deleteUpTo ? deletion([{ key: encode(each.key) }], deleteUpTo) : transaction(each, keep, isGone(each)))));
     for (const [i, each] of batch.entries()) {
       if (answers[i].succeeded) outcomes.set(each.key, isGone(each) ? LEASE_GONE : WRITTEN);
+      else if (deleteUpTo) outcomes.set(each.key, KEPT);
       else if (!keep) queue.push({ ...each, expires: !each.expires });
       else outcomes.set(each.key, isNew(answers[i]) && await isStored(each) ? WRITTEN : KEPT);
     }
@@ -145,7 +158,7 @@ export async function writeAll(transfer, stop, progressed) {
    */
   function recover(batch, e) {
     const tooLarge = e.status === 413 || TOO_LARGE.test(e.message);
-    const tooMany = /too many operations/.test(e.message);
+    const tooMany = TOO_MANY.test(e.message);
     const aboutAKey = tooLarge || e.isDenied || NO_LEASE.test(e.message);
     if (batch.length > 1 && (tooMany || aboutAKey)) {
       keys = Math.floor(batch.length / 2);

@@ -4,7 +4,7 @@ import { call } from './api.js';
 import { decode, prefixRange } from './bytes.js';
 import { button, count, fill, h, icon, keyText, refill, stamp, when } from './dom.js';
 import { prefixField, row } from './events.js';
-import { keepFresh } from './fresh.js';
+import { keepFresh, loadOnce } from './fresh.js';
 import { before as beforePast } from './moment.js';
 import { ownRanges, problem } from './trouble.js';
 
@@ -29,13 +29,14 @@ function shown({ type, kv, preview, size, time_ms: time }) {
  */
 export function recentChanges(prefix, signal, past) {
   const list = h('ol', { class: 'recent' });
-  const load = () => call('/balsa/changes', { ...prefixRange(prefix), before: beforePast(past), limit: FEW }, { signal, quiet: true }).then(answer => {
+  const hint = () => refill(element, h('p', { class: 'nothing' }, 'Select a key to see its value.'));
+  const load = (/** @type {AbortSignal} */ turn) => call('/balsa/changes', { ...prefixRange(prefix), before: beforePast(past), limit: FEW }, { signal: turn, quiet: true }).then(answer => {
     fill(list, answer.changes.slice(0, FEW + 3).map(shown), !answer.changes.length && h('li', { class: 'nothing' }, 'Changes of keys will appear here.'));
     if (!list.parentNode) fill(element, title, list);
-  }).catch(() => fill(element, h('p', { class: 'nothing' }, 'Select a key to see its value.')));
+  }, e => (e.isDenied ? hint() : Promise.reject(e)));
   const title = h('h2', null, 'Recent changes');
-  const element = h('div', { onrenew: load }, title, list);
-  load();
+  const element = h('div', { onrenew: () => load(signal).catch(hint) }, title, list);
+  loadOnce(signal, load, hint);
   return element;
 }
 

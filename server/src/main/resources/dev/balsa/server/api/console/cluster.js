@@ -176,7 +176,7 @@ export default function cluster(_, leaving) {
       (overview.notices || []).filter(hasNoRemedy).map(notice),
       (overview.self_managing || overview.waiting_for) && automation());
     const head = Math.max(...seen.map(each => Number(each.status?.raft_index || 0)));
-    refill(members, seen.map(each => card(each, each === leader, head, !!leader?.self, leader, voters(seen.map(other => other.member)).length)));
+    refill(members, seen.map(each => card(each, each === leader, head, leader, voters(seen.map(other => other.member)).length)));
     refill(store, h('h2', null, 'Storage of this member'), gauge(own),
       h('div', { class: 'bar' },
         button('Compact history', () => compact(own.header.revision), { icon: 'history', kind: 'writes administers' }),
@@ -217,9 +217,9 @@ export default function cluster(_, leaving) {
 
   /**
    * @param {Seen} each @param {boolean} leads @param {number} head the last committed index of any member
-   * @param {boolean} atLeader whether this page is the leader's @param {Seen|undefined} leader @param {number} votes
+   * @param {Seen|undefined} leader @param {number} votes
    */
-  function card({ member, status, self }, leads, head, atLeader, leader, votes) {
+  function card({ member, status, self }, leads, head, leader, votes) {
     const lag = status ? Math.max(0, head - Number(status.raft_applied_index)) : 0;
     const client = member.clientURLs?.[0];
     const name = member.name || 'not started yet';
@@ -248,7 +248,7 @@ export default function cluster(_, leaving) {
         h('dt', null, 'ID'), h('dd', null, h('code', null, BigInt(member.ID).toString(16)))),
       leader && h('div', { class: 'bar' },
         member.isLearner && button('Promote', () => promote(member).then(again), { kind: 'writes administers', title: 'Give this ' + kind + ' a vote' }),
-        !leads && !member.isLearner && status && button('Transfer leadership', () => moveLeader(member, atLeader, consoleOf(leader?.member)).then(again), { kind: 'writes administers', title: 'Make ' + name + ' the leader' }),
+        !leads && !member.isLearner && status && button('Transfer leadership', () => moveLeader(member, leader, consoleOf(leader.member)).then(again), { kind: 'writes administers', title: 'Make ' + name + ' the leader' }),
         (member.isLearner || votes > 1) && button('Remove…', () => remove(member, status !== null, !!self).then(again), { kind: 'danger writes administers' })));
   }
 

@@ -65,6 +65,13 @@ export function refill(parent, ...children) {
 }
 
 /**
+ * Marks the spaces that would look like a single one, or like none.
+ *
+ * @param {string} text
+ */
+const withSpaces = text => text.split(/(\s{2,}|^ | $|[^\S ])/).map((part, i) => (i % 2 ? h('span', { class: 'odd blank' }, part) : part));
+
+/**
  * A key, or a part of one; bytes that are not readable text are escaped and marked.
  *
  * @param {Bytes} bytes
@@ -72,7 +79,7 @@ export function refill(parent, ...children) {
  */
 export function keyText(bytes, nothing = '(empty)') {
   if (!bytes) return h('span', { class: 'odd' }, nothing);
-  return h('bdi', { class: 'key' }, parts(bytes).map(part => (part.odd ? h('span', { class: 'odd' }, part.text) : part.text)));
+  return h('bdi', { class: 'key' }, parts(bytes).map(part => (part.odd ? h('span', { class: 'odd' }, part.text) : withSpaces(part.text))));
 }
 
 const ICONS = {

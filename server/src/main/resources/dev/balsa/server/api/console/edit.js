@@ -52,20 +52,21 @@ async function leaseFor(earlier, current) {
 }
 
 /**
- * How a value is written in a field: as text if it is UTF-8, else in hexadecimal.
+ * How a value is written in a field: as text if it is UTF-8, else in hexadecimal. A field has only LF, so it cannot keep mixed line ends.
  *
  * @param {Bytes} value
  */
 function writing(value) {
   const text = toText(value);
-  const plain = text !== null && !/[\x00-\x08\x0b\x0c\x0e-\x1f]/.test(text) && !text.includes('\r');
+  const lineEnd = text?.includes('\r') ? '\r\n' : '\n';
+  const plain = text !== null && !/[\x00-\x08\x0a-\x1f]/.test(text.replaceAll(lineEnd, ''));
   const hex = () => [...value].map(byte => byte.charCodeAt(0).toString(16).padStart(2, '0')).join(' ').replace(/(.{47}) /g, '$1\n');
   return {
     plain,
-    written: plain ? /** @type {string} */ (text) : hex(),
+    written: plain ? /** @type {string} */ (text).replaceAll(lineEnd, '\n') : hex(),
     /** @param {string} written @returns {Bytes} */
     read(written) {
-      if (plain) return fromText(written);
+      if (plain) return fromText(written.replaceAll('\n', lineEnd));
       const digits = written.replace(/\s/g, '');
       if (!/^([0-9a-f]{2})*$/i.test(digits)) throw new Error('Write each byte as two hexadecimal digits.');
       return digits.replace(/../g, byte => String.fromCharCode(parseInt(byte, 16)));
@@ -204,7 +205,7 @@ export function editor(key, base, signal, closed) {
   area.addEventListener('input', () => { fill(trouble, plain && jsonTrouble(written) === '' && jsonTrouble(area.value)); });
   return {
     actions: [button('Save…', save, { kind: 'primary', title: 'Ctrl+Enter' }), button('Cancel', cancel, { title: 'Esc' })],
-    body: [...(plain ? [] : [h('p', { class: 'hint' }, 'This value is not text. Edit it as hexadecimal digits.')]), area, trouble],
+    body: [...(plain ? [] : [h('p', { class: 'hint' }, 'This value has bytes or mixed line ends that a text field would change. Edit it as hexadecimal digits.')]), area, trouble],
     isTyped: value => writing(value).written === area.value,
     focus: () => {
       area.focus();

@@ -18,7 +18,7 @@ export function row(change) {
     h('span', { class: 'at' }, change.time || h('span', { class: 'faint', title: 'Time unknown' }, '·')),
     h('span', { class: 'what ' + what }, what),
     h('a', { class: 'label', href: address('keys', { key: change.key, tab: 'history', rev: change.revision }) }, keyText(change.key)),
-    h('code', { class: 'preview' }, !change.deleted && [keyText(beginning(change.value, SHORT).replace(/[\r\n\t]+/g, ' ')), (change.more || change.value.length > SHORT) && '…']),
+    h('code', { class: 'preview' }, !change.deleted && [keyText(beginning(change.value, SHORT).replace(/[\r\n\t][\r\n\t ]*/g, ' ')), (change.more || change.value.length > SHORT) && '…']),
     h('span', { class: 'faint number-right' }, count(change.revision)));
 }
 

@@ -6,6 +6,8 @@ import { button, h, icon, refill, span } from './dom.js';
 /** A request on a dead connection may never end, so it is repeated, each time with twice as long to finish. */
 const OVERDUE_MILLIS = 10000;
 
+export const RETRY_MILLIS = 2000;
+
 export const staleNote = h('div', { id: 'stale', class: 'note bad', role: 'alert', hidden: true });
 
 /**
@@ -16,15 +18,16 @@ export const staleNote = h('div', { id: 'stale', class: 'note bad', role: 'alert
 const failures = new Map();
 
 /**
- * Each loads a part of the page, unless it is being loaded.
+ * Each loads a part of the page.
  *
- * @type {Set<() => void>}
+ * @type {Set<(restart: boolean) => void>}
  */
 const wakers = new Set();
 
-export const retryFailed = () => [...failures.keys()].forEach(again => again());
+const retryFailed = () => [...failures.keys()].forEach(again => again());
 
-export const refreshAll = () => wakers.forEach(wake => wake());
+/** @param {boolean} [restart] also the parts that are being loaded */
+export const refreshAll = (restart = false) => wakers.forEach(wake => wake(restart));
 
 document.addEventListener('visibilitychange', () => document.hidden || refreshAll());
 
@@ -76,7 +79,8 @@ export function keepFresh(leaving, millis, load, failed = () => {}) {
       failed(e, loaded);
     };
     const overdue = setInterval(() => {
-      if (!loaded || signal.aborted || waitsForLogin()) return;
+      // The first load may take any time, as long as nothing else fails.
+      if ((!loaded && !failures.size) || signal.aborted || waitsForLogin()) return;
       fail(noAnswer('a request has had no answer for ' + span(allowed / 1000)));
       allowed *= 2;
       again();
@@ -104,7 +108,7 @@ export function keepFresh(leaving, millis, load, failed = () => {}) {
     if (pause !== null) timer = setTimeout(() => document.hidden || again(), pause);
   }
 
-  const wake = () => busy || again();
+  const wake = (/** @type {boolean} */ restart) => (restart || !busy) && again();
   wakers.add(wake);
   leaving.addEventListener('abort', () => {
     turn.abort();
@@ -114,3 +118,21 @@ export function keepFresh(leaving, millis, load, failed = () => {}) {
   queueMicrotask(again); // after the caller has made its elements
   return again;
 }
+
+/**
+ * Loads a part of a page that does not change. After a failure it recovers like any other part.
+ *
+ * @param {AbortSignal} leaving ends this
+ * @param {(signal: AbortSignal) => Promise<void>} load
+ * @param {(e: any, again: () => any) => any} failed
+ * @returns {Promise<any>} settled by the first attempt
+ */
+export const loadOnce = (leaving, load, failed) => new Promise(resolve => {
+  const over = new AbortController();
+  leaving.addEventListener('abort', () => over.abort());
+  over.signal.addEventListener('abort', resolve);
+  /** @type {() => Promise<void>} */
+  const again = keepFresh(over.signal, RETRY_MILLIS, signal => load(signal).then(() => {
+    if (!signal.aborted) over.abort();
+  }), e => resolve(failed(e, again)));
+});

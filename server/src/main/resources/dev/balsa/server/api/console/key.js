@@ -4,7 +4,7 @@ import { call, change, watch } from './api.js';
 import { decode, encode, fromText, toAddress, toField } from './bytes.js';
 import { ask, button, copy, count, fill, h, icon, keyText, refill, save, size, span, notify, when } from './dom.js';
 import { editNew, editor, read, restore } from './edit.js';
-import { keepFresh } from './fresh.js';
+import { keepFresh, RETRY_MILLIS } from './fresh.js';
 import { before } from './moment.js';
 import { ofKey } from './ranges.js';
 import { mayWrite, mayWriteSome, offer } from './rights.js';
@@ -15,7 +15,6 @@ import { showVersions } from './versions.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
 
-const RETRY_MILLIS = 2000;
 const LEASE_MILLIS = 2000;
 
 /**
@@ -56,7 +55,8 @@ export function showKey(key, params, changed, signal, past) {
   /** @type {string|undefined} when the version that is shown was written, if the member knows */
   let changedAt;
   let leases = new AbortController();
-  signal.addEventListener('abort', () => leases.abort());
+  let versions = new AbortController();
+  signal.addEventListener('abort', () => [leases, versions].forEach(each => each.abort()));
 
   const actions = h('div', { class: 'actions' });
   const tabs = h('div', { class: 'tabs' });
@@ -116,7 +116,9 @@ export function showKey(key, params, changed, signal, past) {
     if (!past) actions.firstElementChild?.setAttribute('data-key', 'e');
     renderChips();
     if (keepBody) return;
-    if (history) fill(body, showVersions(key, here, signal, back, past));
+    versions.abort();
+    versions = new AbortController();
+    if (history) fill(body, showVersions(key, here, versions.signal, back, past));
     else if (kv) fill(body, showValue(decode(kv.value), look, name => { look = name; }));
     else {
       fill(body, h('div', { class: 'nothing' }, past ? 'This key did not exist at this time.' : 'This key does not exist.', h('p', null,
@@ -129,6 +131,7 @@ export function showKey(key, params, changed, signal, past) {
   async function back(old) {
     if (await restore(key, old)) {
       changed(key);
+      render();
       again();
     }
   }
@@ -160,6 +163,7 @@ export function showKey(key, params, changed, signal, past) {
       render();
       again();
     });
+    fill(notice); // its Refresh would discard the text
     fill(actions, editing.actions);
     fill(body, editing.body);
     editing.focus();
@@ -193,9 +197,9 @@ export function showKey(key, params, changed, signal, past) {
       renderChips();
       return;
     }
-    if (here.tab === 'history' && here.rev) { // the user is reading a version
+    if (here.tab === 'history') { // the list does not move while the user reads it
       render(true);
-      fill(notice, h('div', { class: 'note' }, h('p', null, 'This key has a newer version.'), button('Refresh', () => render())));
+      fill(notice, h('div', { class: 'note' }, h('p', null, now ? 'This key has a newer version.' : 'This key has been deleted, or has expired.'), button('Refresh', () => render())));
       return;
     }
     render();

@@ -3,17 +3,17 @@
 import { call } from './api.js';
 import { decode, encode, fromField, fromText, toField, toLooseText } from './bytes.js';
 import { recentChanges } from './changes.js';
-import { button, complain, count, fill, h, icon, keyText, some, stamp, when } from './dom.js';
+import { button, complain, count, fill, h, icon, keyText, refill, some, stamp, when } from './dom.js';
 import { editNew } from './edit.js';
 import { prefixField } from './events.js';
-import { keepFresh } from './fresh.js';
+import { keepFresh, loadOnce } from './fresh.js';
 import { showKey } from './key.js';
 import { pastAt } from './moment.js';
 import { ofKey, ofPrefix } from './ranges.js';
-import { currentCaller, mayRead, mayWriteSome, offer } from './rights.js';
+import { currentCaller, mayRead, mayWriteSome, offer, renewOffers } from './rights.js';
 import { address, go } from './route.js';
 import { search as searchNames } from './search.js';
-import { prefixMenu, restoreAll } from './transfer.js';
+import { prefixMenu, rangesOf, restoreAll } from './transfer.js';
 import { keyTree } from './tree.js';
 import { ownRanges, problem } from './trouble.js';
 
@@ -31,6 +31,9 @@ export default function keys(first, leaving) {
   let params = first;
   /** @type {import('./moment.js').Past|null} the moment that is shown; null for now */
   let past = null;
+  /** Whether the moment in the address has been found. Until then, no keys are shown. */
+  let hasMoment = false;
+  let finding = new AbortController();
   /** The revision and the permissions that the tree was read with; empty if it has none. */
   let shown = '';
   /** Whether the user may not read all keys that begin with the text. */
@@ -38,8 +41,12 @@ export default function keys(first, leaving) {
   /** @type {import('./transfer.js').Selection} the keys that are shown */
   let selection = { prefix: null, hits: [] };
   let searching = new AbortController();
-  leaving.addEventListener('abort', () => searching.abort());
+  let looking = new AbortController();
+  leaving.addEventListener('abort', () => [finding, searching, looking].forEach(each => each.abort()));
   let searched = Promise.resolve();
+  /** How many hits of the search are listed, and whether there are more. */
+  let listed = PAGE;
+  let hasMoreHits = false;
 
   /** @param {string} revision */
   const stateAt = revision => revision + JSON.stringify(currentCaller());
@@ -47,7 +54,8 @@ export default function keys(first, leaving) {
   const separator = () => (params.sep === ' ' ? '' : params.sep || '/');
   const create = () => editNew(at(), changed).catch(complain);
 
-  const search = prefixField('keys', () => params, 'Search keys');
+  // Typed text is searched for everywhere; a link to a level shows only that.
+  const search = prefixField('keys', () => ({ ...params, find: '1' }), 'Search keys');
   search.input.addEventListener('keydown', event => {
     if (event.key === 'ArrowDown') {
       event.preventDefault();
@@ -64,7 +72,7 @@ export default function keys(first, leaving) {
   });
   const tree = keyTree({
     read: (prefix, from, limit) => readTree({ prefix: encode(prefix), from: encode(from), limit }),
-    params: () => ({ at: params.at, sep: params.sep, then: params.then, key: params.key }),
+    params: () => ({ at: params.at, find: params.find, sep: params.sep, then: params.then, key: params.key }),
     leaveUp: () => search.input.focus(),
   });
   const summary = h('p', { class: 'summary' });
@@ -88,21 +96,26 @@ export default function keys(first, leaving) {
     load(true).catch(complain);
   }
 
-  /** Waits for a search that is under way. */
+  /** Waits for a search that is under way, and adds the hits that are not listed yet. */
   async function shownKeys() {
     await ready;
     await searched;
-    return selection;
+    return hasMoreHits ? { ...selection, hits: (await hitsOf(at(), Infinity, leaving)).map(rangeOf) } : selection;
+  }
+
+  function forgetKeys() {
+    searching.abort();
+    selection = { prefix: null, hits: [] };
+    listed = PAGE;
+    hasMoreHits = false;
   }
 
   /** @param {boolean} [again] whether the same keys are read again: what is open stays open */
   async function load(again = false) {
-    const wanted = () => [at(), separator(), params.then].join('\n');
+    if (!hasMoment) return;
+    const wanted = () => [at(), params.find, separator(), params.then].join('\n');
     const asked = wanted();
-    if (!again) {
-      searching.abort();
-      selection = { prefix: null, hits: [] };
-    }
+    if (!again) forgetKeys();
     try {
       const level = await tree.readFirstLevel(at(), again);
       if (asked !== wanted()) return;
@@ -110,11 +123,11 @@ export default function keys(first, leaving) {
       denied = false;
       await tree.show(level, at());
       if (asked !== wanted()) return;
-      shown = stateAt(level.revision);
+      shown = stateAt(past?.revision || level.revision);
       selection = { ...selection, prefix: level.keys === '0' ? null : at() };
       fill(summary, at() && level.keys === '0' ? ['No key begins with ', keyText(at())] : [some(level.keys, 'key'), at() && [' under ', keyText(at())]], ' · revision ', count(past?.revision || level.revision));
       if (level.keys === '0' && !at()) fill(tree.element, empty());
-      if (!at() || (level.keys !== '0' && at().endsWith(separator()))) {
+      if (!at() || (!params.find && level.keys !== '0' && at().endsWith(separator()))) {
         searching.abort();
         await showFound(null, []);
         return;
@@ -131,7 +144,7 @@ export default function keys(first, leaving) {
         fill(summary);
         tree.clear();
         fill(tree.element, why || h('div'), tree.found);
-        selection = { prefix: null, hits: [] };
+        forgetKeys();
       }
       denied = isDenied;
       shown = '';
@@ -147,31 +160,43 @@ export default function keys(first, leaving) {
     h('p', null, 'or in a terminal: ', h('code', null, 'etcdctl put greeting hello')),
   ]);
 
-  /** @param {import('./dom.js').Child} heading @param {any[]} entries */
+  /** @param {any} entry */
+  const rangeOf = entry => (entry.prefix ? ofPrefix(decode(entry.prefix)) : ofKey(decode(entry.key)));
+
+  /** @param {import('./dom.js').Child} heading @param {any[]} entries any beyond those that are listed show that there are more */
   function showFound(heading, entries) {
-    selection = { ...selection, hits: entries.map(entry => (entry.prefix ? ofPrefix(decode(entry.prefix)) : ofKey(decode(entry.key)))) };
-    return tree.showFound(heading, entries);
+    selection = { ...selection, hits: entries.map(rangeOf) };
+    hasMoreHits = entries.length > listed;
+    renewOffers();
+    return tree.showFound(heading, entries.slice(0, listed), hasMoreHits && button('Show more', () => {
+      listed += PAGE;
+      return searchInside(at(), true);
+    }, { kind: 'more' }));
   }
 
   /**
-   * Shows the keys that contain a text, except those that the tree has because they begin with it.
+   * Finds the names that contain a text, except those that the tree has because they begin with it.
    *
-   * @param {Bytes} text @param {boolean} again whether the last result stays meanwhile
+   * @param {Bytes} text @param {number} most @param {AbortSignal} signal
    */
+  async function hitsOf(text, most, signal) {
+    const entries = [];
+    for await (const entry of searchNames(text, ofPrefix(''), { separator: encode(separator()), revision: past?.revision, limit: Math.min(most, 10 * PAGE) }, signal)) {
+      if (denied || !decode(entry.prefix || entry.key).startsWith(text)) entries.push(entry);
+      if (entries.length === most) break;
+    }
+    return entries;
+  }
+
+  /** @param {Bytes} text @param {boolean} again whether the last result stays meanwhile */
   async function searchInside(text, again) {
     searching.abort();
     searching = new AbortController();
     const { signal } = searching;
     if (!again) await showFound('Searching…', []);
-    const entries = [];
-    let more = false;
+    let entries;
     try {
-      for await (const entry of searchNames(text, ofPrefix(''), { separator: encode(separator()), revision: past?.revision, limit: PAGE }, signal)) {
-        if (!denied && decode(entry.prefix || entry.key).startsWith(text)) continue;
-        more = entries.length === PAGE;
-        if (more) break;
-        entries.push(entry);
-      }
+      entries = await hitsOf(text, listed + 1, signal);
     } catch (e) {
       if (signal.aborted) return;
       await showFound('The search has failed: ' + /** @type {Error} */ (e).message, []);
@@ -181,40 +206,43 @@ export default function keys(first, leaving) {
     }
     if (signal.aborted) return;
     const where = !mayRead(ofPrefix('')) && ' among the keys that you may read';
-    await showFound(entries.length ? ['Names that contain ', keyText(text), where, more && ` (the first ${entries.length})`]
+    await showFound(entries.length ? ['Names that contain ', keyText(text), where, entries.length > listed && ` (the first ${listed})`]
       : selection.prefix === null && ['No name contains ', keyText(text), where], entries);
   }
 
-  /** Finds the revision of the moment in the address, and names the moment there so that the link means the same everywhere. */
-  async function findMoment() {
-    const asked = params.then;
-    const then = await pastAt(asked, leaving);
-    if (asked !== params.then) return false;
-    if ((then?.name || '') !== (asked || '')) {
+  /**
+   * Finds the revision of the moment in the address, names the moment there so that the link means the same everywhere, and shows its keys.
+   *
+   * @param {AbortSignal} signal
+   */
+  async function openMoment(signal) {
+    const then = await pastAt(params.then, signal);
+    if (signal.aborted) return;
+    if ((then?.name || '') !== (params.then || '')) {
       go('keys', { ...params, then: then?.name }, true);
-      return false;
+      return;
     }
     past = then;
+    hasMoment = true;
     showMoment();
-    return true;
+    if (params.key !== undefined && !detail.firstChild) showDetail();
+    await load();
+    // The keys are painted before anything else is asked for.
+    requestAnimationFrame(() => setTimeout(() => !hasMoment || leaving.aborted || detail.firstChild || showDetail()));
   }
 
   function showMoment() {
     const isTime = past?.name.includes('T');
     const name = past && (isTime ? stamp(new Date(past.name)) : 'revision ' + count(past.revision));
     moment.value = past ? isTime ? String(name) : past.revision : '';
-    element.classList.toggle('then', !!past);
     fill(banner, past && [
       icon('history'), h('p', null, h('b', null, 'You are viewing ', name), isTime ? [' · revision ', count(past.revision)] : past.millis && [' · ', when(past.millis)], ' ', h('span', null, 'You can restore keys from here, but not edit them.')),
-      offer(button(at() ? 'Restore this prefix…' : 'Restore all…', () => past && restoreAll({ prefix: at(), hits: [] }, past.revision), { icon: 'history', kind: 'restores' }),
-        () => mayRead(ofPrefix(at())) && mayWriteSome(ofPrefix(at()))), toNow(),
+      offer(button(at() ? 'Restore these keys…' : 'Restore all…', () => shownKeys().then(all => past && restoreAll(all, past.revision)), { icon: 'history', kind: 'restores' }),
+        () => rangesOf(selection).some(range => mayWriteSome(range))), toNow(),
     ]);
   }
 
   const toNow = () => h('a', { class: 'button', href: address('keys', { ...params, then: undefined, rev: undefined, to: undefined }) }, 'Back to now');
-
-  let looking = new AbortController();
-  leaving.addEventListener('abort', () => looking.abort());
 
   function showDetail() {
     looking.abort();
@@ -232,11 +260,11 @@ export default function keys(first, leaving) {
    */
   async function follow(signal) {
     await ready;
-    if (params.then) return EVERY;
+    if (!hasMoment) return EVERY;
     await searched;
     const { revision } = await call('/balsa/moment', { at: 'now' }, { signal, quiet: !shown && !denied });
-    const state = stateAt(revision);
-    if (state === (denied ? searchedState : shown) || params.then) return EVERY;
+    const state = stateAt(past?.revision || revision);
+    if (state === (denied ? searchedState : shown)) return EVERY;
     const begun = performance.now();
     await load(true);
     searchedState = state;
@@ -244,33 +272,26 @@ export default function keys(first, leaving) {
     return Math.min(AT_LEAST_EVERY, 10 * (performance.now() - begun));
   }
 
-  /** @param {import('./route.js').Params} next @param {boolean} [start] */
-  function update(next, start) {
+  /** @param {import('./route.js').Params} next */
+  function update(next) {
     const before = params;
     params = next;
     search.update();
     separatorField.value = toField(separator());
     element.classList.toggle('looks', next.key !== undefined);
-    if (start || before.then !== next.then) {
-      looking.abort();
-      ready = findMoment().then(async found => {
-        if (!found) return;
-        if (!start || next.key !== undefined) showDetail();
-        await load();
-        // The keys are painted before anything else is asked for.
-        if (start && next.key === undefined) requestAnimationFrame(() => setTimeout(() => detail.firstChild || showDetail()));
-      }).catch(e => {
-        if (leaving.aborted) return;
-        moment.value = toLooseText(next.then || '');
-        fill(summary);
-        fill(detail);
-        selection = { prefix: null, hits: [] };
-        fill(tree.element, problem(e), h('p', { class: 'nothing' }, toNow()));
-      });
+    if (!hasMoment || before.then !== next.then) {
+      [finding, looking].forEach(each => each.abort());
+      finding = new AbortController();
+      hasMoment = false;
+      forgetKeys();
+      [banner, summary, tree.element, detail].forEach(part => fill(part));
+      moment.value = toLooseText(next.then || '');
+      element.classList.toggle('then', !!next.then);
+      ready = loadOnce(finding.signal, openMoment, (e, again) => refill(tree.element, problem(e, again), h('p', { class: 'nothing' }, toNow())));
       return;
     }
-    if ((before.at || '') !== at() || before.sep !== next.sep) {
-      ready = load();
+    if ((before.at || '') !== at() || before.find !== next.find || before.sep !== next.sep) {
+      ready = loadOnce(finding.signal, () => load(), complain);
       if (past) showMoment();
     } else tree.mark();
     if (before.key !== next.key || !detail.firstChild) showDetail();
@@ -278,7 +299,7 @@ export default function keys(first, leaving) {
   }
 
   let ready = Promise.resolve();
-  update(first, true);
+  update(first);
   keepFresh(leaving, EVERY, follow);
   return { element, update, ready, focus: tree.focus };
 }

@@ -90,7 +90,7 @@ export default function leases(params, leaving) {
     const all = wanted ? [] : (await call('/v3/lease/leases', {}, options)).leases || [];
     const ids = wanted ? [wanted] : all.slice(0, shown).map((/** @type {any} */ lease) => lease.ID);
     const found = await Promise.all(ids.map((/** @type {string} */ ID) => inspect(ID, options)));
-    fill(summary, wanted ? h('a', { href: address('leases') }, 'Show all leases') : some(all.length, 'lease') + (all.length ? ', the next to expire first.' : '.'));
+    fill(summary, wanted ? h('a', { href: address('leases') }, 'Show all leases') : some(all.length, 'lease') + '.');
     refill(body, found.map(row), !found.length && h('tr', null, h('td', { colspan: 4, class: 'nothing' }, icon('leases'), h('h3', null, 'No leases'),
       h('p', null, 'A lease deletes its keys when a client stops renewing it: for sessions, locks and service discovery. ', h('code', null, 'etcdctl lease grant 60')))));
     fill(more, !wanted && all.length > shown && button('Show more', () => {

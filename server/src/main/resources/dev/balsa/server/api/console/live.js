@@ -2,10 +2,13 @@
 /** Changes as they happen. */
 import { watch } from './api.js';
 import { decode, fromText, prefixRange, toLooseText } from './bytes.js';
-import { complain, fill, h, icon, some } from './dom.js';
+import { fill, h, icon, refill, some } from './dom.js';
 import { prefixField, row } from './events.js';
+import { keepFresh, RETRY_MILLIS } from './fresh.js';
 import { go } from './route.js';
 import { ownRanges, problem } from './trouble.js';
+
+/** @typedef {{number: number, text: string, element: () => HTMLElement}} Entry */
 
 /** Rows on the page; the oldest are removed. */
 const MOST = 500;
@@ -13,25 +16,24 @@ const MOST = 500;
 /** @type {import('./app.js').MakePage} */
 export default function live(first, leaving) {
   let params = first;
-  let paused = false;
   let seen = 0;
-  /** The value of seen when the pause began. */
-  let seenBeforePause = 0;
+  /** @type {{seen: number, entries: Entry[]}|null} what there was when the pause began */
+  let paused = null;
   /** Whether changes were compacted before they could be shown. */
   let missed = false;
   /** Whether the server has confirmed the watch: no change is missed from then on. */
   let there = false;
-  /** Why no changes arrive. */
-  let trouble = '';
-  /** @type {{text: string, element: HTMLElement}[]} newest last */
-  let rows = [];
-  /** @type {{text: string, element: HTMLElement}[]} arrived while paused */
-  let held = [];
-  let watching = new AbortController();
-  leaving.addEventListener('abort', () => watching.abort());
+  /** The revision at which the watch resumes; 0 for now. */
+  let from = 0n;
+  /** @type {Entry[]} the latest changes, for another filter */
+  let latest = [];
+  /** @type {Entry[]} the latest that the filter has let through, which others must not push out */
+  let matches = [];
+  /** @type {HTMLElement|null} why there is no list */
+  let why = null;
 
   const list = h('ol', { class: 'changes card', 'aria-live': 'off' });
-  const empty = h('li', { class: 'nothing' }, icon('live'), h('h3', null, 'No changes yet'), h('p', null, 'Every put and delete appears here as soon as it is committed.'));
+  const empty = () => h('li', { class: 'nothing' }, icon('live'), h('h3', null, 'No changes yet'), h('p', null, 'Every put and delete appears here as soon as it is committed.'));
   const state = h('span', { class: 'summary', role: 'status' });
   const prefix = prefixField('live', () => params);
   const filter = h('input', {
@@ -39,109 +41,104 @@ export default function live(first, leaving) {
     oninput: () => go('live', { ...params, has: fromText(filter.value) }, true),
   });
   const pause = h('button', { type: 'button', onclick: () => {
-    paused = !paused;
-    seenBeforePause = seen;
-    if (!paused) {
-      held.forEach(show);
-      held = [];
-    }
-    showState();
+    paused = paused ? null : { seen, entries: known() };
+    draw();
   } });
 
+  /** @param {Entry} entry */
+  const fits = entry => entry.text.includes(filter.value.toLowerCase());
+
+  /** Newest last. */
+  const known = () => [...new Set([...matches, ...latest])].sort((a, b) => a.number - b.number);
+
   function showState() {
-    fill(pause, icon(paused ? 'play' : 'pause'), h('span', null, paused ? 'Resume' : 'Pause'));
-    const changes = some(seen, 'change') + (seen > MOST ? `. The latest ${MOST} are listed.` : '.');
-    fill(state, trouble || (paused ? 'Paused. ' + some(seen - seenBeforePause, 'new change') + '.' : seen ? changes : there ? 'Waiting for changes…' : 'Connecting…'),
+    refill(pause, icon(paused ? 'play' : 'pause'), h('span', null, paused ? 'Resume' : 'Pause'));
+    const changes = some(seen, 'change') + (seen > MOST ? `. The latest ${MOST}${filter.value && ' that match'} are listed.` : '.');
+    fill(state, why ? 'Not watching.' : !there ? 'Connecting…' : paused ? 'Paused. ' + some(seen - paused.seen, 'new change') + '.' : seen ? changes : 'Waiting for changes…',
       missed && ' Some changes were compacted before they could be shown.');
   }
 
-  /** @param {{text: string, element: HTMLElement}} entry */
-  const fits = entry => entry.text.includes(filter.value.toLowerCase());
-
-  /** @param {{text: string, element: HTMLElement}} entry */
-  function show(entry) {
-    empty.remove();
-    rows.push(entry);
-    entry.element.hidden = !fits(entry);
-    list.prepend(entry.element);
-    if (rows.length > MOST) rows.shift()?.element.remove();
-  }
-
-  /** @param {any} event @param {boolean} late whether it happened while the connection was lost, at a time that is not known */
-  function arrived(event, late) {
-    const key = decode(event.kv.key);
-    const value = decode(event.kv.value);
-    const entry = {
-      text: (toLooseText(key) + '\n' + toLooseText(value.slice(0, 4096))).toLowerCase(),
-      element: row({
-        deleted: event.type === 'DELETE', created: event.kv.version === '1', key, revision: event.kv.mod_revision, value, more: false,
-        time: !late && h('time', null, new Date().toLocaleTimeString()),
-      }),
-    };
-    entry.element.classList.add('new');
-    if (paused) {
-      held.push(entry);
-      if (held.length > MOST) held.shift();
-    } else {
-      show(entry);
-    }
-  }
-
-  /** Watches the prefix, and resumes where it was if the connection breaks. */
-  async function follow() {
-    watching.abort();
-    watching = new AbortController();
-    const { signal } = watching;
-    rows = [];
-    held = [];
-    seen = 0;
-    seenBeforePause = 0;
-    missed = false;
-    there = false;
-    trouble = '';
-    fill(list, empty);
+  function draw() {
+    const entries = paused?.entries || known();
+    refill(list, why ? h('li', null, why) : entries.length ? entries.filter(fits).slice(-MOST).reverse().map(entry => entry.element()) : empty());
     showState();
-    let from = 0n;
-    let connectedAt = 0n;
-    while (!signal.aborted) {
-      try {
-        for await (const answer of watch({ ...prefixRange(params.at || ''), start_revision: from ? String(from) : undefined }, signal)) {
-          if (answer.canceled) {
-            from = 0n;
-            missed = true;
-            break;
-          }
-          there = true;
-          trouble = '';
-          if (answer.created) connectedAt = BigInt(answer.header.revision);
-          if (!from) from = BigInt(answer.header.revision) + 1n;
-          const events = answer.events || [];
-          seen += events.length;
-          for (const event of events.slice(-MOST)) {
-            arrived(event, BigInt(event.kv.mod_revision) <= connectedAt);
-            from = BigInt(event.kv.mod_revision) + 1n;
-          }
-          showState();
-        }
-      } catch (e) {
-        if (signal.aborted) return;
-        if (/** @type {any} */ (e).status !== 0) {
-          trouble = 'Not watching.';
-          showState();
-          const why = /** @type {any} */ (e).isDenied ? await ownRanges('live').catch(() => problem(e)) : problem(e, () => { follow().catch(complain); });
-          if (!signal.aborted) fill(list, h('li', null, why));
-          return;
-        }
-        trouble = 'This member does not answer. Reconnecting…';
-      }
-      if (signal.aborted) return;
-      trouble ||= 'Reconnecting…';
-      showState();
-      await new Promise(resolve => setTimeout(resolve, 1000));
+  }
+
+  function forget() {
+    latest = [];
+    matches = [];
+    seen = 0;
+    from = 0n;
+    missed = there = false;
+    paused &&= { seen, entries: [] };
+  }
+
+  /** @param {any[]} events @param {bigint} connectedAt up to this revision they happened while the connection was lost, at a time that is not known */
+  function arrived(events, connectedAt) {
+    const now = new Date().toLocaleTimeString();
+    const entries = events.map(({ type, kv }) => {
+      const key = decode(kv.key);
+      const value = decode(kv.value).slice(0, 4096);
+      const change = { deleted: type === 'DELETE', created: kv.version === '1', key, revision: kv.mod_revision, value, more: false };
+      return {
+        number: ++seen, text: toLooseText(key + '\n' + value).toLowerCase(),
+        element: () => row({ ...change, time: BigInt(change.revision) > connectedAt && h('time', null, now) }),
+      };
+    });
+    const fitting = entries.filter(fits).slice(-MOST);
+    latest = latest.concat(entries).slice(-MOST);
+    matches = matches.concat(fitting).slice(-MOST);
+    if (paused) return;
+    list.querySelector('.nothing')?.remove();
+    for (const element of fitting.map(entry => entry.element())) {
+      element.classList.add('new');
+      list.prepend(element);
+      list.children[MOST]?.remove();
     }
   }
 
-  follow().catch(complain);
+  /**
+   * Watches the prefix, from where the last connection broke.
+   *
+   * @param {AbortSignal} signal @param {() => void} current
+   */
+  async function follow(signal, current) {
+    let connectedAt = 0n;
+    for await (const answer of watch({ ...prefixRange(params.at || ''), start_revision: from ? String(from) : undefined }, signal)) {
+      if (answer.canceled) {
+        from = 0n;
+        missed = true;
+        break;
+      }
+      if (answer.created) {
+        there = true;
+        why = null;
+        connectedAt = BigInt(answer.header.revision);
+        from ||= connectedAt + 1n;
+        current();
+        draw();
+      } else if (answer.events?.length) {
+        arrived(answer.events, connectedAt);
+        from = BigInt(answer.events.at(-1).kv.mod_revision) + 1n;
+        showState();
+      }
+    }
+    there &&= signal.aborted; // then it is about the next watch
+    showState();
+  }
+
+  /** @type {(anew?: boolean) => Promise<void>} */
+  const again = keepFresh(leaving, RETRY_MILLIS, follow, async (e, loaded) => {
+    there = false;
+    if (!loaded || e.isDenied) {
+      forget();
+      const reason = e.isDenied ? await ownRanges('live').catch(problem) : problem(e, again);
+      if (!there) why = reason;
+    }
+    draw();
+  });
+
+  draw();
   return {
     element: h('div', { class: 'page' },
       h('header', null, h('h1', null, 'Live'), h('p', null, 'Changes as they happen, on all members. After a lost connection the missed ones follow.')),
@@ -151,8 +148,13 @@ export default function live(first, leaving) {
       params = next;
       prefix.update();
       if (fromText(filter.value) !== (next.has || '')) filter.value = toLooseText(next.has || '');
-      if (before.at !== next.at) follow().catch(complain);
-      for (const entry of rows) entry.element.hidden = !fits(entry);
+      if (before.at !== next.at) {
+        forget();
+        why = null;
+        again(true);
+      }
+      matches = [...matches.filter(entry => !fits(entry)), ...known().filter(fits)].slice(-MOST);
+      draw();
     },
   };
 }

@@ -60,7 +60,10 @@ export default function load({ client, key, at }, leaving) {
   async function show(signal) {
     ORDERS.forEach(([name], i) => orders.children[i].setAttribute('aria-pressed', String(name === sort)));
     const now = await call('/balsa/top', { sort, limit: LIMIT, ...only }, { signal });
-    fill(summary, `This member in the last ${span(now.seconds)}: ${figure(now.requests_per_second)} requests/s, ${size(now.bytes_per_second)}/s, ${figure(now.cpu_percent)} % of a core.`);
+    // Through balsactl or a proxy, the member changes in a failover.
+    const { members = [] } = await call('/v3/cluster/member/list', { linearizable: false }, { signal });
+    const member = members.find((/** @type {any} */ each) => each.ID === now.member_id)?.name || BigInt(now.member_id).toString(16);
+    fill(summary, `Member ${member} in the last ${span(now.seconds)}: ${figure(now.requests_per_second)} requests/s, ${size(now.bytes_per_second)}/s, ${figure(now.cpu_percent)} % of a core.`);
     refill(lists,
       LISTS.map(([list, title, nothing, name, keys]) => table([title, 'Requests/s', 'Bytes/s', 'CPU %'],
         now[list].map((/** @type {any} */ row) => [name(row),

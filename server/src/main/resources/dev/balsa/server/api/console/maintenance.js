@@ -2,7 +2,8 @@
 /** Operations on members. Each explains its effect before it starts. */
 import { call, change, stream } from './api.js';
 import { decode, toArray } from './bytes.js';
-import { ask, button, count, field, h, icon, save, size, notify } from './dom.js';
+import { ask, button, count, field, h, icon, save, size, some, notify } from './dom.js';
+import { forShell } from './newmember.js';
 
 /** @typedef {import('./cluster.js').Member} Member */
 
@@ -32,16 +33,24 @@ export function remedy(alarm, seen, again) {
 
 /** @param {Member} member */
 export async function promote(member) {
-  const done = await ask(`Promote ${member.name || 'this learner'}?`, h('p', null, 'It becomes a voting member and counts for the majority that every write needs. The server refuses this while it still lags behind. If it replaces a lost member, remove that one, too.'),
-    { ok: 'Promote', act: () => change('/v3/cluster/member/promote', { ID: member.ID }) });
+  const { self_managing: automated, configured_voters: voters, paused } = await call('/v3/cluster/status');
+  const done = await ask(`Promote ${member.name || 'this learner'}?`, [
+    h('p', null, 'It becomes a voting member and counts for the majority that every write needs. The server refuses this while it still lags behind. If it replaces a lost member, remove that one, too.'),
+    automated && h('p', { class: 'note' }, `The cluster should have ${some(voters, 'voter')}. If it then has more, the automation makes one of them an observer${paused ? ' when you resume it' : ''}. To keep them all, run balsactl cluster set-voters instead.`),
+  ],
+  { ok: 'Promote', act: () => change('/v3/cluster/member/promote', { ID: member.ID }) });
   if (done) notify('Promoted');
 }
 
-/** @param {Member} member @param {boolean} atLeader @param {string|false} leaderConsole its address, if a browser can open it */
-export async function moveLeader(member, atLeader, leaderConsole) {
-  if (!atLeader) {
-    await ask('Only the leader can transfer leadership', h('p', null, leaderConsole && [h('a', { href: leaderConsole, rel: 'noreferrer' }, 'Open its console'), ', or run '],
-      !leaderConsole && 'Run ', h('code', null, 'balsactl move-leader ' + BigInt(member.ID).toString(16)), '.'), { ok: 'Close', cancel: false, act: () => true });
+/** @param {Member} member @param {import('./cluster.js').Seen} leader @param {string|false} leaderConsole its address, if a browser can open it */
+export async function moveLeader(member, leader, leaderConsole) {
+  if (!leader.self) {
+    // The variable, because balsactl refuses the flag if the variable is set, too.
+    const url = leader.member.clientURLs?.[0];
+    await ask('Only the leader can transfer leadership', h('p', null, !url ? 'It has no client URL.' : [
+      leaderConsole ? [h('a', { href: leaderConsole, rel: 'noreferrer' }, 'Open its console'), ', or run '] : 'Run ',
+      h('code', null, `ETCDCTL_ENDPOINTS=${forShell(url)} balsactl move-leader ${BigInt(member.ID).toString(16)}`), ', with the flags for your secret, certificate or user.',
+    ]), { ok: 'Close', cancel: false, act: () => true });
     return;
   }
   const done = await ask(`Transfer leadership to ${member.name}?`, [

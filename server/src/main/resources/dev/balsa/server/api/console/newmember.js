@@ -15,7 +15,7 @@ const KINDS = {
 };
 
 /** @param {string} word */
-const forShell = word => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+export const forShell = word => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 /**
  * A member binds to addresses, not to names.

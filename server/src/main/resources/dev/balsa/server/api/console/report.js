@@ -97,8 +97,8 @@ export async function transferKeys(title, content, { ok, done }, read) {
     } else if (unfinished(transfer).length) {
       again = !!await askAndWrite(summary, details(transfer, groups), { ok: 'Continue', cancel: 'Close' }, async () => transfer);
     } else if (gone.length) {
-      const warning = h('p', { class: 'note' }, 'The skipped keys were meant to expire. Without a lease they stay for ever, which can block a lock or a partition.');
-      again = !!await askAndWrite(summary, [details(transfer, groups), warning], { ok: `Write ${some(gone.length, 'key')} without a lease`, danger: true, cancel: 'Close' }, async () => {
+      const warning = h('p', { class: 'note' }, 'The skipped keys were meant to expire. Written now, they stay for ever, which can block a lock or a partition. Only a key that exists with another lease keeps that one.');
+      again = !!await askAndWrite(summary, [details(transfer, groups), warning], { ok: `Write ${some(gone.length, 'key')} anyway`, danger: true, cancel: 'Close' }, async () => {
         for (const pair of gone) {
           pair.lease = undefined;
           transfer.outcomes.delete(pair.key);

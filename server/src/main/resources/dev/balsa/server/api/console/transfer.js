@@ -6,9 +6,10 @@
  * "key_base64" and "value_base64". A key that expires also has its "lease", in hexadecimal.
  */
 import { call, CallError, change } from './api.js';
+import { deletion, KEPT, outcomeOf, TOO_LARGE, TOO_MANY, writeAll, WRITTEN } from './batches.js';
 import { decode, encode, fromArray, fromField, fromText, toAddress, toField, toText } from './bytes.js';
 import { ask, complain, count, field, fill, h, icon, keyText, save, some, notify } from './dom.js';
-import { ofPrefix, rangeText, toFields } from './ranges.js';
+import { ofKey, ofPrefix, rangeText, toFields } from './ranges.js';
 import { transferKeys } from './report.js';
 import { mayWrite, mayWriteSome, readAbout } from './rights.js';
 import { go, here } from './route.js';
@@ -28,7 +29,14 @@ const RESOURCE_EXHAUSTED = 8;
 const FIELDS = ['key', 'value', 'key_base64', 'value_base64', 'lease'];
 
 /** @param {Selection} selection */
-const rangesOf = ({ prefix, hits }) => (prefix === null ? hits : [ofPrefix(prefix), ...hits]);
+export const rangesOf = ({ prefix, hits }) => (prefix === null ? hits : [ofPrefix(prefix), ...hits]);
+
+/** Ranges that a dialog names. */
+const NAMED = 100;
+
+/** @param {Range[]} ranges */
+const listOf = ranges => h('ul', { class: 'few listed' }, ranges.slice(0, NAMED).map(range => h('li', null, rangeText(range))),
+  ranges.length > NAMED && h('li', null, `and ${count(ranges.length - NAMED)} more`));
 
 /**
  * Names the keys of an action.
@@ -37,7 +45,7 @@ const rangesOf = ({ prefix, hits }) => (prefix === null ? hits : [ofPrefix(prefi
  * @param {import('./dom.js').Child} rest of the sentence
  */
 const describe = (selection, rest) => (selection.hits.length
-  ? [h('p', null, 'These keys ', rest), h('ul', { class: 'few listed' }, rangesOf(selection).map(range => h('li', null, rangeText(range))))]
+  ? [h('p', null, 'These keys ', rest), listOf(rangesOf(selection))]
   : h('p', null, selection.prefix ? ['All keys that begin with ', keyText(selection.prefix), ' '] : 'All keys ', rest));
 
 /**
@@ -55,11 +63,12 @@ const latestRevision = async ({ key }, signal) => (await call('/v3/kv/range', { 
  * @param {Range[]} ranges
  * @param {string} [revision] the latest one if there is none
  * @param {AbortSignal} [signal]
+ * @param {object} [fields] of each request
  */
-async function readAll(ranges, revision, signal) {
+async function readAll(ranges, revision, signal, fields) {
   revision ??= await latestRevision(ranges[0], signal);
   const found = [];
-  for (const range of ranges) found.push(await readRange(toFields(range), revision, signal));
+  for (const range of ranges) found.push(await readRange({ ...toFields(range), ...fields }, revision, signal));
   return found.flat();
 }
 
@@ -203,35 +212,50 @@ export async function restoreAll(selection, revision) {
 }
 
 /**
- * Deletes the keys that the dialog has counted: nothing, if one has been added or changed since.
+ * Deletes the keys that have not been written since a revision: in one transaction if that takes all of them, and else key by key.
+ *
+ * @param {Range[]} ranges @param {string} revision
+ * @returns {Promise<{deleted: number, spared: Bytes[]}>}
+ */
+async function deleteUpTo(ranges, revision) {
+  const { succeeded, responses } = await change('/v3/kv/txn', deletion(ranges.map(toFields), revision))
+    .catch(e => (TOO_MANY.test(e.message) || TOO_LARGE.test(e.message) ? {} : Promise.reject(e)));
+  if (succeeded) return { deleted: responses.reduce((/** @type {number} */ sum, /** @type {any} */ each) => sum + Number(each.response_delete_range?.deleted || 0), 0), spared: [] };
+  const pairs = (await readAll(ranges, undefined, undefined, { keys_only: true })).map(({ key }) => ({ key, value: '' }));
+  /** @type {import('./batches.js').Transfer} */
+  const transfer = { pairs, keep: false, outcomes: new Map(), deleteUpTo: revision };
+  await writeAll(transfer, new AbortController().signal, () => {});
+  const [deleted, spared] = [WRITTEN, KEPT].map(outcome => pairs.filter(pair => outcomeOf(transfer, pair) === outcome).map(pair => pair.key));
+  const refusal = [...transfer.outcomes.values()].find(outcome => outcome !== WRITTEN && outcome !== KEPT);
+  if (transfer.interruption || refusal) throw new Error(`At least ${some(deleted.length, 'key is', 'keys are')} deleted. ${transfer.interruption || 'Others were refused: ' + refusal}`);
+  return { deleted: deleted.length, spared };
+}
+
+/**
+ * Deletes the keys that the dialog has counted, and names those that were written since.
  *
  * @param {Selection} selection @param {() => void} changed
  */
 async function deleteAll(selection, changed) {
-  const revision = await latestRevision(rangesOf(selection)[0]);
-  const ranges = rangesOf(selection).map(toFields);
-  const counted = await Promise.all(ranges.map(range => call('/v3/kv/range', { ...range, revision, count_only: true })));
-  const number = counted.reduce((sum, each) => sum + Number(each.count || 0), 0);
+  const ranges = rangesOf(selection);
+  const revision = await latestRevision(ranges[0]);
+  let number = 0;
+  for (const range of ranges) number += Number((await call('/v3/kv/range', { ...toFields(range), revision, count_only: true })).count || 0);
   if (!number) throw new Error('These keys are gone already.');
   const done = await ask('Delete ' + some(number, 'key') + '?', [
-    describe(selection, 'are deleted for all clients. You can restore them from their history until the next compaction.'),
+    describe(selection, 'are deleted for all clients, except those that are written from now on. You can restore them from their history until the next compaction.'),
     field('Type ' + number + ' to confirm', h('input', { name: 'sure', required: true, autocomplete: 'off', inputmode: 'numeric' })),
   ], {
-    ok: 'Delete all', danger: true, act: async form => {
+    ok: 'Delete all', danger: true, act: form => {
       if (String(form.get('sure')).replace(/\D/g, '') !== String(number)) throw new Error('Type ' + number + ' to confirm.');
-      const answer = await change('/v3/kv/txn', {
-        compare: ranges.map(range => ({ ...range, target: 'MOD', result: 'LESS', mod_revision: String(BigInt(revision) + 1n) })),
-        success: ranges.map(range => ({ request_delete_range: range })),
-      });
-      if (!answer.succeeded) throw new Error('Keys have been added or changed since they were counted, so this request was refused. Close this window and look again.');
-      return answer.responses;
+      return deleteUpTo(ranges, revision);
     },
   });
-  if (done) {
-    const deleted = done.reduce((/** @type {number} */ sum, /** @type {any} */ each) => sum + Number(each.response_delete_range?.deleted || 0), 0);
-    notify(deleted === number ? some(number, 'key') + ' deleted' : `${some(number - deleted, 'key was', 'keys were')} gone already; ${some(deleted, 'key')} deleted`);
-    changed();
-  }
+  if (!done) return;
+  changed();
+  const deleted = some(done.deleted, 'key') + ' deleted';
+  if (!done.spared.length) notify(done.deleted === number ? deleted : `${some(number - done.deleted, 'key was', 'keys were')} gone already; ${deleted}`);
+  else await ask(deleted, [h('p', null, some(done.spared.length, 'key was', 'keys were'), ' written after the count, and spared:'), listOf(done.spared.map(ofKey))], { ok: 'Close', cancel: false, act: () => true });
 }
 
 /**
@@ -282,7 +306,7 @@ export function prefixMenu(shown, changed, revision) {
   const list = h('div');
   const ontoggle = async () => {
     fill(list, h('p', { class: 'summary' }, 'Waiting for the keys…'));
-    if (menu.open) fill(list, items((await Promise.all([shown(), readAbout().catch(complain)]))[0]));
+    if (menu.open) fill(list, await Promise.all([shown(), readAbout().catch(complain)]).then(([all]) => items(all), e => h('p', { class: 'summary' }, e.message)));
   };
   const menu = h('details', { class: 'menu', ontoggle },
     h('summary', { title: 'Actions for all keys shown', 'aria-label': 'Actions for all keys shown' }, icon('more')), list);

@@ -1,7 +1,7 @@
 // @ts-check
 /** Keys as a tree that loads each level when it is opened. */
 import { decode } from './bytes.js';
-import { complain, count, fill, h, icon, keyText } from './dom.js';
+import { complain, count, fill, h, icon, keyText, refill } from './dom.js';
 import { address } from './route.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
@@ -127,7 +127,7 @@ export function keyTree({ read, params, leaveUp }) {
         },
       }, h('span', { class: 'turn' }, icon('open')), icon('folder'), h('span', { class: 'label' }, keyText(name.slice(prefix.length))),
       h('span', { class: 'pill', title: 'Keys below' }, count(entry.keys)),
-      h('a', { class: 'into', tabindex: '-1', title: 'Show only this', 'aria-label': 'Show only this', href: address('keys', { ...params(), at: name }) }, icon('search'))));
+      h('a', { class: 'into', tabindex: '-1', title: 'Show only this', 'aria-label': 'Show only this', href: address('keys', { ...params(), at: name, find: undefined }) }, icon('search'))));
     return row;
   }
 
@@ -221,7 +221,8 @@ export function keyTree({ read, params, leaveUp }) {
   const root = h('div', { class: 'level' });
   const heading = h('p', { class: 'summary' });
   const results = h('div', { class: 'level' });
-  const found = h('div', { class: 'found', hidden: true }, heading, results);
+  const footer = h('div');
+  const found = h('div', { class: 'found', hidden: true }, heading, results, footer);
   return {
     element,
     /** Below the tree: what a search has found. */
@@ -251,8 +252,10 @@ export function keyTree({ read, params, leaveUp }) {
      * Shows what a search has found. Rows that it found before stay as they are.
      *
      * @param {import('./dom.js').Child} title nothing to hide the result @param {any[]} entries
+     * @param {import('./dom.js').Child} below
      */
-    showFound(title, entries) {
+    showFound(title, entries, below) {
+      refill(footer, below);
       found.hidden = !title;
       fill(heading, title);
       return fit(results, { entries }, '', 1).then(mark);

@@ -2,7 +2,8 @@
 /** Every version of a key that is not compacted, and the difference between two of them. */
 import { call } from './api.js';
 import { decode, encode } from './bytes.js';
-import { button, count, fill, h, size, when } from './dom.js';
+import { button, count, fill, h, refill, size, when } from './dom.js';
+import { loadOnce } from './fresh.js';
 import { before as beforePast } from './moment.js';
 import { ofKey } from './ranges.js';
 import { mayWrite, offer } from './rights.js';
@@ -17,10 +18,10 @@ const LONG_PAGE = 1000;
 
 /**
  * @param {import('./bytes.js').Bytes} key @param {import('./route.js').Params} params
- * @param {AbortSignal} signal @param {(old: any) => Promise<void>} back restores a version
+ * @param {AbortSignal} leaving @param {(old: any) => Promise<void>} back restores a version
  * @param {import('./moment.js').Past|null} past only versions up to then
  */
-export function showVersions(key, params, signal, back, past) {
+export function showVersions(key, params, leaving, back, past) {
   const list = h('ol', { class: 'versions' });
   const difference = h('div', { class: 'difference' });
   const more = h('li');
@@ -30,9 +31,9 @@ export function showVersions(key, params, signal, back, past) {
   /**
    * A version; one that outlived a compaction is read at the compacted revision.
    *
-   * @param {string|undefined} revision
+   * @param {string|undefined} revision @param {AbortSignal} signal
    */
-  const at = async revision => {
+  const at = async (revision, signal) => {
     if (!revision) return null;
     const from = BigInt(revision) < oldest ? oldest : revision;
     const answer = await call('/v3/kv/range', { key: encode(key), revision: String(from), serializable: true }, { signal });
@@ -45,7 +46,8 @@ export function showVersions(key, params, signal, back, past) {
   /** @param {string} label @param {any} version */
   const restore = (label, version) => offer(button(label, () => back(version), { icon: 'history', kind: 'primary restores' }), () => mayWrite(ofKey(key)));
 
-  async function choose() {
+  /** @param {AbortSignal} signal */
+  async function choose(signal) {
     const missing = [params.rev, params.to].find(revision => revision && indexOf(revision) < 0);
     if (missing) {
       fill(difference, h('p', { class: 'nothing' }, `This history has no version of revision ${missing}.`, oldest > 0 && ' It may be compacted.'));
@@ -53,13 +55,16 @@ export function showVersions(key, params, signal, back, past) {
     }
     const chosen = params.rev ? indexOf(params.rev) : 0;
     const version = versions[chosen];
-    if (!version) return;
+    if (!version) {
+      fill(difference);
+      return;
+    }
     const base = params.to || versions[chosen + 1]?.kv.mod_revision;
     for (const row of list.children) row.setAttribute('aria-current', String(row.getAttribute('data-revision') === version.kv.mod_revision));
     const marked = /** @type {HTMLElement} */ (list.children[chosen]);
     list.scrollTop += marked.getBoundingClientRect().top - list.getBoundingClientRect().top - list.clientHeight / 2;
-    const [before, after] = await Promise.all([at(base), at(version.kv.mod_revision)]);
-    const deleted = after ? null : await at(String(BigInt(version.kv.mod_revision) - 1n));
+    const [before, after] = await Promise.all([at(base, signal), at(version.kv.mod_revision, signal)]);
+    const deleted = after ? null : await at(String(BigInt(version.kv.mod_revision) - 1n), signal);
     const choice = h('select', {
       'aria-label': 'Compare with', onchange: () => go('keys', { ...params, tab: 'history', rev: version.kv.mod_revision, to: choice.value }),
     }, versions.filter(each => each !== version).map(each => h('option', { value: each.kv.mod_revision, selected: each.kv.mod_revision === base }, 'revision ' + each.kv.mod_revision)));
@@ -72,8 +77,8 @@ export function showVersions(key, params, signal, back, past) {
         : h('p', { class: 'nothing' }, 'The key was deleted at this revision.'));
   }
 
-  /** @param {string|undefined} before @param {number} limit @returns {Promise<string|undefined>} where older versions begin */
-  async function load(before, limit) {
+  /** @param {string|undefined} before @param {number} limit @param {AbortSignal} signal @returns {Promise<string|undefined>} where older versions begin */
+  async function load(before, limit, signal) {
     const answer = await call('/balsa/changes', { key: encode(key), before, limit, preview: 1 }, { signal });
     oldest = BigInt(answer.compact_revision);
     more.remove();
@@ -86,7 +91,7 @@ export function showVersions(key, params, signal, back, past) {
           h('span', { class: 'what ' + what }, what), h('b', null, count(kv.mod_revision)), h('span', { class: 'faint' }, type === 'PUT' && size(change.size)), change.user && h('span', { class: 'faint' }, change.user), when(change.time_ms)));
     }));
     if (answer.next) {
-      fill(more, button('Show older versions', () => load(answer.next, PAGE), { kind: 'more' }));
+      fill(more, button('Show older versions', () => load(answer.next, PAGE, leaving), { kind: 'more' }));
       list.append(more);
     } else {
       list.append(h('li', { class: 'end' }, answer.compact_revision > 0 ? 'Older versions are compacted (up to revision ' + count(answer.compact_revision) + ').' : versions.length ? 'No older versions.' : 'This key has no history.'));
@@ -98,12 +103,12 @@ export function showVersions(key, params, signal, back, past) {
   const isLongEnough = () => versions.length > 0 && [params.rev, params.to].every(revision =>
     !revision || !/^\d+$/.test(revision) || BigInt(versions[versions.length - 1].kv.mod_revision) < BigInt(revision));
 
-  async function begin() {
-    let next = await load(beforePast(past), PAGE);
-    while (next && !isLongEnough()) next = await load(next, LONG_PAGE);
-    await choose();
-  }
-
-  begin().catch(e => fill(difference, problem(e)));
+  loadOnce(leaving, async signal => {
+    versions.length = 0;
+    fill(list);
+    let next = await load(beforePast(past), PAGE, signal);
+    while (next && !isLongEnough()) next = await load(next, LONG_PAGE, signal);
+    await choose(signal);
+  }, (e, again) => refill(difference, problem(e, again)));
   return h('div', { class: 'past' }, list, difference);
 }

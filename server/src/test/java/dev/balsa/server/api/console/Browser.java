@@ -194,7 +194,7 @@ public final class Browser implements AutoCloseable {
   }
 
   /** Clicks an element that matches the selector and contains a text. */
-  void click(String what, String text) throws IOException {
+  public void click(String what, String text) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
         clickOnce(find(what, text));

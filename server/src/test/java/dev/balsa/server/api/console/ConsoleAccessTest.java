@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.balsa.client.Auth;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.KeyRange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -57,6 +60,21 @@ class ConsoleAccessTest extends ConsoleFixture {
     String token = browser.run("return sessionStorage.getItem('balsa-token')").getAsString();
     assertFalse(
         browser.run("return location.href + document.cookie").getAsString().contains(token));
+  }
+
+  @Test
+  void theNextUserOfATabSeesNothingOfTheLastOne() throws Exception {
+    balsa.client().kv().put("a", "classified").await();
+    letAnn(Auth.Access.READ, KeyRange.prefix("ann/"));
+    open("keys?key=a&tab=history");
+    logIn("root");
+    browser.see("main", "classified");
+    try (BalsaClient root = root()) {
+      root.auth().changePassword("root", "new").await();
+    }
+    logIn("ann");
+    browser.see(".detail", "You do not have permission");
+    assertEquals(0, browser.count("main", "classified"));
   }
 
   @Test

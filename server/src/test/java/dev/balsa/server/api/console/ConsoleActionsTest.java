@@ -1,12 +1,14 @@
 package dev.balsa.server.api.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Put;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,10 +139,50 @@ class ConsoleActionsTest extends ConsoleFixture {
     choose("Delete all");
     browser.see("dialog h2", "Delete 3 keys?");
     put(key);
-    List<String> before = keys();
     browser.answer("Delete all", "input[name=sure]", "3");
-    browser.see("dialog", "Keys have been added or changed");
-    assertEquals(before, keys());
+    browser.see("dialog h2", key.equals("a/1") ? "2 keys deleted" : "3 keys deleted");
+    assertEquals(key, browser.see("dialog ul", ""));
+    assertEquals(List.of(key), keys());
+  }
+
+  @Test
+  void aPrefixIsDeletedAlthoughAKeyIsAddedBeforeEachRequest() throws Exception {
+    start("max-txn-ops", "7");
+    put(IntStream.range(0, 30).mapToObj(i -> "a/" + i).toArray(String[]::new));
+    open("keys?at=a/");
+    choose("Delete all");
+    browser.see("dialog h2", "Delete 30 keys?");
+    browser.run(
+        """
+        const send = fetch;
+        let added = 0;
+        window.fetch = async (url, options) => {
+          if (url.endsWith('/txn')) await send('/v3/kv/put', {method: 'POST', body: JSON.stringify({key: btoa('a/' + added++ + 'new')})});
+          return send(url, options);
+        }""");
+    browser.answer("Delete all", "input[name=sure]", "30");
+    browser.see("dialog h2", "30 keys deleted");
+    assertEquals(List.of(), keys().stream().filter(key -> !key.endsWith("new")).toList());
+    assertTrue(keys().size() > 5, keys()::toString);
+  }
+
+  @Test
+  void theActionsCoverTheHitsThatAreNotListedYet() throws Exception {
+    put(IntStream.range(0, 250).mapToObj(i -> i + "-shop").toArray(String[]::new));
+    open("keys?at=shop");
+    browser.click(".found button", "Show more");
+    browser.see(".found", "(the first 200)");
+    choose("Export");
+    browser.see("#toasts", "250 keys exported");
+    choose("Delete all");
+    browser.answer("Delete all", "input[name=sure]", "250");
+    browser.see("#toasts", "250 keys deleted");
+
+    open("keys?at=shop&then=251");
+    browser.click(".banner button", "Restore these keys");
+    browser.see("dialog li", "and 150 more");
+    browser.click("dialog button", "Restore");
+    browser.see("#toasts", "250 of 250 keys restored");
   }
 
   @Test
@@ -179,7 +221,7 @@ class ConsoleActionsTest extends ConsoleFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"leases, Revoke", "locks, Release"})
+  @CsvSource({"leases, Revoke", "locks, Revoke"})
   void aLeaseThatHasGainedKeysIsRevokedOnlyAfterTheyAreNamed(String page, String button)
       throws Exception {
     long lease = grant();

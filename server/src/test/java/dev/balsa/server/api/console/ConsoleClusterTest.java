@@ -79,6 +79,29 @@ class ConsoleClusterTest {
 
   @Test
   @Tag("extended")
+  void aPromotionSaysThatTheAutomationKeepsTheNumberOfVoters(@TempDir Path data) throws Exception {
+    try (EmbeddedBalsa balsa =
+        EmbeddedBalsa.builder()
+            .join("127.0.0.1:" + Ports.free())
+            .temporaryDirectory(data)
+            .voters(1)
+            .flag("balsa-console", "on")
+            .start()) {
+      open(balsa);
+      browser.click(".automation button", "Pause");
+      browser.see(".automation", "Automation is paused.");
+      balsa.client().cluster().addLearner("http://127.0.0.1:" + Ports.free()).await();
+      browser.click("button", "Promote");
+      browser.see("dialog .note", "should have 1 voter. If it then has more, the automation makes");
+      browser.click("dialog button", "Cancel");
+      browser.click(".automation button", "Resume");
+      browser.answer("Resume");
+      browser.see(".automation", "Automation is on.");
+    }
+  }
+
+  @Test
+  @Tag("extended")
   void observersAreShownWithTheirZoneAndDoNotCountForTheMajority() throws Exception {
     String peerUrl = "http://127.0.0.1:" + Ports.free(1)[0];
     try (EmbeddedBalsa balsa =

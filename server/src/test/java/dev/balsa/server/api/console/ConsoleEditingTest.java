@@ -124,4 +124,33 @@ class ConsoleEditingTest extends ConsoleFixture {
       browser.devTools("Emulation.clearDeviceMetricsOverride", Map.of());
     }
   }
+
+  @Test
+  void noRefreshThatWouldDiscardTheTextIsOfferedAboveTheEditor() throws Exception {
+    balsa.client().kv().put("a", "1").await();
+    open("keys?key=a&tab=history&rev=2");
+    browser.see(".versions", "created");
+    balsa.client().kv().put("a", "2").await();
+    browser.see(".note button", "Refresh");
+    browser.click("button", "Edit");
+    browser.type("textarea", "mine");
+    assertEquals(0, browser.count("button", "Refresh"));
+  }
+
+  @Test
+  void textWithCrlfIsEditedAsTextAndKeepsItsLineEnds() throws Exception {
+    balsa.client().kv().put("a", "{\r\n}").await();
+    open("keys?key=a");
+    browser.click("button", "Edit");
+    browser.type("textarea", "[\n1]\n");
+    browser.click("button", "Save…");
+    browser.click("dialog button", "Save");
+    browser.see("#toasts", "Saved");
+    assertEquals("[\r\n1]\r\n", value("a"));
+
+    balsa.client().kv().put("a", "one\r\ntwo\n").await();
+    browser.see("pre.value", "two");
+    browser.click("button", "Edit");
+    browser.see(".hint", "mixed line ends");
+  }
 }

@@ -74,7 +74,7 @@ class ConsoleLoadTest extends ConsoleFixture {
   @Test
   void marksMetricsOfAnUnresponsiveMemberAsStale() throws Exception {
     open("load");
-    browser.see("This member in the last");
+    browser.see("Member " + balsa.member(0).name() + " in the last");
     balsa.close();
     browser.see("These figures are out of date");
   }

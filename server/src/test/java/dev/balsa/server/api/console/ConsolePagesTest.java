@@ -158,7 +158,7 @@ class ConsolePagesTest extends ConsoleFixture {
     browser.see("#toasts", "Restored");
     assertEquals("corner", value("shop/name"));
 
-    browser.click(".banner button", "Restore this prefix");
+    browser.click(".banner button", "Restore these keys");
     browser.click("dialog button", "Restore");
     browser.see("1 key restored");
     browser.see(".summary", "2 keys under shop/");

@@ -38,7 +38,7 @@ class ConsoleStalenessTest extends ConsoleFixture {
     "history, No changes yet",
     "live, Waiting for changes",
     "cluster, One member",
-    "load, This member in the last",
+    "load, in the last",
     "leases, No leases",
     "locks, No locks",
     "jobs, No jobs",
@@ -57,6 +57,31 @@ class ConsoleStalenessTest extends ConsoleFixture {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "keys?key=a&tab=history, keys?key=a&tab=history&rev=2, .difference, first",
+    "keys, keys?then=2, .summary, 1 key",
+    "keys?then=2, keys?then=2&at=a, .summary, 1 key under a",
+    "keys?key=a, keys, .recent, second",
+    "keys, live, main, Waiting for changes",
+    "keys, locks, main, No locks"
+  })
+  void whatIsOpenedInAnOutageAppearsAfterIt(String before, String opened, String part, String text)
+      throws Exception {
+    balsa.client().kv().put("a", "first").await();
+    balsa.client().kv().put("a", "second").await();
+    try (Relay relay = relay()) {
+      browser.open(address(relay, before));
+      browser.see(".row", "a");
+      relay.cut();
+      browser.open(address(relay, opened));
+      browser.see("#state", "unreachable");
+      relay.restore();
+      browser.see(part, text);
+      browser.miss("does not answer");
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aMemberThatHasStoppedOrHangsIsNotShownAsTheLeader(boolean hangs) throws Exception {
     try (Relay relay = relay()) {
@@ -70,6 +95,17 @@ class ConsoleStalenessTest extends ConsoleFixture {
       browser.see("main", "This member does not answer");
       browser.see("#state", "unreachable");
       browser.miss("leader");
+    }
+  }
+
+  @Test
+  void aPageThatIsOpenedWhileItsMemberHangsSaysSo() throws Exception {
+    try (Relay relay = relay()) {
+      browser.open(address(relay, "keys"));
+      browser.see("No keys yet");
+      relay.hold();
+      browser.open(address(relay, "leases"));
+      browser.see("main", "This member does not answer");
     }
   }
 

@@ -108,7 +108,8 @@ class ConsoleTransferTest extends ConsoleFixture {
     restorePrefix("a/", revision);
     browser.see("dialog h2", "0 of 1 key restored");
     assertTrue(balsa.client().kv().get("a/session").await().isEmpty());
-    browser.click("dialog button", "Write 1 key without a lease");
+    browser.see("dialog .note", "a key that exists with another lease keeps that one");
+    browser.click("dialog button", "Write 1 key anyway");
     browser.see("#toasts", "1 of 1 key restored");
     assertEquals(0, lease("a/session"));
   }
@@ -318,7 +319,7 @@ class ConsoleTransferTest extends ConsoleFixture {
 
   private void restorePrefix(String prefix, long revision) throws IOException {
     open("keys?at=" + prefix + "&then=" + revision);
-    browser.click(".banner button", "Restore this prefix");
+    browser.click(".banner button", "Restore these keys");
     browser.click("dialog button", "Restore");
   }
 

@@ -2,11 +2,13 @@ package dev.balsa.server.api.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.Auth;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.Reply;
+import dev.balsa.programs.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +44,7 @@ class ConsoleViewsTest extends ConsoleFixture {
     browser.see("dialog h2", "Log in");
     assertEquals(0, browser.count("main", "forbidden"));
     logIn("root");
-    browser.see("main", "forbidden");
+    browser.see("main", page.startsWith("live") ? "Waiting for changes" : "forbidden");
   }
 
   @Test
@@ -76,6 +78,7 @@ class ConsoleViewsTest extends ConsoleFixture {
     browser.see("Waiting for changes");
     letAnnRead("a/");
     logIn("ann");
+    browser.see("Waiting for changes");
     try (BalsaClient root = root()) {
       root.kv().put("a/key", "later").await();
     }
@@ -166,6 +169,87 @@ class ConsoleViewsTest extends ConsoleFixture {
     }
     browser.click("dialog button", "Download");
     browser.see("dialog", "permission denied");
+  }
+
+  @Test
+  void liveKeepsAMatchOfItsFilterBehindManyOtherChanges() throws Exception {
+    open("live?has=rare");
+    browser.see("Waiting for changes");
+    balsa.client().kv().put("rare", "").await();
+    IntStream.range(0, 600)
+        .mapToObj(i -> balsa.client().kv().put("key" + i, ""))
+        .toList()
+        .forEach(Reply::await);
+    browser.see("601 changes");
+    browser.click("button", "Pause");
+    browser.see(".change", "rare");
+    browser.type("[aria-label='Filter by text']", "key599");
+    browser.see(".change", "key599");
+  }
+
+  @Test
+  void aSearchIgnoresCaseAndLooksBesideALevelThatALinkShowsAlone() throws Exception {
+    for (String key : List.of("a/Ärger", "users/1", "/app/users/2")) {
+      balsa.client().kv().put(key, "").await();
+    }
+    open("keys?at=users/");
+    choose("Export");
+    browser.see("#toasts", "1 key exported");
+    browser.type("input[type=search]", "ärger");
+    browser.see(".found .row", "a/Ärger");
+    browser.type("input[type=search]", "users/");
+    browser.see(".summary", "1 key under users/");
+    browser.see(".found .row", "/app/users/");
+  }
+
+  @Test
+  void aMomentThatIsNotFoundNeverShowsThePresent() throws Exception {
+    balsa.client().kv().put("today", "").await();
+    open("keys");
+    browser.see(".row", "today");
+    browser.type(".moment input", "soon" + Browser.ENTER);
+    browser.see("[role=alert]", "write 10m, 09:30");
+    open("keys?at=to&key=today&then=soon");
+    browser.see(".keys.looks [role=alert]", "write 10m, 09:30");
+    assertEquals(0, browser.count(".row, .writes", ""));
+    browser.click("a", "Back to now");
+    balsa.client().kv().put("tomorrow", "").await();
+    browser.see(".summary", "2 keys under to");
+  }
+
+  @Test
+  void aHistoryStaysAsItIsAndSaysWhatHasBecomeOfItsKey() throws Exception {
+    balsa.client().kv().put("a", "1").await();
+    open("keys?key=a&tab=history");
+    browser.see(".versions", "created");
+    browser.run("window.list = document.querySelector('.versions')");
+    balsa.client().kv().put("a", "2").await();
+    browser.see(".note", "has a newer version");
+    balsa.client().kv().delete("a").await();
+    browser.see(".note", "has been deleted");
+    assertTrue(browser.run("return window.list.isConnected").getAsBoolean());
+    browser.click(".note button", "Refresh");
+    browser.see(".versions", "deleted");
+  }
+
+  @Test
+  void namesThatDifferInTheirSpacesLookDifferent() throws Exception {
+    for (String key : List.of("a b", "a  b", "a b ", " a b", "a\u00a0b")) {
+      balsa.client().kv().put(key, "").await();
+    }
+    open("keys");
+    browser.see(".summary", "5 keys");
+    String looks =
+        "return new Set([...document.querySelectorAll('.row .key')].map(key =>"
+            + " [key, ...key.children].map(each => each.offsetLeft + '+' + each.offsetWidth).join())).size";
+    Eventually.equal(5, () -> browser.run(looks).getAsInt());
+  }
+
+  @Test
+  void theLeasesClaimNoOrderThatOnlyTheLeaderKnows() throws Exception {
+    var unused = grant();
+    open("leases");
+    assertEquals("1 lease.", browser.see("header p", "1 lease"));
   }
 
   private void letAnnRead(String prefix) {
