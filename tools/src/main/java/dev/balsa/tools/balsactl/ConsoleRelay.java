@@ -36,7 +36,8 @@ import java.util.stream.Collectors;
 final class ConsoleRelay extends HandlerRegistry implements Console.CallHandler {
 
   private static final Status NO_TOKEN =
-      Status.PERMISSION_DENIED.withDescription("open the link that balsactl console has printed");
+      Status.PERMISSION_DENIED.withDescription(
+          "the token is missing or from an earlier start: open the link that balsactl console has printed");
 
   /** For defragmentation and compaction, whose time grows with the store. */
   private static final Duration MAINTENANCE_TIMEOUT = Duration.ofMinutes(10);

@@ -24,7 +24,7 @@ record JsonCalls(CurrentMember member) {
                 new UserError(
                     UserError.FAILED,
                     "the server does not support this command: it is etcd, or a Balsa before 0.3.0,"
-                        + " which needs the balsactl of its own release"));
+                        + " which needs the balsactl of its own release, or the endpoint is a peer port"));
   }
 
   /** As {@link #post}, but returns empty if no connected server has these calls. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.Needs;
@@ -89,9 +90,13 @@ class ConsoleCommandTest {
   }
 
   private void open(String... flags) {
+    open(ctl(), flags);
+  }
+
+  private void open(Ctl ctl, String... flags) {
     List<String> words = new ArrayList<>(List.of("console"));
     words.addAll(List.of(flags));
-    console = ctl().start(Map.of(), "", words.toArray(String[]::new));
+    console = ctl.start(Map.of(), "", words.toArray(String[]::new));
     Eventually.value(
         "the link", console::printed, out -> out.endsWith("\n") || console.exit().isDone());
     assertFalse(console.exit().isDone(), () -> console.end().toString());
@@ -318,5 +323,66 @@ class ConsoleCommandTest {
       browser.open(pages + "#/cluster");
       browser.see("1 voter");
     }
+  }
+
+  @Test
+  @Tag("extended")
+  @Needs({Program.CHROMEDRIVER, Program.CHROMIUM})
+  void anOldLinkAndAnOldPasswordAreNamedAsTheCause() throws Exception {
+    balsa = securedMember().flag("root-password", "pw").start();
+    open("--secret", SECRET, "--user", "root:pw");
+    try (Browser browser = Browser.start()) {
+      browser.open(link.toString().replace(token(), "old"));
+      String refusal = browser.see("main", "from an earlier start");
+      Eventually.equal(
+          "The console is not available", () -> browser.see("main h3", "not available"));
+      assertFalse(refusal.contains(link.getHost()), refusal);
+
+      browser.open(link.toString());
+      browser.see("No keys yet");
+      String[] change = {
+        "--secret", SECRET, "--user", "root:pw", "user", "passwd", "root", "--interactive=false"
+      };
+      assertEquals(0, ctl().balsactl("new\n", change).exit());
+      assertFalse(browser.see("body", "start balsactl console again").contains("Log in"));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  @Needs({Program.CHROMEDRIVER, Program.CHROMIUM})
+  void aFollowerShowsACommandThatTransfersLeadershipAndLoadNamesItsMember() throws Exception {
+    balsa = EmbeddedBalsa.builder().members(3).listen().start();
+    EmbeddedMember leader = Eventually.present("a leader", balsa::leader);
+    EmbeddedMember follower = balsa.member(balsa.member(0).equals(leader) ? 1 : 0);
+    open(new Ctl(follower.endpoint()));
+    try (Browser browser = Browser.start()) {
+      browser.open(link + "#/load");
+      browser.see("Member " + follower.name() + " in the last");
+      browser.open(link.resolve("/console/#/cluster").toString());
+      browser.click("button", "Transfer leadership");
+      String[] words = browser.see("dialog code", "move-leader").split("[ =]", -1);
+      assertEquals("ETCDCTL_ENDPOINTS", words[0]);
+      Output moved = new Ctl(words[1]).balsactl("", words[3], words[4]);
+      assertEquals(0, moved.exit(), moved::toString);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aPeerPortIsNamedAsALikelyCause() {
+    String secured = "127.0.0.1:" + Ports.free();
+    balsa = securedMember().join(secured).start();
+    Output refused = new Ctl(secured).balsactl("", "console", "--secret", SECRET);
+    assertTrue(refused.err().contains("peer port"), refused::toString);
+  }
+
+  @Test
+  @Tag("extended")
+  void aPeerPortWithoutTlsIsNamedToo() {
+    String plain = "127.0.0.1:" + Ports.free();
+    balsa = EmbeddedBalsa.builder().join(plain).directory(directory).voters(1).start();
+    Output refused = new Ctl(plain).balsactl("", "console");
+    assertTrue(refused.err().contains("peer port"), refused::toString);
   }
 }

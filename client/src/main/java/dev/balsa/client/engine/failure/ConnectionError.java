@@ -111,6 +111,8 @@ public record ConnectionError(String text, Throwable cause) {
       return "it does not speak TLS; try http://";
     } else if (alert.contains("certificate_required") || alert.contains("bad_certificate")) {
       return "it requires a trusted client certificate";
+    } else if (alert.contains("unknown_ca") || alert.contains("certificate_unknown")) {
+      return "it does not trust this client's certificate, or it is a peer port, which accepts only members";
     }
     return "";
   }
