@@ -28,7 +28,7 @@ class ConsoleProxyTest extends ConsoleFixture {
         window.fetch = async (url, options) => url.endsWith('/watch') && !window.back ? %s : send(url, options);
         location.hash = '#/live'"""
             .formatted(failure));
-    browser.see("main", "Reconnecting");
+    browser.see("main", "This member does not answer");
     browser.run("window.back = true");
     browser.see("main", "Waiting for changes");
     balsa.client().kv().put("key", "arrived").await();
