@@ -151,7 +151,7 @@ final class Actor {
     return outcome;
   }
 
-  private static boolean isDocumented(Throwable failure) {
+  static boolean isDocumented(Throwable failure) {
     return failure instanceof BalsaException
         || failure instanceof CancellationException
         || failure instanceof InterruptedException

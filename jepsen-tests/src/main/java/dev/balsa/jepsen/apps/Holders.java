@@ -65,12 +65,14 @@ final class Holders {
   final class Belief {
     private final Application holder;
     private final long fence;
+    private final long keyRevision;
     private final boolean shared;
     private final long grantedNanos = run.now();
     private long fromNanos = -1;
     private long untilNanos;
 
-    private Belief(Application holder, long fence, boolean shared) {
+    private Belief(Application holder, long fence, long keyRevision, boolean shared) {
+      this.keyRevision = keyRevision;
       this.holder = holder;
       this.fence = fence;
       this.shared = shared;
@@ -94,7 +96,7 @@ final class Holders {
     }
 
     private boolean isExcused(Source source) {
-      long deleted = run.nemesis.deletedNanos(fence);
+      long deleted = run.nemesis.deletedNanos(keyRevision);
       long restored = run.nemesis.restoredNanos();
       return (source == Source.CALLBACK && holder.process.undisturbedNanos() < WAKING_NANOS)
           || (deleted >= 0
@@ -119,9 +121,14 @@ final class Holders {
 
   /** Notes that an application has been granted the lock. */
   Belief granted(Application holder, long fence, boolean shared) {
+    return granted(holder, fence, fence, shared);
+  }
+
+  /** The same, if the holder's leased key was created at another revision than its token. */
+  Belief granted(Application holder, long fence, long keyRevision, boolean shared) {
     run.cluster.count("locks granted");
     holder.process.note("holds " + name + " with token " + fence);
-    return new Belief(holder, fence, shared);
+    return new Belief(holder, fence, keyRevision, shared);
   }
 
   private void check(Belief belief) {

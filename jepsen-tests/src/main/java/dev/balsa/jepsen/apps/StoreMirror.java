@@ -8,11 +8,16 @@ import dev.balsa.mvcc.HistoryPage;
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.View;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** What the store really holds: each change appears here as soon as any member has applied it. */
 final class StoreMirror {
@@ -28,8 +33,13 @@ final class StoreMirror {
     }
   }
 
+  /** The versions of a key before and after a revision; one of them may be null. */
+  record KeyUpdate(Stored before, Stored after) {}
+
   private final ApplicationCluster cluster;
   private final List<BiConsumer<Stored, Stored>> listeners = new ArrayList<>();
+  private final List<Consumer<Map<String, KeyUpdate>>> commitListeners = new ArrayList<>();
+  private final List<Supplier<Runnable>> savers = new ArrayList<>();
   private NavigableMap<String, Stored> content = new TreeMap<>();
   private long revision = 1;
 
@@ -45,6 +55,16 @@ final class StoreMirror {
   /** Adds a listener for the versions before and after each change; one of them may be null. */
   void listen(BiConsumer<Stored, Stored> listener) {
     listeners.add(listener);
+  }
+
+  /** Adds a listener for all the changes of each revision, by their keys. */
+  void listenToCommits(Consumer<Map<String, KeyUpdate>> listener) {
+    commitListeners.add(listener);
+  }
+
+  /** Lets a model go back with the store: it saves its state, and returns what restores that. */
+  void onBackup(Supplier<Runnable> saver) {
+    savers.add(saver);
   }
 
   /** The keys with a prefix, in their order. */
@@ -74,11 +94,20 @@ final class StoreMirror {
               PAGE_REVISIONS,
               PAGE_BYTES);
       revision = page.nextRevision() - 1;
-      page.events().forEach(this::apply);
+      page.events().stream()
+          .collect(Collectors.groupingBy(Event::revision, TreeMap::new, Collectors.toList()))
+          .values()
+          .forEach(this::commit);
     }
   }
 
-  private void apply(Event event) {
+  private void commit(List<Event> events) {
+    Map<String, KeyUpdate> updates = new LinkedHashMap<>();
+    events.forEach(event -> apply(event, updates));
+    commitListeners.forEach(each -> each.accept(updates));
+  }
+
+  private void apply(Event event, Map<String, KeyUpdate> updates) {
     var kv = event.kv();
     String key = new String(kv.key(), UTF_8);
     Stored after =
@@ -94,6 +123,7 @@ final class StoreMirror {
     Stored before = after == null ? content.remove(key) : content.put(key, after);
     cluster.note("store at " + event.revision() + (after == null ? " deletes " : " puts ") + key);
     listeners.forEach(each -> each.accept(before, after));
+    updates.put(key, new KeyUpdate(before, after));
   }
 
   /** Tells later whether the changes up to now are still there, or a restore has undone some. */
@@ -121,8 +151,10 @@ final class StoreMirror {
   Runnable save() {
     NavigableMap<String, Stored> savedContent = new TreeMap<>(content);
     long savedRevision = revision;
+    List<Runnable> models = savers.stream().map(Supplier::get).toList();
     saved = true;
     return () -> {
+      models.forEach(Runnable::run);
       content = savedContent;
       revision = savedRevision;
       restoredRevision = savedRevision;

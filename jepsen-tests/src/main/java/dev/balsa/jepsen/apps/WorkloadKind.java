@@ -17,6 +17,7 @@ enum WorkloadKind {
   REGISTRATION(RegistrationWorkload::new),
   JOB(JobWorkload::new),
   PARTITIONS(PartitionWorkload::new),
+  QUEUE(QueueWorkload::new),
   MAP(MapWorkload::new),
   STM(StmWorkload::new),
   WRITES(WriteWorkload::new);

@@ -12,6 +12,7 @@
  *     StoreMirror       what the store really holds
  *     MapHistory        the calls of a map; KeyJudge and RegisterSearch look for their order
  *     Holders           who believes that it holds which lock
+ *     TaskLedger        what becomes of each task of a work queue
  * </pre>
  *
  * <p>Applications block as real ones do. Their threads are real, but only one runs at a time, and
@@ -67,6 +68,16 @@
  *       within 1.5 s, whatever other calls do; a broken instance leaves its share to the others.
  *   <li>{@code partition-moves}, {@code idle-writes}: a join or leave moves only that instance's
  *       share, and a settled group writes nothing.
+ *   <li>{@code task-lost}, {@code task-twice}, {@code task-result}: a task is added once, with its
+ *       record, and leaves its queue only if it is done, cancelled or deleted; its result is stored
+ *       once, in the commit that ends it. {@code two-holders} and {@code token-order} judge the
+ *       attempts at a task, and at all tasks of a group.
+ *   <li>{@code task-order}, {@code task-id}, {@code task-cancel}, {@code task-early}: a group's
+ *       tasks start in the order of their additions; an ID refuses a task if and only if another
+ *       has it; a cancelled task does not run; none starts before it is due.
+ *   <li>{@code task-attempts}: a task becomes a dead letter when it has used up its attempts.
+ *   <li>{@code queue-stalled}, {@code worker-idle}: in the end only dead letters and workers have
+ *       keys, and no worker is idle while a task waits.
  * </ul>
  *
  * <p>A failover run checks the limits of {@code Delays}, and also:

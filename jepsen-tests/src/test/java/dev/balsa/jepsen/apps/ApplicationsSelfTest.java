@@ -28,7 +28,10 @@ class ApplicationsSelfTest {
         "TRUNCATED_TOKEN",
         "EXECUTED_BUT_REFUSED",
         "ADDITION_REPEATED",
-        "PREVIOUS_FORGOTTEN"
+        "PREVIOUS_FORGOTTEN",
+        "TASK_DROPPED",
+        "RUNNING_TASK_TAKEN_BACK",
+        "GROUP_REORDERED"
       })
   void aPlantedBugIsFoundByItsCheck(ClientBug bug) throws InterruptedException {
     assertFound(bug);

@@ -72,7 +72,10 @@ enum ClientBug {
   PHANTOM_INSTANCE("partition-moves", WorkloadKind.PARTITIONS, RecipeBugs::phantomInstance),
   LOSS_TOLD_IN_TURN("partition-loss", WorkloadKind.PARTITIONS, RecipeBugs::lossToldInTurn),
   NUMBER_UNCHECKED("partition-count", WorkloadKind.PARTITIONS, RecipeBugs::numberUnchecked),
-  RESTLESS_GROUP("idle-writes", WorkloadKind.PARTITIONS, RecipeBugs::leasesDroppedWhenQuiet);
+  RESTLESS_GROUP("idle-writes", WorkloadKind.PARTITIONS, RecipeBugs::leasesDroppedWhenQuiet),
+  TASK_DROPPED("task-lost", WorkloadKind.QUEUE, QueueBugs::valueMissed),
+  RUNNING_TASK_TAKEN_BACK("two-holders", WorkloadKind.QUEUE, QueueBugs::workersUnseen),
+  GROUP_REORDERED("task-order", WorkloadKind.QUEUE, QueueBugs::headOverlooked);
 
   final String check;
   private final WorkloadKind workload;
