@@ -8,7 +8,6 @@ import dev.balsa.programs.Eventually;
 import dev.balsa.server.platform.logging.LogTap;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code --force-new-cluster} never issues a revision that the lost members have issued. */
@@ -19,7 +18,6 @@ class RecoveredRevisionTest extends ServerCluster {
   }
 
   @Test
-  @Tag("extended")
   void aSurvivorThatLagsGoesOnAboveTheLostMembersAndNewOnesGetASnapshot() throws IOException {
     flags.add("--balsa-backup-dir=" + directory.resolve("backups"));
     startThree();

@@ -7,20 +7,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a sample of the bytes that {@code bin/flip-every-byte} changes completely; a different
+ * Tests a sample of the bytes that {@code bin/flip-every-byte} changes completely; with {@code -Pextended}, a different
  * sample in every run.
  */
 class FlipTest {
 
-  private static final int BYTES = Integer.getInteger("flip.bytes", 20);
-  private static final long SEED = Long.getLong("fuzz.seed", new Random().nextLong());
+  private static final boolean EXTENDED = Boolean.getBoolean("test.all.variants");
+  private static final int BYTES = Integer.getInteger("flip.bytes", EXTENDED ? 20 : 4);
+  private static final long SEED = Long.getLong("fuzz.seed", EXTENDED ? new Random().nextLong() : 1);
 
   @Test
-  @Tag("extended")
   void aMemberNeverServesCorruptedData() throws IOException, InterruptedException {
     System.out.println("flip test: -Dfuzz.seed=" + SEED + " -Dflip.bytes=" + BYTES);
     Path root = Scratch.directory("flip");

@@ -151,7 +151,6 @@ class ProcessLifeTest {
   }
 
   @Test
-  @Tag("extended")
   void aMemberThatLostItsDataIsRejectedAndOneOfThreeCanBeForcedToRunAlone(@TempDir Path directory)
       throws IOException, InterruptedException {
     try (LiveCluster cluster = LiveCluster.direct(program(), directory, SIZE)) {

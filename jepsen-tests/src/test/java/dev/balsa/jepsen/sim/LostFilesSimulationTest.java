@@ -7,15 +7,13 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.logging.LogManager;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seeds in which files vanish much more often than in those of the simulator's own choice. */
 class LostFilesSimulationTest {
-  private static final int SEEDS = Integer.getInteger("sim.seeds", 20);
+  private static final int SEEDS = Integer.getInteger("sim.seeds", Boolean.getBoolean("test.all.variants") ? 20 : 2);
 
   @Test
-  @Tag("extended")
   void noMemberGoesOnWithoutEntriesThatItHasAcknowledged() {
     LogManager.getLogManager().reset(); // members' log output would hide the findings
     List<String> broken = new ArrayList<>();

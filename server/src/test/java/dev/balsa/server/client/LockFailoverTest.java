@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +30,8 @@ class LockFailoverTest {
 
   /** Longer than the test may take, so that a stray key would stop all threads. */
   private static final Duration TTL = Duration.ofMinutes(10);
+
+  private static final int ROUNDS = Boolean.getBoolean("test.all.variants") ? 4 : 1;
 
   private final AtomicInteger owners = new AtomicInteger();
   private final AtomicLong fence = new AtomicLong();
@@ -65,7 +66,6 @@ class LockFailoverTest {
   }
 
   @Test
-  @Tag("extended")
   void ownersTakeTurnsWhileOthersGiveUpAndLeadersDie(EmbeddedBalsa balsa, Faults faults)
       throws InterruptedException {
     List<BalsaClient> clients = new ArrayList<>();
@@ -82,7 +82,7 @@ class LockFailoverTest {
                   () -> compete(lock, timeoutMillis), task -> new Thread(task).start()));
         }
       }
-      for (int round = 0; round < 4; round++) {
+      for (int round = 0; round < ROUNDS; round++) {
         awaitTurns(threads);
         EmbeddedMember victim = balsa.leader().orElse(balsa.member(0));
         faults.kill(victim);
