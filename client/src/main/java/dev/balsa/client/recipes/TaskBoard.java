@@ -12,6 +12,7 @@ import dev.balsa.client.WatchBatch;
 import dev.balsa.client.WatchEvent;
 import dev.balsa.client.WatchListener;
 import dev.balsa.client.Watcher;
+import dev.balsa.client.env.Recovery;
 import dev.balsa.client.recipes.TaskWindow.Candidate;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -40,6 +42,8 @@ final class TaskBoard implements WatchListener, AutoCloseable {
   private final Bytes readyPrefix;
   private final Bytes laterPrefix;
   private final List<Watcher> watchers = new ArrayList<>();
+  private final Consumer<WatchBatch> onEvents = this::onEvents;
+  private final Consumer<Throwable> onFailure = this::fail;
 
   // Guarded by this.
   private final TaskWindow ready;
@@ -89,15 +93,18 @@ final class TaskBoard implements WatchListener, AutoCloseable {
 
   @Override
   public void onBatch(WatchBatch batch) {
-    boolean isNews = true;
-    try {
-      isNews = apply(batch.events());
-    } catch (RuntimeException | Error e) { // the watch would go on without these events
-      failure = e;
-    }
-    if (isNews) {
+    Recovery.guard(onEvents, batch, onFailure); // the watch would go on without these events
+  }
+
+  private void onEvents(WatchBatch batch) {
+    if (apply(batch.events())) {
       wakeup.wake();
     }
+  }
+
+  private void fail(Throwable reason) {
+    failure = reason;
+    wakeup.wake();
   }
 
   /** Returns whether the worker may have something to do. */
@@ -133,10 +140,10 @@ final class TaskBoard implements WatchListener, AutoCloseable {
   public void onEnd(RuntimeException reason) {
     if (reason instanceof CompactedException) {
       outdated = true;
+      wakeup.wake();
     } else {
-      failure = reason;
+      fail(reason);
     }
-    wakeup.wake();
   }
 
   /** Whether it may have missed changes, and has to be replaced. */

@@ -10,14 +10,15 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a sample of the bytes that {@code bin/flip-every-byte} changes completely; with {@code -Pextended}, a different
- * sample in every run.
+ * Tests a sample of the bytes that {@code bin/flip-every-byte} changes completely; with {@code
+ * -Pextended}, a different sample in every run.
  */
 class FlipTest {
 
   private static final boolean EXTENDED = Boolean.getBoolean("test.all.variants");
   private static final int BYTES = Integer.getInteger("flip.bytes", EXTENDED ? 20 : 4);
-  private static final long SEED = Long.getLong("fuzz.seed", EXTENDED ? new Random().nextLong() : 1);
+  private static final long SEED =
+      Long.getLong("fuzz.seed", EXTENDED ? new Random().nextLong() : 1);
 
   @Test
   void aMemberNeverServesCorruptedData() throws IOException, InterruptedException {

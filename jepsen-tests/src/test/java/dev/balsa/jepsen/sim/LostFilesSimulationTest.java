@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** Seeds in which files vanish much more often than in those of the simulator's own choice. */
 class LostFilesSimulationTest {
-  private static final int SEEDS = Integer.getInteger("sim.seeds", Boolean.getBoolean("test.all.variants") ? 20 : 2);
+  private static final int SEEDS =
+      Integer.getInteger("sim.seeds", Boolean.getBoolean("test.all.variants") ? 20 : 2);
 
   @Test
   void noMemberGoesOnWithoutEntriesThatItHasAcknowledged() {

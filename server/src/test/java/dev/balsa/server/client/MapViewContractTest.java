@@ -48,7 +48,9 @@ class MapViewContractTest {
             .withFeatures(
                 MapFeature.GENERAL_PURPOSE,
                 CollectionFeature.SUPPORTS_ITERATOR_REMOVE,
-                Boolean.getBoolean("test.all.variants") ? CollectionSize.ANY : CollectionSize.SEVERAL)
+                Boolean.getBoolean("test.all.variants")
+                    ? CollectionSize.ANY
+                    : CollectionSize.SEVERAL)
             .createTestSuite());
   }
 
