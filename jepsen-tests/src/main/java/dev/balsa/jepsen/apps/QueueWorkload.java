@@ -190,8 +190,8 @@ final class QueueWorkload implements Workload {
     int threads = live().stream().mapToInt(OpenWorker::concurrency).sum();
     TaskProducer producer = new TaskProducer(actor, plans, ledger);
     keepsHandlers = true;
-    for (int i = 0; i < threads; i++) {
-      producer.add(plans.waiting());
+    for (int added = 0; added < threads; ) {
+      added += producer.add(plans.waiting()) ? 1 : 0; // a proxy may still lose a request
     }
     for (long end = run.now() + START_NANOS; waitingHandlers < threads && run.now() < end; ) {
       actor.sleep(50 * MILLI);

@@ -50,10 +50,12 @@ final class TaskProducer {
     }
   }
 
-  void add(TaskPlan plan) {
+  /** Returns whether the addition was acknowledged. */
+  boolean add(TaskPlan plan) {
     var report = ledger.adding(plan);
     Outcome<Boolean> outcome = actor.call("add " + plan, () -> queue.add(plan.toTask()));
     report.accept(outcome.value(), outcome.failure());
+    return Boolean.TRUE.equals(outcome.value());
   }
 
   /** Returns one to four tasks, all of one group or of none. */
