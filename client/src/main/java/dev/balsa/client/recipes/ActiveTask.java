@@ -32,6 +32,7 @@ final class ActiveTask<V> implements TaskRun<V> {
 
   private volatile CallbackThread call;
   private volatile V value;
+  private volatile boolean mayBeFinished;
 
   ActiveTask(WorkerSettings<V> settings, Lease lease, TaskState state, long fence, Bytes stored) {
     this.settings = settings;
@@ -73,6 +74,11 @@ final class ActiveTask<V> implements TaskRun<V> {
 
   boolean hasEnded() {
     return call.hasEnded();
+  }
+
+  /** Whether the handler's own transaction may have removed the claim. */
+  boolean mayBeFinished() {
+    return mayBeFinished;
   }
 
   /** Null if the handler has thrown by itself. */
@@ -130,6 +136,7 @@ final class ActiveTask<V> implements TaskRun<V> {
 
   @Override
   public TxnResult finish(Txn txn) {
+    mayBeFinished = true;
     Txn finishing = txn.then(store.keys().finish(state, store.nowMillis()).ops());
     TxnResult result = store.client().kv().commit(Txn.when(held()).then(finishing)).await();
     if (!result.succeeded()) {
@@ -140,6 +147,7 @@ final class ActiveTask<V> implements TaskRun<V> {
 
   @Override
   public void finish(Stm.Tx tx) {
+    mayBeFinished = true;
     store.keys().finish(state, store.nowMillis()).applyTo(store.attempt(tx));
     tx.require(held());
   }

@@ -13,6 +13,7 @@ import dev.balsa.client.recipes.TaskWindow.Candidate;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -122,6 +123,20 @@ final class WorkerSession<V> {
       reporter.succeeded();
     }
     found.get(1).kvs().forEach(running -> takeBackIfOrphaned(running, workers));
+    stopUnclaimed(found.get(1).kvs(), found.revision());
+  }
+
+  /** A restore that the client has missed leaves the lease alive, but may have undone a claim. */
+  private void stopUnclaimed(List<KeyValue> running, long revision) {
+    Map<String, Long> fences =
+        running.stream().collect(Collectors.toMap(KeyValue::keyText, KeyValue::modRevision));
+    for (ActiveTask<V> each : active) {
+      if (each.fence() <= revision
+          && fences.getOrDefault(keys.running(each.uid()), 0L) != each.fence()
+          && !each.mayBeFinished()) {
+        each.stop(Outcome.CUT_SHORT);
+      }
+    }
   }
 
   /** A restore can also bring back a task that this session has ended. */

@@ -9,8 +9,14 @@ import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
+import dev.balsa.client.ValueCodec;
+import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.recipes.JobSchedule;
+import dev.balsa.client.recipes.NewTask;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.client.recipes.TaskRun;
+import dev.balsa.client.recipes.WorkQueue;
+import dev.balsa.client.recipes.Worker;
 import dev.balsa.jepsen.apps.StoreMirror.Stored;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,6 +185,43 @@ class RestoreSituationsTest {
           stage.require("a missed restore", application.client.restoresDetected() == 0);
           application.spawn(
               "end", actor -> List.of(second, sharingItsLease).forEach(ScheduledJob::close));
+        },
+        RESTORE);
+  }
+
+  /** Otherwise it goes on beside the worker that takes the task again. */
+  @Test
+  void aHandlerLosesATaskWhoseClaimAMissedRestoreHasUndone() throws InterruptedException {
+    Stage.play(
+        COUNTER,
+        stage -> {
+          Application application = stage.remoteApplication();
+          WorkQueue<String> queue = WorkQueue.of(application.client, "mail", ValueCodec.text());
+          List<TaskRun<String>> runs = new ArrayList<>();
+          Worker.Handler<String> endless =
+              task -> {
+                runs.add(task);
+                ClientEnvironment.of(application.client).sleep(3_600 * SECOND);
+              };
+          Worker worker =
+              stage.succeed(
+                  application,
+                  () -> CompletableFuture.completedFuture(queue.worker(1).ttl(TTL).start(endless)));
+          stage.succeed(
+              application, () -> queue.add(NewTask.of("a").dueIn(Duration.ofSeconds(10))));
+          stage.await("a worker", () -> stage.has("mail/#queue/state/workers/"));
+          stage.pass(500 * MILLI); // all members get its key
+          Runnable restore = stage.backUp();
+          stage.require("a backup before the claim", runs.isEmpty());
+          stage.await("a run", () -> !runs.isEmpty());
+
+          stage.hideAndCompact(application, restore);
+          stage.require("the return of the task", stage.has("mail/#queue/state/due/"));
+
+          stage.expect("the handler loses the task", () -> !runs.getFirst().isHeld());
+          stage.require("a missed restore", application.client.restoresDetected() == 0);
+          stage.expect("the task runs again", () -> runs.size() == 2);
+          application.spawn("end", actor -> worker.close(Duration.ZERO));
         },
         RESTORE);
   }
