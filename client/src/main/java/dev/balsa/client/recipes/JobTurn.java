@@ -170,9 +170,7 @@ final class JobTurn {
   }
 
   Write threw(Throwable failure) {
-    Throwable cause = failure.getCause();
-    String text = cause == null ? failure.toString() : failure + "; caused by " + cause;
-    return new Write(failed(text, state), Level.DEBUG, null);
+    return new Write(failed(RecipeReporter.describe(failure), state), Level.DEBUG, null);
   }
 
   /** The attempt may have killed its process, so it gets the delay of one that has thrown. */

@@ -159,6 +159,16 @@ final class RecipeReporter {
     return thrown != null && (isInterrupt(thrown) || isTemporary(thrown));
   }
 
+  /** Returns the text that is stored for an error of the application. */
+  static String describe(Throwable thrown) {
+    try {
+      Throwable cause = thrown.getCause();
+      return thrown + (cause == null ? "" : "; caused by " + cause);
+    } catch (RuntimeException inItsOwnMethods) {
+      return thrown.getClass().getName();
+    }
+  }
+
   static boolean isInterrupt(Throwable thrown) {
     return thrown instanceof InterruptedException
         || thrown.getCause() instanceof InterruptedException;

@@ -98,7 +98,14 @@ final class TaskClaims {
     Txn guard = Txn.when(unchanged(marker));
     if (first.isPresent() && first.get().version() == 1) {
       KeyValue member = first.get();
-      TaskState task = TaskState.parse(member);
+      TaskState task;
+      try {
+        task = TaskState.parse(member);
+      } catch (IllegalStateException stray) { // stops only its group
+        pending--;
+        requests.failed(stray, () -> {});
+        return;
+      }
       Compare.OfNumber revision = Compare.modRevision(KeyRange.key(member.key()));
       // If the task has changed, it has had its turn, or has left another marker.
       Txn drop =

@@ -85,7 +85,7 @@ final class TaskOutcomes {
   }
 
   private void failed(TaskState task, long fence, Throwable thrown, Runnable afterwards) {
-    Verdict verdict = judge(task, describe(thrown), settings.attempts());
+    Verdict verdict = judge(task, RecipeReporter.describe(thrown), settings.attempts());
     record(
         task,
         fence,
@@ -100,15 +100,6 @@ final class TaskOutcomes {
           reporter.log(recorded ? verdict.level() : Level.WARNING, message, thrown);
           afterwards.run();
         });
-  }
-
-  /** The exception's own methods are the application's code, and may throw. */
-  private static String describe(Throwable thrown) {
-    try {
-      return String.valueOf(thrown.toString());
-    } catch (RuntimeException | StackOverflowError e) {
-      return thrown.getClass().getName();
-    }
   }
 
   private record Verdict(KeyChanges changes, Level level, String text) {}

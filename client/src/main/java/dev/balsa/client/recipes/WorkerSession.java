@@ -219,8 +219,8 @@ final class WorkerSession<V> {
   }
 
   private void recordEnded() {
-    List<ActiveTask<V>> ended = active.stream().filter(ActiveTask::hasEnded).toList();
-    active.removeAll(ended);
+    List<ActiveTask<V>> ended = new ArrayList<>();
+    active.removeIf(each -> each.hasEnded() && ended.add(each));
     for (ActiveTask<V> each : ended) {
       outcomes.ended(
           each,

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Bytes;
 import dev.balsa.client.Compare;
+import dev.balsa.client.Delete;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Txn;
@@ -321,6 +323,10 @@ class WorkQueueTest extends OnAQueue {
   void aStrayKeyStopsNoTask() throws Exception {
     client.kv().put(NAME + "/#queue/state/due/ready/0", "{}").await();
     client.kv().put(NAME + "/#queue/state/running/0", "?").await();
+    queue.add(NewTask.of("damaged").inGroup("g")).await();
+    Bytes member = keys("state/groups/").getFirst().key();
+    client.kv().delete(Delete.key(member)).await();
+    client.kv().put(member, Bytes.of("?")).await();
     closedLater(quick(queue, 1).start(task -> started.add(task.value())));
     queue.add("a").await();
     assertEquals("a", started.take());
