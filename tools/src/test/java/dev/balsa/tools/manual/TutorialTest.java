@@ -51,6 +51,7 @@ class TutorialTest {
         }
       }
       assertEquals("", terminal.type("jobs -rp").out(), "the tutorial leaves processes behind");
+      assertEquals("", terminal.type("grep -h ^WARNING: app?.log").out(), "the JVM has warned");
     }
   }
 
