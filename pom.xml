@@ -607,6 +607,43 @@
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <version>${maven-javadoc-plugin.version}</version>
+        <configuration>
+          <doclint>${javadoc.checks}</doclint>
+          <failOnError>${javadoc.strict}</failOnError>
+          <failOnWarnings>${javadoc.strict}</failOnWarnings>
+          <!-- The API, as upgrades.md defines it. A new package stays unpublished until it is listed here. -->
+          <sourceFileIncludes>
+            <include>dev/balsa/client/*.java</include>
+            <include>dev/balsa/client/discovery/*.java</include>
+            <include>dev/balsa/client/recipes/*.java</include>
+            <include>dev/balsa/embedded/*.java</include>
+            <include>dev/balsa/testkit/*.java</include>
+            <include>dev/balsa/spring/*.java</include>
+            <include>dev/balsa/spring/config/*.java</include>
+            <include>dev/balsa/spring/integration/*.java</include>
+            <include>dev/balsa/spring/scheduling/*.java</include>
+            <include>dev/balsa/spring/test/*.java</include>
+            <include>dev/balsa/mvcc/*.java</include>
+            <include>dev/balsa/mvcc/backend/*.java</include>
+            <include>dev/balsa/raft/*.java</include>
+            <include>dev/balsa/raft/node/*.java</include>
+            <include>dev/balsa/wal/*.java</include>
+            <include>dev/balsa/wal/disk/*.java</include>
+            <include>dev/balsa/watch/*.java</include>
+          </sourceFileIncludes>
+          <!-- These are public only for Spring Boot, or for the starter's other packages. -->
+          <sourceFileExcludes>
+            <exclude>dev/balsa/spring/**/*AutoConfiguration.java</exclude>
+            <exclude>dev/balsa/spring/BalsaProperties.java</exclude>
+            <exclude>dev/balsa/spring/ClientFactory.java</exclude>
+            <exclude>dev/balsa/spring/ImportStatus.java</exclude>
+            <exclude>dev/balsa/spring/PrefixReader.java</exclude>
+            <exclude>dev/balsa/spring/config/RejectionSource.java</exclude>
+          </sourceFileExcludes>
+          <!-- Generated code. In legacyMode, only this setting makes the plugin pass the source path, with the unpublished packages. -->
+          <excludePackageNames>dev.balsa.api</excludePackageNames>
+          <quiet>true</quiet>
+        </configuration>
         <executions>
           <execution>
             <id>javadoc</id>
@@ -614,26 +651,6 @@
             <goals>
               <goal>jar</goal>
             </goals>
-            <configuration>
-              <doclint>${javadoc.checks}</doclint>
-              <failOnError>${javadoc.strict}</failOnError>
-              <failOnWarnings>${javadoc.strict}</failOnWarnings>
-              <!-- Generated code, and the packages that are not part of the public API. -->
-              <excludePackageNames>
-                dev.balsa.api:dev.balsa.raft.quorum:dev.balsa.mvcc.bolt:
-                dev.balsa.client.engine:dev.balsa.client.engine.*:
-                dev.balsa.client.env:dev.balsa.client.host:dev.balsa.client.pem:dev.balsa.client.tls:dev.balsa.client.x509:
-                dev.balsa.server.api:dev.balsa.server.api.*:
-                dev.balsa.server.cluster:dev.balsa.server.cluster.*:
-                dev.balsa.server.etcdcompat:dev.balsa.server.etcdcompat.*:
-                dev.balsa.server.member:dev.balsa.server.member.*:
-                dev.balsa.server.platform:dev.balsa.server.platform.*:
-                dev.balsa.server.state:dev.balsa.server.state.*:
-                dev.balsa.server.storage:dev.balsa.server.storage.*:
-                dev.balsa.server.bootstrap:dev.balsa.server.training
-              </excludePackageNames>
-              <quiet>true</quiet>
-            </configuration>
           </execution>
         </executions>
       </plugin>
