@@ -92,8 +92,8 @@ public final class ValueCodec<V> {
    * <p><b>Updates.</b> {@link SharedMap#compute}, {@link SharedMap#replace} and an {@code Stm}
    * write only what the update has changed. They keep the fields that the class does not know, at
    * any depth and with exact numbers, for a value that stays under its field or map key and keeps
-   * its class. A {@code put} or {@code putOp} replaces the whole record, and a copy under another
-   * ID has only the fields that the class knows.
+   * its class. A {@code put} or an unconditional {@code putOp} replaces the whole record, and a
+   * copy under another ID has only the fields that the class knows.
    *
    * <p><b>Lists and sets.</b> An element that stays equal keeps its unknown fields, wherever in the
    * record it moves. A changed one keeps them only if it stays in its list, and its class has a

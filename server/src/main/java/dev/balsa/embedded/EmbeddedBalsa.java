@@ -471,8 +471,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * Keeps all data in a directory that ends with the instance, such as an {@code emptyDir}
      * volume. A member that joins then leaves its cluster when it is closed, so that the remaining
      * ones keep a majority. After a crash it continues with the data that it finds there. Once all
-     * instances have stopped, the data are lost, and counters and fencing tokens start from the
-     * beginning.
+     * instances have stopped, the data are lost, and counters start from the beginning. Fencing
+     * tokens keep growing, because the next cluster takes its first revision from the clock.
      */
     public Builder temporaryDirectory(Path where) {
       draft.temporaryDirectory = Optional.of(where);

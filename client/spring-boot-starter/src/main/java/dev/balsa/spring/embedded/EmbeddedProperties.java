@@ -25,7 +25,8 @@ import org.springframework.util.StringUtils;
  *     otherwise a free port. With a join secret, clients need that secret
  * @param name the member's name; by default that of the host
  * @param clusterName the name of the cluster; members of other clusters are ignored
- * @param voters how many members of a new cluster vote; by default 3
+ * @param voters how many members vote; by default 3. It can raise the number that the cluster has
+ *     stored, unless you have run set-voters, but never lowers it
  * @param joinSecret a file with a secret from openssl rand -hex 32 that members and clients share.
  *     It authenticates them and encrypts their traffic
  * @param joinSecretValue that secret itself
