@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.InvalidRequestException;
+import dev.balsa.client.MapCache;
+import dev.balsa.client.MapFeed;
 import dev.balsa.client.SharedMap;
+import dev.balsa.client.ValueCodec;
 import dev.balsa.client.recipes.Stm;
 import dev.balsa.pages.Examples;
 import dev.balsa.server.client.Inventory.Item;
@@ -20,6 +23,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +39,7 @@ class RecordsPageTest {
   private static final Path SOURCES =
       Examples.root().resolve("server/src/test/java/dev/balsa/server/client");
 
+  private final BlockingQueue<Object> sent = new LinkedBlockingQueue<>();
   private BalsaClient client;
   private Inventory inventory;
   private SharedMap<Item> items;
@@ -63,7 +70,7 @@ class RecordsPageTest {
             .results()
             .map(block -> block.group(1))
             .toList();
-    assertEquals(3, blocks.size());
+    assertEquals(5, blocks.size());
     blocks.forEach(each -> assertTrue(tested.indexOf(withoutSpace(each)) >= 0, each));
   }
 
@@ -78,13 +85,13 @@ class RecordsPageTest {
             List.of("dev.balsa.client.*", "dev.balsa.client.recipes.*", "java.time.*"),
             """
             record Item() {} BalsaClient client; SharedMap<Item> items; String id, name; Item item;
-            java.util.List<String> ids; Duration ttl;
+            java.util.List<String> ids; Duration ttl; long revision;
             java.util.Map<String, Item> records; Object work() { return null; }
             java.util.function.BiFunction<String, Item, Item> update;
             java.util.function.Function<Stm.Tx, Item> function;
             """);
     examples.addColumn(PAGE, "More calls", 1).addColumn(PAGE, "Which tool under contention", 1);
-    assertEquals(14, examples.size());
+    assertEquals(17, examples.size());
     assertEquals("", examples.mistakes());
   }
 
@@ -140,6 +147,60 @@ class RecordsPageTest {
     assertEquals(9, saved.stock());
     assertTrue(client.kv().get("items/sku-1").await().orElseThrow().lease() != 0);
     assertEquals(9, items.get("sku-1").await().orElseThrow().stock());
+  }
+
+  @Test
+  void aNameThatIsTakenStoresNoSecondItem() {
+    Item item = new Item("Nut", 1);
+    createWithUniqueName("sku-3", item);
+
+    assertThrows(IllegalStateException.class, () -> createWithUniqueName("sku-4", item));
+    assertTrue(items.get("sku-3").await().isPresent());
+    assertFalse(items.get("sku-4").await().isPresent());
+  }
+
+  private void createWithUniqueName(String id, Item item) {
+    SharedMap<String> names = client.kv().map("names/", ValueCodec.text());
+    Stm.with(client)
+        .execute(
+            tx -> {
+              if (tx.get(names, item.name()).isPresent()) {
+                throw new IllegalStateException("the name is taken");
+              }
+              tx.put(names, item.name(), id);
+              tx.put(items, id, item);
+            });
+  }
+
+  @Test
+  void aFeedBeginsWithAResetAndThenGivesEachChange() throws InterruptedException {
+    MapCache<Item> cache = inventory.cache;
+    long lastSeen = 0;
+    MapFeed<Item> feed =
+        cache.feed(
+            lastSeen,
+            new MapFeed.Listener<>() {
+              @Override
+              public void changed(long revision, List<MapFeed.Change<Item>> changes) {
+                send(revision, changes.stream().map(MapFeed.Change::id).toList());
+              }
+
+              @Override
+              public void reset(long revision) {
+                send(revision, "reload everything");
+              }
+            });
+
+    try (feed) {
+      assertEquals("reload everything", sent.poll(30, TimeUnit.SECONDS));
+      inventory.sell("sku-1", 1);
+      assertEquals(List.of("sku-1"), sent.poll(30, TimeUnit.SECONDS));
+    }
+  }
+
+  private void send(long revision, Object event) {
+    assertTrue(revision > 0);
+    sent.add(event);
   }
 
   private static Item countTheShelf(Item item) {
