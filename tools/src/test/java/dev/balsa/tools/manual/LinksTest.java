@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,26 @@ class LinksTest {
         Page.below(Page.MANUAL).stream()
             .map(Page::file)
             .filter(page -> !linked.contains(page))
+            .toList());
+  }
+
+  @Test
+  void theManualLinksOnlyToSourcesThatTheJavadocPublishes() throws IOException {
+    List<String> published =
+        Pattern.compile("<include>(dev/balsa/.*)/\\*\\.java</include>")
+            .matcher(Files.readString(Page.ROOT.resolve("pom.xml")))
+            .results()
+            .map(include -> "src/main/java/" + include.group(1))
+            .toList();
+    List<Path> forContributors =
+        List.of(Page.MANUAL.resolve("inside.md"), Page.ROOT.resolve("jepsen-tests/README.md"));
+    assertEquals(
+        List.of(),
+        Page.below(Page.ROOT).stream()
+            .filter(page -> !forContributors.contains(page.file()))
+            .flatMap(page -> targets(page).stream())
+            .filter(file -> file.toString().replace('\\', '/').contains("src/main/java/dev/balsa/"))
+            .filter(file -> published.stream().noneMatch(file.getParent()::endsWith))
             .toList());
   }
 

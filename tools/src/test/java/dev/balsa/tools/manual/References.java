@@ -20,8 +20,7 @@ final class References {
 
       ## Files
 
-      These are the entries of a data directory. [`DirectoryEntry`](../src/main/java/dev/balsa/server/storage/directory/DirectoryEntry.java) also
-      explains those in `member` and beside the log.
+      These are the entries of a data directory.
 
       | entry | meaning |
       |---|---|
