@@ -265,6 +265,31 @@ class RestoreFromTest {
   }
 
   @Test
+  void aCopyFromBeforeTheFirstWriteDoesNotServeBesideTheLaterLog() throws IOException {
+    in("copy").start().close();
+    try (Stream<Path> files = Files.walk(directory.resolve("copy"))) {
+      for (Path file : files.toList()) {
+        Path below = directory.resolve("copy").relativize(file);
+        Files.copy(file, directory.resolve("volume").resolve(below));
+      }
+    }
+    for (boolean writes : List.of(false, true)) {
+      try (EmbeddedBalsa balsa = sealing("volume").start()) {
+        Eventually.until("a backup", () -> !backups(".*\\.db\\.age").isEmpty());
+        if (writes) {
+          put(balsa, "invoice 500");
+        }
+      }
+    }
+
+    assertRefused(sealing("copy"), "so no empty cluster is founded");
+  }
+
+  private EmbeddedBalsa.Builder sealing(String name) {
+    return withBackups(name).flag("balsa-backup-recipient", PUBLIC_KEY);
+  }
+
+  @Test
   void anUnusedStoreIsReplacedByTheBackupAlsoIfItIsEncrypted() throws IOException {
     Path file = save(EmbeddedBalsa.builder());
     Path key = Files.writeString(directory.resolve("key"), "ab".repeat(32));

@@ -312,7 +312,7 @@ final class ManagedMachine extends Machine implements Lifecycle.Driver {
   }
 
   private void start(Identity identity) {
-    OriginCheck origin = lifecycle.checkOrigin(OriginCheck.NONE, () -> false);
+    OriginCheck origin = lifecycle.checkOrigin(OriginCheck.NONE, _ -> false);
     try {
       startMember(
           identity

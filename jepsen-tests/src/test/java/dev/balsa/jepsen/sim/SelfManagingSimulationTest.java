@@ -191,7 +191,8 @@ class SelfManagingSimulationTest {
                         origin.clusterId(),
                         origin.members(),
                         origin.justRestored(),
-                        origin.unused() || (looksUnused && origin.members().size() <= 1)));
+                        origin.unused() || (looksUnused && origin.members().size() <= 1),
+                        origin.logEnd()));
           }
         });
   }

@@ -15,8 +15,11 @@ import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.archive.Archive;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.BackupClaim;
 import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.backup.ClusterLabel;
 import dev.balsa.server.storage.directory.DataMoves;
 import dev.balsa.server.storage.directory.DirectoryEntry;
@@ -298,18 +301,26 @@ final class FoundingBackups implements Backups, AutoCloseable {
   }
 
   /**
-   * Whether the member's directory has backups that its unused store cannot have taken. A copy of a
-   * disk from before the first write has the same founding as the later backups.
+   * Whether the member's directory has backups that its unused store cannot have taken. If that is
+   * a copy from before the first write, as below a mount point, the founding is the same, but the
+   * archived log is longer.
    */
-  boolean areOfOtherData() throws IOException {
+  boolean areOfOtherData(long logEnd) throws IOException {
+    BackupListing listing = requireListing();
+    if (listing.isEmpty()) {
+      return false;
+    }
     List<String> founding =
         DirectoryEntry.HISTORY.marker(environment.disk(), config.walDir()).values();
-    BackupListing listing = requireListing();
     Map<BackupName, Long> claims = BackupClaim.foundings(listing.files());
+    ArchiveDirectory archive = new ArchiveDirectory(own.orElseThrow().store(), Identities.NONE);
     return listing.highestRevision() > 1
         || listing.backups().stream()
             .map(backup -> HistoryId.format(claims.getOrDefault(backup, BackupClaim.UNKNOWN)))
-            .anyMatch(taker -> !founding.contains(taker));
+            .anyMatch(taker -> !founding.contains(taker))
+        || Archive.outline(archive, Instant.MAX).restorePaths().stream()
+            .anyMatch(
+                path -> path.lastIndex() > logEnd && listing.backups().contains(path.backup()));
   }
 
   private BackupListing requireListing() throws StartException {

@@ -80,7 +80,7 @@ public final class Lifecycle implements AutoCloseable {
   /** A question that may take a look at the backups. */
   @FunctionalInterface
   public interface Condition {
-    boolean holds() throws IOException;
+    boolean holdsFor(OriginCheck.Origin origin) throws IOException;
   }
 
   private final MemberFiles files;
@@ -173,7 +173,7 @@ public final class Lifecycle implements AutoCloseable {
    */
   public OriginCheck checkOrigin(OriginCheck next, Condition otherReason) {
     return origin -> {
-      if (origin.unused() && found != null && (flags.join() || otherReason.holds())) {
+      if (origin.unused() && found != null && (flags.join() || otherReason.holdsFor(origin))) {
         new DataMoves(files).orderSetAsideUnused();
         throw new RestartRequiredException("no client has written to this member's store");
       }

@@ -182,12 +182,12 @@ final class MemberSetup {
   }
 
   /** Whether an empty member would restore, wait for others or refuse, and not serve alone. */
-  private boolean replacesUnusedStore() throws IOException {
+  private boolean replacesUnusedStore(OriginCheck.Origin unused) throws IOException {
     if (BackupSettings.restores(config) || config.initialCluster().peerUrls().size() > 1) {
       return true;
     }
     try (FoundingBackups backups = new FoundingBackups(config, environment)) {
-      return backups.areOfOtherData();
+      return backups.areOfOtherData(unused.logEnd());
     }
   }
 

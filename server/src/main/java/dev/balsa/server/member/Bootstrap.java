@@ -228,7 +228,11 @@ record Bootstrap(
           .originCheck()
           .check(
               new OriginCheck.Origin(
-                  metadata.clusterId(), facts.members(), isJustRestored(recovered, facts), unused));
+                  metadata.clusterId(),
+                  facts.members(),
+                  isJustRestored(recovered, facts),
+                  unused,
+                  recovered.snapshot().index() + entries.size()));
     }
     if (fresh && isFounder(metadata, firstMembers)) {
       // A new log, or one whose first batch was cut short by a crash: nothing was acknowledged

@@ -19,8 +19,10 @@ public interface OriginCheck {
    *     them yet
    * @param unused whether the member has founded the cluster alone, without a join list, and no
    *     client has ever written to it
+   * @param logEnd the index of the log's last entry
    */
-  record Origin(long clusterId, List<MemberInfo> members, boolean justRestored, boolean unused) {
+  record Origin(
+      long clusterId, List<MemberInfo> members, boolean justRestored, boolean unused, long logEnd) {
     public Origin {
       members = List.copyOf(members);
     }
