@@ -15,6 +15,8 @@ final class ActiveTask<V> implements TaskRun<V> {
   /** How an attempt has ended, unless its handler has thrown. The first one counts. */
   enum Outcome {
     RETURNED,
+    /** The handler has returned after its own transaction had finished the task. */
+    FINISHED,
     UNREADABLE,
     /** The worker has lost its lease. */
     CUT_SHORT,
@@ -33,6 +35,7 @@ final class ActiveTask<V> implements TaskRun<V> {
   private volatile CallbackThread call;
   private volatile V value;
   private volatile boolean mayBeFinished;
+  private volatile boolean finished;
 
   ActiveTask(WorkerSettings<V> settings, Lease lease, TaskState state, long fence, Bytes stored) {
     this.settings = settings;
@@ -57,7 +60,7 @@ final class ActiveTask<V> implements TaskRun<V> {
     }
     if (isHeld()) {
       settings.handler().handle(this);
-      outcome.compareAndSet(null, Outcome.RETURNED);
+      outcome.compareAndSet(null, finished ? Outcome.FINISHED : Outcome.RETURNED);
     }
   }
 
@@ -142,6 +145,9 @@ final class ActiveTask<V> implements TaskRun<V> {
     if (!result.succeeded()) {
       throw new NotHeldException(uid());
     }
+    if (result.txn(0).succeeded()) {
+      finished = true;
+    }
     return new TxnResult(result.header(), result.txn(0).succeeded(), result.txn(0).results());
   }
 
@@ -150,6 +156,7 @@ final class ActiveTask<V> implements TaskRun<V> {
     mayBeFinished = true;
     store.keys().finish(state, store.nowMillis()).applyTo(store.attempt(tx));
     tx.require(held());
+    store.attempt(tx).afterCommit(() -> finished = true);
   }
 
   @Override

@@ -36,6 +36,7 @@ abstract class Attempt {
   // For the recipes, which need more than the isolation level may give.
   private final List<Compare> guards = new ArrayList<>();
   private final Map<Bytes, Txn> conditional = new LinkedHashMap<>();
+  private final List<Runnable> commitActions = new ArrayList<>();
 
   /** Keys that need no request, from a failed commit or from the transaction before this one. */
   private final StmSnapshot earlier;
@@ -141,6 +142,15 @@ abstract class Attempt {
   /** Adds a transaction that may put a new key, unless the function also writes that key. */
   void include(String key, Txn nested) {
     conditional.put(Bytes.of(key), nested);
+  }
+
+  /** Adds an action that runs only if this attempt is known to have committed. */
+  void afterCommit(Runnable action) {
+    commitActions.add(action);
+  }
+
+  void committed() {
+    commitActions.forEach(Runnable::run);
   }
 
   /**

@@ -144,6 +144,7 @@ public final class Stm {
             turns.beforeCommit();
             TxnResult committed = client.kv().commit(tx.commit()).await();
             if (committed.succeeded()) {
+              tx.committed();
               turns.won(tx, committed.revision());
               return new Committed<>(result, committed.revision());
             } else if (tx.missedCondition(committed)) {

@@ -47,7 +47,8 @@ final class TaskOutcomes {
     long fence = task.fence();
     switch (task.outcome()) {
       case RETURNED -> finish(state, fence, afterwards);
-      case HANDED_BACK -> handBack(state, fence, afterwards);
+      // A finished task is still held only if a restore has undone its transaction.
+      case HANDED_BACK, FINISHED -> handBack(state, fence, afterwards);
       case CUT_SHORT -> cutShort(state, fence, afterwards);
       case UNREADABLE -> {
         logUnreadable(task);

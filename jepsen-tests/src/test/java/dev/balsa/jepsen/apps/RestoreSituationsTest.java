@@ -9,11 +9,14 @@ import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Lease;
+import dev.balsa.client.Put;
+import dev.balsa.client.Txn;
 import dev.balsa.client.ValueCodec;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.client.recipes.NewTask;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.client.recipes.Stm;
 import dev.balsa.client.recipes.TaskRun;
 import dev.balsa.client.recipes.WorkQueue;
 import dev.balsa.client.recipes.Worker;
@@ -224,6 +227,59 @@ class RestoreSituationsTest {
           application.spawn("end", actor -> worker.close(Duration.ZERO));
         },
         RESTORE);
+  }
+
+  /** Otherwise the handler's return ends the task, whose result is gone. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTaskRunsAgainIfAMissedRestoreUndoesItsFinish(boolean inStm) throws InterruptedException {
+    Stage.play(
+        COUNTER,
+        stage -> {
+          Application application = stage.remoteApplication();
+          WorkQueue<String> queue = WorkQueue.of(application.client, "mail", ValueCodec.text());
+          CompletableFuture<Void> mayFinish = new CompletableFuture<>();
+          CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+          Worker.Handler<String> handler =
+              task -> {
+                ((BlockingThread) Thread.currentThread()).awaitUninterruptibly(mayFinish);
+                finish(application, task, inStm);
+                ((BlockingThread) Thread.currentThread()).awaitUninterruptibly(mayReturn);
+              };
+          Worker worker =
+              stage.succeed(
+                  application,
+                  () -> CompletableFuture.completedFuture(queue.worker(1).ttl(TTL).start(handler)));
+          stage.succeed(application, () -> queue.add("a"));
+          stage.await("a claim", () -> stage.has("mail/#queue/state/running/"));
+          stage.pass(500 * MILLI); // all members get it
+          Runnable restore = stage.backUp();
+          mayFinish.complete(null);
+          stage.await("a result", () -> stage.has("sent"));
+          stage.pass(500 * MILLI); // the handler gets its response
+
+          stage.hideAndCompact(application, restore);
+          stage.require("the loss of the result", !stage.has("sent"));
+          mayReturn.complete(null);
+
+          stage.expect("the result is stored again", () -> stage.has("sent"));
+          stage.require("a missed restore", application.client.restoresDetected() == 0);
+          application.spawn("end", actor -> worker.close());
+        },
+        RESTORE);
+  }
+
+  private static void finish(Application application, TaskRun<String> task, boolean inStm) {
+    if (inStm) {
+      Stm.with(application.client)
+          .execute(
+              tx -> {
+                tx.put("sent", "");
+                task.finish(tx);
+              });
+    } else {
+      var unused = task.finish(Txn.of(Put.of("sent", "")));
+    }
   }
 
   private static ScheduledJob start(
