@@ -1,11 +1,12 @@
 // @ts-check
-/** Scheduled jobs and partition groups of the Java client: how they fare, and what an operator can ask of a job. */
+/** Scheduled jobs, work queues and partition groups of the Java client: how they fare, and what an operator can ask of a job. */
 import { change } from './api.js';
 import { encode, fromField, prefixRange } from './bytes.js';
 import { ask, button, fill, h, icon, keyText, notify, refill, some, span, stamp, when } from './dom.js';
 import { keepFresh } from './fresh.js';
+import { queueList } from './queues.js';
 import { ofKey, ofPrefix } from './ranges.js';
-import { GROUP, JOB, group, job, names } from './recipes.js';
+import { JOB, group, job, names } from './recipes.js';
 import { mayRead, mayWrite, offer } from './rights.js';
 import { problem } from './trouble.js';
 
@@ -15,7 +16,7 @@ const PAGE = 100;
 const AT_ONCE = 50;
 const REFRESH_MILLIS = 4000;
 
-/** The search for new jobs and groups scans all keys, so the next one waits this many times as long as it took. */
+/** The search for new jobs, groups and queues scans all keys, so the next one waits this many times as long as it took. */
 const SEARCH_PAUSE = 20;
 const MAX_SEARCH_PAUSE_MILLIS = 60000;
 
@@ -60,7 +61,9 @@ export default function jobs(_, leaving) {
   const jobList = h('div', { class: 'card scroll jobs' });
   const more = h('div');
   const groupList = h('div', { class: 'members' });
-  let known = [/** @type {string[]} */ ([]), /** @type {string[]} */ ([])];
+  const workQueues = queueList(() => again());
+  /** @type {Awaited<ReturnType<typeof names>>} */
+  let known = { jobs: [], groups: [], queues: [] };
   /** Troubled jobs come first, but a row keeps its place until the next search: the pointer may be on its button. */
   const order = new Set(/** @type {string[]} */ ([]));
   let searched = 0;
@@ -72,17 +75,19 @@ export default function jobs(_, leaving) {
     const options = { signal };
     const begun = Date.now();
     if (begun >= nextSearch) {
-      known = await Promise.all([JOB, GROUP].map(infix => names(infix, fromField(prefix.value), options)));
+      known = await names(fromField(prefix.value), options);
       searched = Date.now();
       nextSearch = searched + Math.min(MAX_SEARCH_PAUSE_MILLIS, SEARCH_PAUSE * (searched - begun));
     }
-    const [allJobs, groups] = await Promise.all([readAll(known[0], name => job(name, options)), readAll(known[1], name => group(name, options))]);
+    const [allJobs, groups, queues] = await Promise.all([readAll(known.jobs, name => job(name, options)), readAll(known.groups, name => group(name, options)),
+      readAll(known.queues, name => workQueues.read(name, options))]);
     const troubled = allJobs.filter(isTroubled);
     [...troubled, ...allJobs].forEach(each => order.add(each.name));
     const byName = new Map(allJobs.map(each => [each.name, each]));
     const listed = [...order].flatMap(name => byName.get(name) || []).slice(0, shown);
     fill(trouble);
-    fill(summary, `${some(allJobs.length, 'job')} and ${some(groups.length, 'partition group')}`, !mayRead(ofPrefix('')) && ' among the keys that you may read', '.',
+    fill(summary, `${some(allJobs.length, 'job')}, ${some(groups.length, 'partition group')} and ${some(queues.length, 'work queue')}`,
+      !mayRead(ofPrefix('')) && ' among the keys that you may read', '.',
       !!troubled.length && ` Late or failing: ${troubled.length}.`, searched < begun && [' Searched for new ones ', when(searched), '.']);
     refill(jobList, !!listed.length && h('table', { class: 'stacked' },
       h('thead', null, h('tr', null, ['Job', 'State', 'Leader', 'Last success', 'Next', 'Late', ''].map(title => h('th', null, title)))), listed.map(rows)));
@@ -90,8 +95,9 @@ export default function jobs(_, leaving) {
       shown += PAGE;
       return again();
     }, { kind: 'more' }));
-    refill(groupList, groups.map(card), !allJobs.length && !groups.length && h('div', { class: 'nothing' }, icon('jobs'), h('h3', null, 'No jobs or partition groups'),
-      h('p', null, 'Those of Java applications appear here. ', h('code', null, '@BalsaScheduled'))));
+    workQueues.show(queues);
+    refill(groupList, groups.map(card), !allJobs.length && !groups.length && !queues.length && h('div', { class: 'nothing' }, icon('jobs'),
+      h('h3', null, 'No jobs, partition groups or work queues'), h('p', null, 'Those of Java applications appear here. ', h('code', null, '@BalsaScheduled'))));
   }
 
   /**
@@ -173,9 +179,10 @@ export default function jobs(_, leaving) {
     h('dl', null, each.instances.map(instance => [h('dt', null, instance.name),
       h('dd', null, ranges(instance.owned) || 'none', !!instance.failing.length && h('span', { class: 'error' }, ' · fails on ' + ranges(instance.failing)))])));
 
+  /** @type {(anew?: boolean) => Promise<void>} */
   const again = keepFresh(leaving, REFRESH_MILLIS, load, (e, loaded) => {
     if (loaded) return;
-    [summary, jobList, more, groupList].forEach(part => fill(part));
+    [summary, jobList, more, workQueues.element, groupList].forEach(part => fill(part));
     refill(trouble, problem(e, begin));
   });
 
@@ -185,5 +192,5 @@ export default function jobs(_, leaving) {
     return again(true);
   }
 
-  return { element: h('div', { class: 'page' }, h('header', null, h('h1', null, 'Jobs and partitions'), summary, prefix), trouble, jobList, more, groupList) };
+  return { element: h('div', { class: 'page' }, h('header', null, h('h1', null, 'Jobs, queues and partitions'), summary, prefix), trouble, jobList, more, workQueues.element, groupList) };
 }

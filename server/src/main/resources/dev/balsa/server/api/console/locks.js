@@ -4,7 +4,8 @@
  *
  * A queue is the keys "NAME/LEASE", with a suffix if a lease has several, in the order of their creation. They do not
  * say who holds what: a mutex, a semaphore and a barrier look alike, and so do a reader and a candidate. So the page
- * calls nobody the holder. Jobs and partition groups have keys of the same form, and a page of their own.
+ * calls nobody the holder. Jobs, partition groups and the workers of work queues have keys of the same form, and a page
+ * of their own.
  */
 import { call } from './api.js';
 import { beginning, decode, prefixRange } from './bytes.js';
@@ -12,7 +13,7 @@ import { button, count, fill, h, icon, keyText, refill, some, span, when } from 
 import { keepFresh } from './fresh.js';
 import { readAll } from './jobs.js';
 import { hex, ifOwn, inspect, revoke } from './leases.js';
-import { GROUP, JOB } from './recipes.js';
+import { GROUP, JOB, QUEUE } from './recipes.js';
 import { address } from './route.js';
 import { problem } from './trouble.js';
 
@@ -33,7 +34,7 @@ const REFRESH_MILLIS = 4000;
 function queueOf(key, lease = '0') {
   const prefix = key.slice(0, key.lastIndexOf('/') + 1);
   const isNamed = [hex(lease), BigInt(lease).toString(16), lease].some(id => (key + '-').startsWith(prefix + id + '-'));
-  return lease !== '0' && isNamed && !key.includes(JOB) && !key.includes(GROUP) ? prefix : '';
+  return lease !== '0' && isNamed && ![JOB, GROUP, QUEUE].some(infix => key.includes(infix)) ? prefix : '';
 }
 
 /** @type {import('./app.js').MakePage} */

@@ -1,11 +1,12 @@
 // @ts-check
-/** Finds scheduled jobs and partition groups and reads their keys, as JobStatus and GroupStatus of the Java client do. */
+/** Finds scheduled jobs, partition groups and work queues. Reads the keys of jobs and groups, as JobStatus and GroupStatus of the Java client do. */
 import { call } from './api.js';
-import { decode, prefixRange, toLooseText } from './bytes.js';
-import { ofPrefix } from './ranges.js';
+import { decode, prefixEnd, prefixRange, toLooseText } from './bytes.js';
+import { inside, ofPrefix } from './ranges.js';
 import { search } from './search.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
+/** @typedef {import('./ranges.js').Range} Range */
 /** @typedef {{signal: AbortSignal}} Options */
 /** @typedef {{time: number, instance: string, message: string}} Failure */
 /**
@@ -19,20 +20,42 @@ import { search } from './search.js';
 
 export const JOB = '/#job/';
 export const GROUP = '/#group/';
+export const QUEUE = '/#queue/';
+
+/** The server scans so many keys in less time than another request takes. */
+const FEW_KEYS = 1000;
 
 /**
- * The names of the jobs or groups below a prefix. The server scans the keys, so this is not for every refresh.
+ * The branches that end in an infix. The server scans the keys outside them.
  *
- * @param {string} infix @param {Bytes} prefix @param {Options} options
+ * @param {string} infix @param {Range} range @param {Options} options
  */
-export async function names(infix, prefix, options) {
-  /** @type {Bytes[]} */
+async function branches(infix, range, options) {
   const found = [];
-  for await (const entry of search(infix, ofPrefix(prefix), { limit: 1000 }, options.signal)) {
-    const branch = decode(entry.prefix);
-    if (branch.endsWith(infix)) found.push(branch.slice(0, -infix.length));
+  for await (const entry of search(infix, range, { limit: 1000 }, options.signal)) {
+    const prefix = decode(entry.prefix);
+    if (prefix.endsWith(infix)) found.push({ name: prefix.slice(0, -infix.length), prefix, keys: Number(entry.keys) });
   }
   return found;
+}
+
+/**
+ * The names of the jobs, groups and queues below a prefix. The server scans the keys, so this is not for every refresh.
+ *
+ * @param {Bytes} prefix @param {Options} options
+ * @returns {Promise<{jobs: Bytes[], groups: Bytes[], queues: Bytes[]}>}
+ */
+export async function names(prefix, options) {
+  const all = ofPrefix(prefix);
+  const queues = await branches(QUEUE, all, options);
+  // A queue may have millions of keys, so the other searches go around the long ones.
+  const long = queues.filter(each => each.keys > FEW_KEYS).map(each => each.prefix);
+  const gaps = inside([all.key, ...long.map(prefixEnd)].map((key, i) => ({ key, end: long[i] ?? all.end })), all);
+  const [jobs, groups] = await Promise.all([JOB, GROUP].map(async infix => {
+    const found = await Promise.all(gaps.map(gap => branches(infix, gap, options).catch(e => (e.isDenied ? [] : Promise.reject(e)))));
+    return found.flat().map(each => each.name);
+  }));
+  return { jobs, groups, queues: queues.map(each => each.name) };
 }
 
 /**
@@ -53,7 +76,7 @@ async function read(prefix, options) {
 }
 
 /** @param {string|undefined} text @returns {Record<string, string>} */
-function parseState(text) {
+export function parseState(text) {
   try {
     return { ...JSON.parse(text || '{}') };
   } catch {

@@ -61,7 +61,7 @@ class ConsoleJobsTest extends ConsoleFixture {
   @Test
   void anOperatorFindsAnErrorSkipsItsTimeAndPausesAndRunsTheJob() throws Exception {
     open("jobs");
-    browser.see("No jobs or partition groups");
+    browser.see("No jobs, partition groups or work queues");
     String name = "jobs/<i>größe";
     dueToday(name);
     Instant start = Instant.now();
@@ -121,7 +121,7 @@ class ConsoleJobsTest extends ConsoleFixture {
     assertEquals(2, browser.count("button", "Delete…"));
     browser.click("button", "Delete…");
     browser.answer("Delete");
-    browser.see("2 jobs and");
+    browser.see("2 jobs,");
     assertTrue(Jobs.of(balsa.client()).status("jobs/b").isEmpty());
   }
 
@@ -184,6 +184,6 @@ class ConsoleJobsTest extends ConsoleFixture {
     Files.write(Path.of("target/console-jobs.png"), Base64.getDecoder().decode(image));
 
     browser.type("input[type=search]", "groups/\n");
-    browser.see("0 jobs and 1 partition group.");
+    browser.see("0 jobs, 1 partition group and 0 work queues.");
   }
 }

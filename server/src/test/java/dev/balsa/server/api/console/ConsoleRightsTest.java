@@ -104,7 +104,7 @@ class ConsoleRightsTest extends ConsoleFixture {
     letAnn(Auth.Access.READ_WRITE, KeyRange.prefix("mine/"));
     open("jobs");
     logIn("ann");
-    browser.see("1 job and 0 partition groups among the keys that you may read");
+    browser.see("1 job, 0 partition groups and 0 work queues among the keys that you may read");
     browser.see("td button", "Pause");
   }
 
