@@ -67,7 +67,8 @@ class QueueMetricsTest {
       WorkQueue.of(balsa.client(), "mails", String.class).add("hello").await();
       balsa.faults().advanceClock(Duration.ofHours(1));
       // On a busy machine, the first one may give up waiting.
-      List<Double> values = Eventually.value("gauges", this::scrape, all -> !all.contains(Double.NaN));
+      List<Double> values =
+          Eventually.value("gauges", this::scrape, all -> !all.contains(Double.NaN));
       assertEquals(List.of(1.0, 0.0), values.subList(0, 2));
       assertTrue(values.get(2) >= 3_599, values::toString);
       assertTrue(requests.get() >= 1 && requests.get() <= scrapes, requests + " in " + scrapes);
