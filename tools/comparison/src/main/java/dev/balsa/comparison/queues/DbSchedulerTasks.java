@@ -41,6 +41,9 @@ final class DbSchedulerTasks implements TaskSystem {
     instance = place.index();
     table = "tasks_" + place.ports().getFirst();
     database.setJdbcUrl("jdbc:postgresql://%s:%s/postgres".formatted(Place.HOST, System.getenv("PGPORT")));
+    database.addDataSourceProperty("sslmode", "disable");
+    // The statistics of a table that was just empty would make PostgreSQL read all of it.
+    database.setConnectionInitSql("set enable_seqscan = off; set enable_bitmapscan = off");
     database.setUsername(System.getenv("PGUSER"));
     database.setPassword(System.getenv("PGPASSWORD"));
     database.setMaximumPoolSize(alone ? 64 : 30); // PostgreSQL allows 100 connections
@@ -77,7 +80,7 @@ final class DbSchedulerTasks implements TaskSystem {
         Scheduler.create(database, task)
             .tableName(table)
             .threads(threads)
-            .pollUsingLockAndFetch(0.5, 4.0)
+            .pollUsingLockAndFetch(4.0, 20.0)
             .pollingInterval(Duration.ofMillis(100))
             .enableImmediateExecution()
             .build();
