@@ -18,6 +18,11 @@ record RecipeWrites(Calls calls, KeyWrites writes) implements SharedWrites {
   }
 
   @Override
+  public Reply<TxnResult> commitInline(Object txn) {
+    return writes.kv.commitInline((Txn) txn);
+  }
+
+  @Override
   public long newestRevision() {
     return calls.context().position().revision();
   }

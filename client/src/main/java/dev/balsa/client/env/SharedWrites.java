@@ -22,6 +22,12 @@ public interface SharedWrites {
    */
   CompletableFuture<Boolean> submit(String key, int bytes, Supplier<?> txn);
 
+  /**
+   * Commits a {@code Txn} of plain keys at once. Its {@code TxnResult} arrives without a callback
+   * thread, so nothing that depends on it may block.
+   */
+  CompletableFuture<?> commitInline(Object txn);
+
   /** Returns the highest revision that the client has seen; 0 before its first response. */
   long newestRevision();
 }

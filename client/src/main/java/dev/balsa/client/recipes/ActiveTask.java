@@ -46,8 +46,8 @@ final class ActiveTask<V> implements TaskRun<V> {
     this.stored = stored;
   }
 
-  CallbackThread prepare(Thread thread, Runnable afterwards) {
-    call = new CallbackThread(thread, this::handle, afterwards);
+  CallbackThread prepare() {
+    call = new CallbackThread(this::handle);
     return call;
   }
 

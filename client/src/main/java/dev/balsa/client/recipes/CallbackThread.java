@@ -15,7 +15,7 @@ final class CallbackThread {
   private final AtomicBoolean asked = new AtomicBoolean();
   private final AtomicBoolean aborted = new AtomicBoolean();
   private final Runnable body;
-  private final Thread thread;
+  private volatile Thread thread;
   private volatile boolean ended;
   private volatile Throwable failure;
 
@@ -37,13 +37,13 @@ final class CallbackThread {
 
   /** Prepares a call that the current thread makes with {@link #runHere}. */
   CallbackThread(Callback callback, Runnable afterwards) {
-    this(Thread.currentThread(), callback, afterwards);
+    body = bodyOf(callback, afterwards);
+    thread = Thread.currentThread();
   }
 
-  /** Prepares a call that a pool's thread makes with {@link #runHere}. */
-  CallbackThread(Thread thread, Callback callback, Runnable afterwards) {
-    body = bodyOf(callback, afterwards);
-    this.thread = thread;
+  /** Prepares a call that any thread can make with {@link #runHere}. No interrupt precedes that. */
+  CallbackThread(Callback callback) {
+    body = bodyOf(callback, () -> {});
   }
 
   private Runnable bodyOf(Callback callback, Runnable afterwards) {
@@ -74,6 +74,7 @@ final class CallbackThread {
   }
 
   void runHere() {
+    thread = Thread.currentThread();
     body.run();
     boolean unused = Thread.interrupted(); // it was meant for the call
   }
@@ -115,7 +116,7 @@ final class CallbackThread {
   }
 
   private synchronized void interrupt() {
-    if (!ended) {
+    if (!ended && thread != null) {
       thread.interrupt();
     }
   }

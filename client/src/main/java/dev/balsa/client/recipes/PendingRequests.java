@@ -4,6 +4,7 @@ import dev.balsa.client.Reply;
 import dev.balsa.client.env.ClientEnvironment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -17,7 +18,7 @@ final class PendingRequests {
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private record Request<T>(Reply<T> reply, Consumer<T> onResult, Runnable retry) {}
+  private record Request<T>(CompletableFuture<T> reply, Consumer<T> onResult, Runnable retry) {}
 
   private record Retry(long atNanos, Runnable action) {}
 
@@ -43,7 +44,7 @@ final class PendingRequests {
    *
    * @param retry runs after a failure has been reported, and a pause
    */
-  <T> void add(Reply<T> reply, Consumer<T> onResult, Runnable retry) {
+  <T> void add(CompletableFuture<T> reply, Consumer<T> onResult, Runnable retry) {
     requests.add(new Request<>(reply, onResult, retry));
     wakeup.wakeAfter(reply);
   }

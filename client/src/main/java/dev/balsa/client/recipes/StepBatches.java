@@ -1,9 +1,9 @@
 package dev.balsa.client.recipes;
 
-import dev.balsa.client.Kv;
 import dev.balsa.client.Op;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
+import dev.balsa.client.env.SharedWrites;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,7 +46,7 @@ final class StepBatches {
     }
   }
 
-  private final Kv kv;
+  private final SharedWrites writes;
   private final PendingRequests requests;
   private final Runnable onSuccess;
   private final Deque<Step> waiting = new ArrayDeque<>();
@@ -55,8 +55,8 @@ final class StepBatches {
   /** Whether the last batch has failed. */
   private boolean failing;
 
-  StepBatches(Kv kv, PendingRequests requests, Runnable onSuccess) {
-    this.kv = kv;
+  StepBatches(SharedWrites writes, PendingRequests requests, Runnable onSuccess) {
+    this.writes = writes;
     this.requests = requests;
     this.onSuccess = onSuccess;
   }
@@ -74,8 +74,8 @@ final class StepBatches {
       List<Step> batch = takeBatch();
       inFlight++;
       requests.add(
-          kv.commit(Txn.of(batch.stream().map(Step::txn).toArray(Op[]::new))),
-          result -> succeeded(batch, result),
+          writes.commitInline(Txn.of(batch.stream().map(Step::txn).toArray(Op[]::new))),
+          result -> succeeded(batch, (TxnResult) result),
           () -> failed(batch));
     }
   }

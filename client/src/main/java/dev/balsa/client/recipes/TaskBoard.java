@@ -15,8 +15,8 @@ import dev.balsa.client.Watcher;
 import dev.balsa.client.env.Recovery;
 import dev.balsa.client.recipes.TaskWindow.Candidate;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -199,30 +199,53 @@ final class TaskBoard implements WatchListener, AutoCloseable {
   synchronized List<Candidate> take(int wanted, long nowMillis, Predicate<TaskState> mayStart) {
     int sharers = Math.max(1, workers.size());
     int share = workers.headSet(self).size();
-    long considered = (long) wanted * sharers;
-    List<Candidate> due = new ArrayList<>();
-    for (TaskWindow window : List.of(ready, later)) {
-      int before = due.size();
-      for (Candidate each : window.first()) {
-        if (due.size() - before == considered || !each.state().isDue(nowMillis)) {
-          break;
-        } else if (mayStart.test(each.state())) {
-          due.add(each);
-        }
+    Iterator<Candidate> due = due(nowMillis);
+    Set<String> uids = new HashSet<>(); // a task may also be here with a key that it had before
+    List<Candidate> taken = new ArrayList<>();
+    List<Candidate> others = new ArrayList<>();
+    while (taken.size() < wanted && uids.size() < (long) wanted * sharers && due.hasNext()) {
+      Candidate next = due.next();
+      if (mayStart.test(next.state()) && uids.add(next.state().uid())) {
+        boolean own = sharers == 1 || Math.floorMod(next.key().hashCode(), sharers) == share;
+        (own ? taken : others).add(next);
       }
     }
-    Set<String> uids = new HashSet<>(); // a task may also be here with a key that it had before
-    List<Candidate> taken =
-        due.stream()
-            .filter(each -> uids.add(each.state().uid()))
-            .sorted(Comparator.comparingLong(Candidate::dueMillis))
-            .limit(considered)
-            .sorted(
-                Comparator.comparing(it -> Math.floorMod(it.key().hashCode(), sharers) != share))
-            .limit(wanted)
-            .toList();
+    taken.addAll(others.subList(0, Math.min(others.size(), wanted - taken.size())));
     taken.forEach(each -> (each.key().startsWith(readyPrefix) ? ready : later).remove(each));
     return taken;
+  }
+
+  /** Merges the due tasks of both windows. */
+  private Iterator<Candidate> due(long nowMillis) {
+    Iterator<Candidate> atOnce = ready.first().iterator();
+    Iterator<Candidate> delayed = later.first().iterator();
+    return new Iterator<>() {
+      private Candidate first = nextDue(atOnce);
+      private Candidate second = nextDue(delayed);
+
+      private Candidate nextDue(Iterator<Candidate> window) {
+        Candidate next = window.hasNext() ? window.next() : null;
+        return next != null && next.state().isDue(nowMillis) ? next : null;
+      }
+
+      @Override
+      public boolean hasNext() {
+        return first != null || second != null;
+      }
+
+      @Override
+      public Candidate next() {
+        Candidate next;
+        if (second == null || (first != null && first.dueMillis() <= second.dueMillis())) {
+          next = first;
+          first = nextDue(atOnce);
+        } else {
+          next = second;
+          second = nextDue(delayed);
+        }
+        return next;
+      }
+    };
   }
 
   /** Returns the time until the next delayed task is due. */

@@ -3,10 +3,10 @@ package dev.balsa.client.recipes;
 import dev.balsa.client.Compare;
 import dev.balsa.client.Delete;
 import dev.balsa.client.Get;
-import dev.balsa.client.GetResult;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Kv;
+import dev.balsa.client.OpResult;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
 import dev.balsa.client.recipes.StepBatches.Step;
@@ -137,25 +137,20 @@ final class TaskClaims {
 
   private void answered(TaskState task, TxnResult result) {
     pending--;
-    List<GetResult> reads =
-        result.results().stream()
-            .filter(GetResult.class::isInstance)
-            .map(GetResult.class::cast)
-            .toList();
+    List<OpResult> results = result.results();
     if (result.succeeded()) {
-      winner.won(task, result.revision(), reads.getLast().first());
+      winner.won(task, result.revision(), result.get(results.size() - 1).first());
       return;
     }
     // Only a repetition reads here: the transaction before it may have won.
-    reads.stream()
-        .limit(1)
-        .flatMap(running -> running.first().stream())
-        .filter(running -> TaskState.parse(running).worker().equals(self))
-        .findFirst()
+    Optional<KeyValue> running =
+        results.size() < 2 ? Optional.empty() : result.get(results.size() - 2).first();
+    running
+        .filter(it -> TaskState.parse(it).worker().equals(self))
         .ifPresentOrElse(
-            running ->
+            own ->
                 winner.won(
-                    TaskState.parse(running), running.modRevision(), reads.getLast().first()),
+                    TaskState.parse(own), own.modRevision(), result.get(results.size() - 1).first()),
             () -> released(task.uid()));
   }
 }

@@ -59,9 +59,11 @@ final class TaskState {
   private static final String ERROR_AT = "errorAt";
 
   private final JsonObject fields;
+  private final String uid;
 
   private TaskState(JsonObject fields) {
     this.fields = fields;
+    uid = text(UID).orElse("");
   }
 
   static String checkName(String kind, String name) {
@@ -95,8 +97,12 @@ final class TaskState {
   }
 
   private boolean isWhole() {
-    return fields.entrySet().stream().allMatch(each -> each.getValue().isJsonPrimitive())
-        && fields.has(UID)
+    for (JsonElement each : fields.asMap().values()) {
+      if (!each.isJsonPrimitive()) {
+        return false;
+      }
+    }
+    return !uid.isEmpty()
         && (!isMarker() || group().isPresent())
         && (dueMillis() | attempts() | stamp() | errorMillis()) >= 0;
   }
@@ -129,7 +135,7 @@ final class TaskState {
   }
 
   String uid() {
-    return text(UID).orElseThrow();
+    return uid;
   }
 
   Optional<String> id() {

@@ -8,6 +8,7 @@ import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.SharedWrites;
 import dev.balsa.client.recipes.ActiveTask.Outcome;
 import dev.balsa.client.recipes.TaskWindow.Candidate;
 import java.lang.System.Logger.Level;
@@ -71,7 +72,7 @@ final class WorkerSession<V> {
     keys = settings.store().keys();
     self = Long.toHexString(lease.id());
     requests = new PendingRequests(ClientEnvironment.of(client), wakeup, reporter);
-    batches = new StepBatches(client.kv(), requests, reporter::succeeded);
+    batches = new StepBatches(SharedWrites.of(client), requests, reporter::succeeded);
     claims = new TaskClaims(settings, self, requests, batches, this::nowMillis, this::start);
     outcomes = new TaskOutcomes(settings, batches, reporter, this::nowMillis);
   }
@@ -92,6 +93,7 @@ final class WorkerSession<V> {
       lose();
     }
     requests.poll();
+    pool.dispatch();
     recordEnded();
     pool.reclaim(); // so that the next claims share the commit of these outcomes
     checkBoard();
@@ -214,7 +216,7 @@ final class WorkerSession<V> {
     } else {
       ActiveTask<V> run = new ActiveTask<>(settings, lease, task, fence, value.get().value());
       active.add(run);
-      pool.start(task.uid(), thread -> run.prepare(thread, wakeup::wake));
+      pool.add(task.uid(), run.prepare());
     }
   }
 

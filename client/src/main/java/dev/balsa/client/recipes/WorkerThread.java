@@ -56,7 +56,7 @@ final class WorkerThread<V> {
     String name = settings.store().keys().name();
     reporter =
         new RecipeReporter(client, Worker.class, "a worker of the queue " + name, client::isClosed);
-    pool = new HandlerPool(environment, "balsa-task-" + name, settings.contextLoader());
+    pool = new HandlerPool(environment, "balsa-task-" + name, settings.contextLoader(), wakeup);
     catchUp = new QueueCatchUp(settings.store(), wakeup, () -> closing || ended);
     grantNanos = environment.nanoTime();
     offsetMillis = ScheduleOffset.millisIn(environment);
