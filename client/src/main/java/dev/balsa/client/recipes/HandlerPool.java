@@ -63,7 +63,8 @@ final class HandlerPool {
    *
    * @param worker is woken when calls have ended
    */
-  HandlerPool(ClientEnvironment environment, String name, ClassLoader contextLoader, Wakeup worker) {
+  HandlerPool(
+      ClientEnvironment environment, String name, ClassLoader contextLoader, Wakeup worker) {
     this.environment = environment;
     this.name = name;
     this.contextLoader = contextLoader;

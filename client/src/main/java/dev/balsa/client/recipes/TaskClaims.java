@@ -150,7 +150,9 @@ final class TaskClaims {
         .ifPresentOrElse(
             own ->
                 winner.won(
-                    TaskState.parse(own), own.modRevision(), result.get(results.size() - 1).first()),
+                    TaskState.parse(own),
+                    own.modRevision(),
+                    result.get(results.size() - 1).first()),
             () -> released(task.uid()));
   }
 }

@@ -22,7 +22,8 @@ final class QueueBugs {
   static Plant workersUnseen() {
     return reads(
         TaskLedger.WORKERS,
-        all -> all.stream().max(Comparator.comparing(KeyValue::getModRevision)).stream().toList());
+        all ->
+            all.stream().max(Comparator.comparingLong(KeyValue::getModRevision)).stream().toList());
   }
 
   /** The first task of a group is overlooked if others wait behind it. */
