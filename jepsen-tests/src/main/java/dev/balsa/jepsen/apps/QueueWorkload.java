@@ -33,8 +33,8 @@ final class QueueWorkload implements Workload {
   /** Longer than any delay of a task, unless a clock has jumped. */
   private static final long DELAY_MILLIS = 10_000;
 
-  /** The time in which a quiet queue gives each free thread a task. */
-  private static final long START_NANOS = 3 * SECOND;
+  /** The time in which each free thread gets a task. Its watch may still have a backlog. */
+  private static final long START_NANOS = 40 * SECOND;
 
   final TaskPlans plans;
   final TaskLedger ledger;
