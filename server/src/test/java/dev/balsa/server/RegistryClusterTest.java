@@ -107,6 +107,28 @@ class RegistryClusterTest extends ServerCluster {
   }
 
   @Test
+  void anUnusedStoreRegistersUnlessDiscoveryHasFoundedIt() throws Exception {
+    announce("pair", "1");
+    int[] ports = Ports.free(2);
+    BalsaServer.start(
+            config(
+                "--data-dir=" + directory.resolve("a"),
+                "--listen-client-urls=" + Ports.url(ports[0]),
+                "--listen-peer-urls=" + Ports.url(ports[1])))
+        .close();
+
+    List<Long> foundings = new ArrayList<>();
+    for (int start = 0; start < 2; start++) {
+      try (BalsaServer server = startOfPair("a", ports[0], ports[1])) {
+        foundings.add(server.memberApi().cluster().foundingId());
+      }
+    }
+
+    assertEquals(1, operator.kv().get(Get.prefix(KEYS + "pair/members/")).await().count());
+    assertEquals(foundings.getFirst(), foundings.getLast());
+  }
+
+  @Test
   void aMemberThatWaitsForOthersToRegisterSaysSoOnItsClientPort() throws Exception {
     announce("pair", "2");
     int[] ports = Ports.free(4);

@@ -5,6 +5,7 @@ import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.config.DiscoverySettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.etcdcompat.peer.EtcdCluster;
 import dev.balsa.server.etcdcompat.takeover.EtcdTakeover;
@@ -19,6 +20,8 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.SecretTls;
 import dev.balsa.server.platform.tls.TlsServer;
+import dev.balsa.server.state.apply.MemberIds;
+import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.storage.backup.RecoveryBackup;
 import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.directory.StartPolicy;
@@ -185,10 +188,19 @@ final class MemberSetup {
   private boolean replacesUnusedStore(OriginCheck.Origin unused) throws IOException {
     if (BackupSettings.restores(config) || config.initialCluster().peerUrls().size() > 1) {
       return true;
+    } else if (DiscoverySettings.isAskedFor(config)
+        && unused.clusterId() != discoveredClusterId()) {
+      return true;
     }
     try (FoundingBackups backups = new FoundingBackups(config, environment)) {
       return backups.areOfOtherData(unused.logEnd());
     }
+  }
+
+  /** Discovery can found a cluster of one, too, whose member must not register a second time. */
+  private long discoveredClusterId() throws IOException {
+    MemberConfig founder = MemberConfigFactory.of(ClusterDiscovery.begin(config), platform.log());
+    return MemberIds.clusterId(founder.firstMembers().stream().map(MemberInfo::id).toList());
   }
 
   /** Finds out who a member with a peer port is: from its files, the flags or the other members. */
