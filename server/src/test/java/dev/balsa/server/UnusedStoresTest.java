@@ -134,6 +134,54 @@ class UnusedStoresTest extends ServerCluster {
     assertFalse(isSetAside("a"));
   }
 
+  /** The password is that of the second start; a client takes the action before it. */
+  @ParameterizedTest
+  @CsvSource({
+    "10000, secret, nothing",
+    "1, secret, nothing",
+    "1, secret, passwd",
+    "1, '', nothing"
+  })
+  void theRootUserOfTheSettingsIsNoWrite(int snapshotCount, String password, String action) {
+    assertRootCountsOnlyIfItWouldBeLost(snapshotCount, password, action);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10000, secret, passwd",
+    "10000, secret, role",
+    "1, secret, role",
+    "10000, other, nothing",
+    "1, other, nothing",
+    "10000, '', nothing"
+  })
+  @Tag("extended")
+  void anyOtherRootUserIsData(int snapshotCount, String password, String action) {
+    assertRootCountsOnlyIfItWouldBeLost(snapshotCount, password, action);
+  }
+
+  private void assertRootCountsOnlyIfItWouldBeLost(
+      int snapshotCount, String password, String action) {
+    install("a", 0, "--snapshot-count=" + snapshotCount, "--root-password=secret");
+    try (BalsaClient client =
+        BalsaClient.builder().endpoints(server("a").endpoint()).user("root", "secret").build()) {
+      switch (action) {
+        case "passwd" -> client.auth().changePassword("root", "changed").await();
+        case "role" -> client.auth().addRole("reader").await();
+        default -> assertTrue(client.kv().get("key").await().isEmpty());
+      }
+    }
+    if (snapshotCount == 1) {
+      server("a").close();
+    }
+    kill("a");
+
+    start("a", 0, joinList(0), ALONE, "--root-password=" + password);
+
+    assertTrue(server("a").memberApi().authority().isEnabled());
+    assertEquals(password.equals("secret") && action.equals("nothing"), isSetAside("a"));
+  }
+
   @Test
   void readsRestartsAndCheckpointsLeaveAStoreUnused() {
     install("a", 0, "--snapshot-count=1");

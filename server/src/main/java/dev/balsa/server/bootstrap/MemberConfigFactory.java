@@ -196,7 +196,8 @@ final class MemberConfigFactory {
         kind,
         config.bcryptCost(),
         config.get(AuthSettings.PASSWORD_CACHE),
-        config.get(AuthSettings.RECHECK_WATCHES));
+        config.get(AuthSettings.RECHECK_WATCHES),
+        () -> RootUserSetup.of(config).root());
   }
 
   private static AuthConfig.TokenKind jwt(AuthToken token) {

@@ -18,6 +18,7 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.auth.AuthSnapshot;
+import dev.balsa.server.state.auth.ConfiguredRoot;
 import dev.balsa.server.state.auth.Passwords;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -79,6 +80,10 @@ final class RootUserSetup {
     return new RootUserSetup(password);
   }
 
+  ConfiguredRoot root() {
+    return new ConfiguredRoot(password);
+  }
+
   private static String read(Path file) {
     try {
       String password = TextFiles.read(file).replaceFirst("(\\r?\\n|\\r)\\z", "");
@@ -123,7 +128,7 @@ final class RootUserSetup {
       if (auth.isEnabled()) {
         LOG.info("the cluster has the user root, and authentication is enabled");
         return;
-      } else if (revision <= 1 && auth.revision() == 1 + stepsDone(auth)) {
+      } else if (revision <= 1 && auth.revision() == 1 + ConfiguredRoot.stepsDone(auth)) {
         succeeds(nextStep(api, auth), ended);
       } else if (!caughtUp) { // an operator may have enabled it while this member was away
         caughtUp = succeeds(catchUp(api), ended);
@@ -139,18 +144,8 @@ final class RootUserSetup {
     throw new StartException("stopped before authentication was enabled");
   }
 
-  /** Each of these raises the auth revision once; any other change shows an operator at work. */
-  private static int stepsDone(AuthSnapshot auth) {
-    if (auth.role(ROOT) == null) {
-      return 0;
-    } else if (auth.user(ROOT) == null) {
-      return 1;
-    }
-    return auth.user(ROOT).getRolesList().contains(ROOT) ? 3 : 2;
-  }
-
   private CompletableFuture<Boolean> nextStep(MemberApi api, AuthSnapshot auth) {
-    return switch (stepsDone(auth)) {
+    return switch (ConfiguredRoot.stepsDone(auth)) {
       case 0 ->
           propose(
               api,

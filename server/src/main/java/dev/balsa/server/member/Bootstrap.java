@@ -16,6 +16,7 @@ import dev.balsa.server.state.apply.FirstEntries;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberRegistry;
+import dev.balsa.server.state.auth.AuthConfig;
 import dev.balsa.server.storage.backup.RecoveryBackup;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.directory.MemberFiles;
@@ -62,6 +63,7 @@ record Bootstrap(
     Path walDirectory,
     WalConfig walConfig,
     MemberConfig.Membership membership,
+    AuthConfig auth,
     Clock clock) {
 
   private static final Log LOG = Log.of(Bootstrap.class);
@@ -119,7 +121,7 @@ record Bootstrap(
           "ignoring --force-new-cluster, which is left from an earlier start: remove the flag; it"
               + " acts again only after a start without it, or if you delete force-used-1 in "
               + walDirectory);
-      return new Bootstrap(disk, walDirectory, walConfig, membership.withoutForce(), clock)
+      return new Bootstrap(disk, walDirectory, walConfig, membership.withoutForce(), auth, clock)
           .openFiles(location, memberId, firstMembers);
     } else if (Wal.exists(disk, walDirectory)) {
       backup.requireAllowed();
@@ -222,7 +224,7 @@ record Bootstrap(
     boolean unused =
         hadLog
             && membership.foundingVoters() == 0
-            && UnusedStore.is(store, facts, metadata, entries);
+            && UnusedStore.is(store, facts, metadata, entries, auth);
     if (unused || !(fresh || membership.forceNewCluster())) {
       membership
           .originCheck()

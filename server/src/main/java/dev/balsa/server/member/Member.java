@@ -123,6 +123,7 @@ public final class Member implements AutoCloseable {
                 config.walDirectory(),
                 config.wal(),
                 config.membership(),
+                config.auth(),
                 environment.clock())
             .open(location, config.memberId(), config.firstMembers(), backup);
     Member member = null;

@@ -13,9 +13,14 @@ import java.util.random.RandomGenerator;
  * @param bcryptCost the bcrypt cost of a password hash, as a power of two
  * @param cachesPasswords whether a repeated log-in may skip bcrypt
  * @param rechecksWatches whether a watch ends when its user may no longer read its range
+ * @param root reads the configured root password, which only a store without keys needs
  */
 public record AuthConfig(
-    TokenKind tokens, int bcryptCost, boolean cachesPasswords, boolean rechecksWatches) {
+    TokenKind tokens,
+    int bcryptCost,
+    boolean cachesPasswords,
+    boolean rechecksWatches,
+    Supplier<ConfiguredRoot> root) {
 
   /** The defaults: simple tokens with a TTL of five minutes. */
   public static final AuthConfig DEFAULT =
@@ -23,7 +28,7 @@ public record AuthConfig(
 
   /** Settings that cache passwords, and end a watch with its permission. */
   public AuthConfig(TokenKind tokens, int bcryptCost) {
-    this(tokens, bcryptCost, true, true);
+    this(tokens, bcryptCost, true, true, () -> new ConfiguredRoot(""));
   }
 
   /** Creates the token provider of a member. */

@@ -53,13 +53,6 @@ public final class AuthState {
     return state;
   }
 
-  /** Whether a store has, or once had, a user or a role. */
-  public static boolean wasEverChangedIn(Store store) {
-    AuthTables tables = new AuthTables(store);
-    tables.load();
-    return tables.snapshot().revision() > AuthTables.FIRST_REVISION;
-  }
-
   /** Reloads users and roles after the store was replaced by a snapshot of another member. */
   public synchronized void reload() {
     tables.load();
