@@ -17,6 +17,8 @@ package dev.balsa.client;
  *   <li><b>A comparison of revisions</b> can match another write after such a restore, or one with
  *       {@code --bump-revision 0}. So a transaction of {@code Stm}, or a map's update of a record
  *       above 1 KiB, can overwrite that write. Counters and smaller records also compare the value.
+ *   <li><b>A task can lose its place in its group</b> after a restore that lowers the revision, if
+ *       its client adds it before it has noticed the restore. Later tasks may then run first.
  *   <li><b>A restore can bring back a lock that was released.</b> The client notices that and stops
  *       renewing the lock's lease, if it has permission to read the keys of that lease. If you
  *       passed in a lease of your own, the client remembers only the last 10,000 lock keys that it

@@ -204,10 +204,22 @@ final class TaskLedger {
     queued.put(uid, new Queued(task.plan(), task.revision(), all));
   }
 
+  /** A task may be overtaken if its stamp is from a history that a restore has discarded. */
   private void checkTurn(Queued task) {
     String group = task.plan().group();
-    queued.values().stream()
-        .filter(each -> group != null && group.equals(each.plan().group()))
+    if (group == null) {
+      return;
+    }
+    List<String> aheadOfStore =
+        run.store.under(KEYS + "state/groups/" + group + "/").stream()
+            .filter(_ -> run.store.isRestored())
+            .filter(key -> Long.parseLong(field(key, "stamp"), 16) >= key.createRevision())
+            .map(key -> field(key, "uid"))
+            .toList();
+    queued.entrySet().stream()
+        .filter(each -> !aheadOfStore.contains(each.getKey()))
+        .map(Map.Entry::getValue)
+        .filter(each -> group.equals(each.plan().group()))
         .min(ADDITIONS)
         .filter(first -> ADDITIONS.compare(first, task) < 0)
         .ifPresent(
