@@ -7,7 +7,9 @@ import dev.balsa.client.Auth;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.NotAllowedException;
+import dev.balsa.client.Put;
 import dev.balsa.client.RetryLaterException;
+import dev.balsa.client.Txn;
 import dev.balsa.client.recipes.NewTask;
 import dev.balsa.client.recipes.QueueStatus;
 import dev.balsa.client.recipes.WorkQueue;
@@ -94,9 +96,11 @@ class EmbeddedQueueTest {
                     if (task.attempt() == 1 || task.value().startsWith("dead")) {
                       throw new IOException("\0".repeat(9_000));
                     }
+                    task.finish(Txn.of(Put.of("receipt", "sent")));
                   })) {
         Eventually.equal(List.of("dead", "dead", "flaky", "flaky"), () -> ran);
       }
+      assertEquals("sent", client.kv().get("receipt").await().orElseThrow().valueText());
       QueueStatus status = queue.status();
       assertEquals(List.of(0L, 1L), List.of(status.backlog(), status.deadLetters()));
     }

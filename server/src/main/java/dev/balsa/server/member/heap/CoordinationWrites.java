@@ -7,6 +7,7 @@ import dev.balsa.server.state.apply.CommandKind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * Recognizes the writes of leases, locks, elections, barriers, jobs, partitions and the workers of
@@ -26,23 +27,48 @@ public final class CoordinationWrites {
   private static final List<String> RESERVED_INFIXES =
       List.of("/#job/", "/#queue/state/", "/#unfinished/");
 
+  private static final String RUNNING_TASK = "/#queue/state/running/";
+
   private CoordinationWrites() {}
 
-  /** Whether a request grants a lease, or all its puts coordinate and have small values. */
+  /**
+   * Whether a request grants a lease, all its puts coordinate and have small values, or it finishes
+   * a task.
+   */
   public static boolean isSmall(CommandKind kind, byte[] body, View view) {
     try {
-      return kind == CommandKind.LEASE_GRANT || isSmall(HeapCost.decode(kind, body), view);
+      if (kind == CommandKind.LEASE_GRANT) {
+        return true;
+      }
+      Op op = HeapCost.decode(kind, body);
+      return putsOnly(op, put -> includes(put, view)) || finishesTask(op);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("not a request of this kind: " + kind, e);
     }
   }
 
-  private static boolean isSmall(Op op, View view) {
+  /** Whether an operation removes a running task, which frees room, and stores a small result. */
+  static boolean finishesTask(Op op) {
+    return deletesRunningTask(op) && putsOnly(op, _ -> true);
+  }
+
+  private static boolean deletesRunningTask(Op op) {
     return switch (op) {
-      case Op.Put put -> put.valueLength() <= MAX_VALUE_BYTES && includes(put, view);
+      case Op.Delete(var range, _) ->
+          range.isSingle()
+              && new String(range.key(), StandardCharsets.ISO_8859_1).contains(RUNNING_TASK);
+      case Op.Txn txn -> txn.success().stream().anyMatch(CoordinationWrites::deletesRunningTask);
+      case Op.Range _, Op.Put _ -> false;
+    };
+  }
+
+  /** Whether all puts are small, and of a kind. */
+  private static boolean putsOnly(Op op, Predicate<Op.Put> kind) {
+    return switch (op) {
+      case Op.Put put -> put.valueLength() <= MAX_VALUE_BYTES && kind.test(put);
       case Op.Txn(_, var success, var failure) ->
-          success.stream().allMatch(each -> isSmall(each, view))
-              && failure.stream().allMatch(each -> isSmall(each, view));
+          success.stream().allMatch(each -> putsOnly(each, kind))
+              && failure.stream().allMatch(each -> putsOnly(each, kind));
       case Op.Range _, Op.Delete _ -> true;
     };
   }

@@ -90,7 +90,11 @@ record HeapCost(
           Op op = decode(kind, body);
           boolean keeps = KeptValues.areMany(op);
           long kept = keeps ? KeptValues.bytes(op, view::range, maxDeletionBytes) : 0;
-          yield ofPuts(op, view).deleting(kept + deletionBytes(op, view, maxDeletionBytes), keeps);
+          HeapCost puts = ofPuts(op, view);
+          boolean finishes =
+              puts.priority == Priority.ORDINARY && CoordinationWrites.finishesTask(op);
+          yield (finishes ? puts.as(Priority.LOCK) : puts)
+              .deleting(kept + deletionBytes(op, view, maxDeletionBytes), keeps);
         }
         case LEASE_GRANT -> {
           boolean isShort =
