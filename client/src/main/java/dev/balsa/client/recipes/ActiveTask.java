@@ -4,9 +4,12 @@ import dev.balsa.client.Bytes;
 import dev.balsa.client.Compare;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.Lease;
+import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
+import dev.balsa.client.env.ClientEnvironment;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A task that this worker has claimed, and the call of its handler. Thread-safe. */
@@ -36,6 +39,7 @@ final class ActiveTask<V> implements TaskRun<V> {
   private volatile V value;
   private volatile boolean mayBeFinished;
   private volatile boolean finished;
+  private volatile boolean missedCondition;
 
   ActiveTask(WorkerSettings<V> settings, Lease lease, TaskState state, long fence, Bytes stored) {
     this.settings = settings;
@@ -60,6 +64,11 @@ final class ActiveTask<V> implements TaskRun<V> {
     }
     if (isHeld()) {
       settings.handler().handle(this);
+      if (missedCondition && !finished) {
+        throw new IllegalStateException(
+            "the handler has returned, although a condition of its finish was false: try again, or"
+                + " call task.finish(Txn.of()) to finish the task without a result");
+      }
       outcome.compareAndSet(null, finished ? Outcome.FINISHED : Outcome.RETURNED);
     }
   }
@@ -141,14 +150,30 @@ final class ActiveTask<V> implements TaskRun<V> {
   public TxnResult finish(Txn txn) {
     mayBeFinished = true;
     Txn finishing = txn.then(store.keys().finish(state, store.nowMillis()).ops());
-    TxnResult result = store.client().kv().commit(Txn.when(held()).then(finishing)).await();
+    TxnResult result = commitWhenThereIsRoom(Txn.when(held()).then(finishing));
     if (!result.succeeded()) {
       throw new NotHeldException(uid());
     }
     if (result.txn(0).succeeded()) {
       finished = true;
+    } else {
+      missedCondition = true;
     }
     return new TxnResult(result.header(), result.txn(0).succeeded(), result.txn(0).results());
+  }
+
+  /** Failing would repeat the handler's work, and in the end make dead letters of all tasks. */
+  private TxnResult commitWhenThereIsRoom(Txn txn) {
+    while (true) {
+      try {
+        return store.client().kv().commit(txn).await();
+      } catch (RetryLaterException hadNoEffect) {
+        ClientEnvironment.of(store.client()).await(new CompletableFuture<>(), Wakeup.TICK_NANOS);
+        if (Thread.currentThread().isInterrupted() || !isHeld()) {
+          throw hadNoEffect;
+        }
+      }
+    }
   }
 
   @Override

@@ -35,6 +35,7 @@ abstract class Attempt {
 
   // For the recipes, which need more than the isolation level may give.
   private final List<Compare> guards = new ArrayList<>();
+  private final List<Txn> deleting = new ArrayList<>();
   private final Map<Bytes, Txn> conditional = new LinkedHashMap<>();
   private final List<Runnable> commitActions = new ArrayList<>();
 
@@ -139,8 +140,13 @@ abstract class Attempt {
     return value;
   }
 
+  /** Adds a transaction that may delete keys. */
+  void include(Txn nested) {
+    deleting.add(nested);
+  }
+
   /** Adds a transaction that may put a new key, unless the function also writes that key. */
-  void include(String key, Txn nested) {
+  void includeUnlessWritten(String key, Txn nested) {
     conditional.put(Bytes.of(key), nested);
   }
 
@@ -162,7 +168,8 @@ abstract class Attempt {
     Txn commit =
         Txn.when(guards.toArray(Compare[]::new))
             .then(writes.values().stream().map(Write::op).toArray(Op[]::new))
-            .then(conditional.values().toArray(Op[]::new));
+            .then(conditional.values().toArray(Op[]::new))
+            .then(deleting.toArray(Op[]::new));
     if (rules.checksReads()) {
       for (Map.Entry<Bytes, Optional<Version>> read : reads.entrySet()) {
         long revision = read.getValue().map(Version::modRevision).orElse(0L);

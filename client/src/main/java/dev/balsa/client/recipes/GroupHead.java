@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.Get;
 import dev.balsa.client.GetResult;
@@ -18,6 +19,9 @@ import java.util.function.Consumer;
  * the first stamp that reaches the best revision so far, and reads only as many keys as additions
  * were under way at once.
  *
+ * <p>A mirror, or a restore that lowers the revision, can leave stamps of another history. While
+ * one is ahead of the store, the search reads the whole group.
+ *
  * <p>Its pages need not be of one revision. An older task would be in any of them, and whoever
  * removes the task that it finds leaves a marker for the next.
  */
@@ -31,6 +35,7 @@ final class GroupHead {
   private final Bytes prefix;
   private final Consumer<Optional<KeyValue>> onFound;
   private KeyValue best;
+  private boolean readsAll;
 
   private GroupHead(
       Kv kv, PendingRequests requests, Bytes prefix, Consumer<Optional<KeyValue>> onFound) {
@@ -41,9 +46,35 @@ final class GroupHead {
   }
 
   static void find(
-      Kv kv, PendingRequests requests, String group, Consumer<Optional<KeyValue>> onFound) {
-    Bytes prefix = Bytes.of(group);
-    new GroupHead(kv, requests, prefix, onFound).read(prefix, prefix.afterPrefix(), FIRST_PAGE);
+      BalsaClient client,
+      PendingRequests requests,
+      String group,
+      Consumer<Optional<KeyValue>> onFound) {
+    GroupHead search = new GroupHead(client.kv(), requests, Bytes.of(group), onFound);
+    Get first = Get.prefix(group).limit(FIRST_PAGE);
+    requests.repeat(
+        () -> client.kv().get(first),
+        page -> {
+          if (page.more()) {
+            search.checkStamps(page);
+          } else {
+            search.examine(page, FIRST_PAGE);
+          }
+        });
+  }
+
+  private void checkStamps(GetResult first) {
+    KeyRange newest = KeyRange.between(stamp(first.revision()), prefix.afterPrefix());
+    requests.repeat(
+        () -> kv.get(Get.range(newest).createdWithin(1, first.revision()).keysOnly().limit(1)),
+        found -> {
+          readsAll = found.first().isPresent();
+          examine(first, FIRST_PAGE);
+        });
+  }
+
+  private Bytes stamp(long revision) {
+    return prefix.plus(TaskKeys.hex(revision));
   }
 
   private void read(Bytes from, Bytes to, int limit) {
@@ -60,7 +91,7 @@ final class GroupHead {
     }
     if (page.more()) {
       Bytes next = page.kvs().getLast().key().plus("\0");
-      Bytes bound = prefix.plus(TaskKeys.hex(best.createRevision()));
+      Bytes bound = readsAll ? prefix.afterPrefix() : stamp(best.createRevision());
       if (next.compareTo(bound) < 0) {
         read(next, bound, Math.min(16 * limit, MAX_PAGE));
         return;

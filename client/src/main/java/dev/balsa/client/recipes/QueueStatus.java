@@ -45,7 +45,7 @@ public record QueueStatus(
             Get.prefix(keys.later()).countOnly(),
             Get.range(keys.laterUpTo(now)).limit(1),
             Get.prefix(keys.ready()).limit(1),
-            Get.prefix(keys.running("")).countOnly(),
+            Get.prefix(keys.running("")).limit(1),
             Get.prefix(keys.dead("")).countOnly(),
             Get.prefix(keys.worker("")));
     TxnResult found = store.client().kv().commit(counts).await();
@@ -55,7 +55,8 @@ public record QueueStatus(
     long running = workers.isEmpty() ? 0 : found.get(4).count();
     long dead = found.get(5).count();
     Optional<TaskState> oldest =
-        Stream.of(found.get(2), found.get(3))
+        (workers.isEmpty() ? Stream.of(2, 3, 4) : Stream.of(2, 3))
+            .map(found::get)
             .flatMap(each -> each.first().stream())
             .map(TaskState::parse)
             .min(Comparator.comparingLong(TaskState::dueMillis));

@@ -52,6 +52,9 @@ final class StepBatches {
   private final Deque<Step> waiting = new ArrayDeque<>();
   private int inFlight;
 
+  /** Falls after a failure, because the values that a batch reads may not fit into a response. */
+  private int maxSteps = MAX_STEPS;
+
   /** Whether the last batch has failed. */
   private boolean failing;
 
@@ -88,7 +91,7 @@ final class StepBatches {
     List<Step> batch = new ArrayList<>();
     Set<String> written = new HashSet<>();
     boolean deletions = failing && waiting.getFirst().changes().onlyDelete();
-    for (Iterator<Step> all = waiting.iterator(); all.hasNext() && batch.size() < MAX_STEPS; ) {
+    for (Iterator<Step> all = waiting.iterator(); all.hasNext() && batch.size() < maxSteps; ) {
       Step step = all.next();
       if ((!failing || step.changes().onlyDelete() == deletions)
           && Collections.disjoint(written, step.changes().keys())) {
@@ -103,6 +106,7 @@ final class StepBatches {
   private void succeeded(List<Step> batch, TxnResult result) {
     inFlight--;
     failing = false;
+    maxSteps = Math.min(MAX_STEPS, maxSteps + 1);
     onSuccess.run();
     for (int i = 0; i < batch.size(); i++) {
       TxnResult own = result.txn(i);
@@ -116,6 +120,7 @@ final class StepBatches {
   private void failed(List<Step> batch) {
     inFlight--;
     failing = true;
+    maxSteps = Math.clamp(batch.size() / 2, 1, maxSteps);
     batch.forEach(step -> waiting.add(step.again()));
   }
 }

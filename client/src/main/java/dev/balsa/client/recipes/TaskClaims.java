@@ -1,11 +1,11 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.client.Bytes;
 import dev.balsa.client.Compare;
 import dev.balsa.client.Delete;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
-import dev.balsa.client.Kv;
 import dev.balsa.client.OpResult;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
@@ -30,7 +30,6 @@ final class TaskClaims {
   }
 
   private final WorkerSettings<?> settings;
-  private final Kv kv;
   private final TaskKeys keys;
   private final String self;
   private final PendingRequests requests;
@@ -59,7 +58,6 @@ final class TaskClaims {
     this.batches = batches;
     this.nowMillis = nowMillis;
     this.winner = winner;
-    kv = settings.store().client().kv();
     keys = settings.store().keys();
     alive = Compare.exists(keys.worker(self));
   }
@@ -82,9 +80,12 @@ final class TaskClaims {
     pending++;
     if (state.isMarker()) {
       String group = keys.group(state.group().orElseThrow());
-      GroupHead.find(kv, requests, group, head -> replace(candidate, head));
+      GroupHead.find(settings.store().client(), requests, group, head -> replace(candidate, head));
     } else {
-      claim(state, new KeyChanges().delete(candidate.key().utf8()), Txn.when(unchanged(candidate)));
+      claim(
+          state,
+          new KeyChanges().delete(candidate.key().utf8()),
+          Txn.when(unchanged(candidate), alive));
     }
   }
 
@@ -92,11 +93,11 @@ final class TaskClaims {
     return Compare.modRevision(KeyRange.key(candidate.key())).equalTo(candidate.revision());
   }
 
-  /** Replaces a marker by the first task of its group, unless that has had its turn. */
+  /** Replaces a marker by the first task of its group, unless a task has the turn. */
   private void replace(Candidate marker, Optional<KeyValue> first) {
     KeyChanges changes = new KeyChanges().delete(marker.key().utf8());
-    Txn guard = Txn.when(unchanged(marker));
-    if (first.isPresent() && first.get().version() == 1) {
+    Txn guard = Txn.when(unchanged(marker), alive);
+    if (first.isPresent()) {
       KeyValue member = first.get();
       TaskState task;
       try {
@@ -106,12 +107,14 @@ final class TaskClaims {
         requests.failed(stray, () -> {});
         return;
       }
-      Compare.OfNumber revision = Compare.modRevision(KeyRange.key(member.key()));
-      // If the task has changed, it has had its turn, or has left another marker.
-      Txn drop =
-          guard.and(revision.notEqualTo(member.modRevision())).then(Delete.key(marker.key()));
-      guard = guard.and(revision.equalTo(member.modRevision())).orElse(drop);
-      changes.put(member.keyText(), member.value());
+      String turn = keys.turn(marker.state().group().orElseThrow());
+      // If the task has gone, it has left another marker, and so will the one that has the turn.
+      guard =
+          guard
+              .and(Compare.modRevision(KeyRange.key(member.key())).equalTo(member.modRevision()))
+              .and(Compare.absent(turn))
+              .orElse(guard.then(Delete.key(marker.key())));
+      changes.put(turn, Bytes.of(task.uid()));
       if (task.isDue(nowMillis.getAsLong()) && !mayHold(task.uid())) {
         claim(task, changes, guard);
         return;
@@ -130,7 +133,7 @@ final class TaskClaims {
     batches.add(
         new Step(
             changes,
-            guard.and(alive).then(changes.ops()).then(value),
+            guard.then(changes.ops()).then(value),
             txn -> txn.orElse(Get.key(key), value),
             result -> answered(task, result)));
   }

@@ -2,6 +2,7 @@ package dev.balsa.client.recipes;
 
 import dev.balsa.client.Bytes;
 import dev.balsa.client.Compare;
+import dev.balsa.client.Delete;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
@@ -19,7 +20,8 @@ import java.util.Optional;
  * state/running/UID              a task that a worker holds
  * state/dead/UID                 a dead letter
  * state/ids/ID                   the task that has an ID, as it was last scheduled
- * state/groups/GROUP/STAMP/UID   a task of a group; it is put again when its turn has come
+ * state/groups/GROUP/STAMP/UID   a task of a group
+ * state/turns/GROUP              the UID of its one task that is below due or running
  * state/workers/LEASE            the name of a worker's instance, under its lease
  * </pre>
  *
@@ -111,6 +113,10 @@ record TaskKeys(String name) {
     return group(task.group().orElseThrow()) + hex(task.stamp()) + "/" + task.uid();
   }
 
+  String turn(String group) {
+    return name + INFIX + "state/turns/" + escape(group);
+  }
+
   String worker(String worker) {
     return name + INFIX + "state/workers/" + worker;
   }
@@ -146,14 +152,27 @@ record TaskKeys(String name) {
   }
 
   KeyChanges finish(TaskState task, long nowMillis) {
-    return release(task, nowMillis).delete(running(task.uid())).delete(value(task.uid()));
+    return endTurn(task, nowMillis).delete(value(task.uid()));
   }
 
   KeyChanges bury(TaskState task, long nowMillis) {
-    return release(task, nowMillis).delete(running(task.uid())).put(dead(task.uid()), task.json());
+    return endTurn(task, nowMillis).put(dead(task.uid()), task.json());
   }
 
-  /** Removes a task that is not running. */
+  private KeyChanges endTurn(TaskState task, long nowMillis) {
+    KeyChanges changes = release(task, nowMillis).delete(running(task.uid()));
+    task.group().ifPresent(group -> changes.delete(turn(group)));
+    return changes;
+  }
+
+  /** Empty unless the task has a group. */
+  Optional<Txn> endTurnIfItHasIt(TaskState task) {
+    return task.group()
+        .map(this::turn)
+        .map(key -> Txn.when(Compare.value(key).equalTo(task.uid())).then(Delete.key(key)));
+  }
+
+  /** Removes a task that is not running. It also needs {@link #endTurnIfItHasIt}. */
   KeyChanges cancel(TaskState task, long nowMillis) {
     return release(task, nowMillis).delete(entry(task)).delete(value(task.uid()));
   }

@@ -55,7 +55,11 @@ public interface TaskRun<V> {
    * its group may start.
    *
    * <p>If a condition of the transaction is false, its {@code orElse} runs, and the task is not
-   * finished yet. Then try again or throw: if the handler returns, the task is done.
+   * finished yet. Then try again, or pass {@code Txn.of()} to finish it without a result. If the
+   * handler just returns, its attempt has failed.
+   *
+   * <p>A full embedded store admits the transaction if no value exceeds 8 KiB. Otherwise this waits
+   * for room.
    *
    * <p>To add a task with the ID of this one, use {@link #finish(Stm.Tx)}.
    *

@@ -92,7 +92,8 @@ record TaskStore(BalsaClient client, TaskKeys keys) {
     }
     TaskState task = stamped(unstamped);
     keys.enqueue(task).applyTo(attempt);
-    keys.markerIfFirst(task).ifPresent(marker -> attempt.include(keys.entry(task), marker));
+    keys.markerIfFirst(task)
+        .ifPresent(marker -> attempt.includeUnlessWritten(keys.entry(task), marker));
     return true;
   }
 
@@ -102,6 +103,7 @@ record TaskStore(BalsaClient client, TaskKeys keys) {
         read(attempt, key)
             .filter(task -> !task.isMarker() && read(attempt, keys.running(task.uid())).isEmpty());
     waiting.ifPresent(task -> keys.cancel(task, nowMillis()).applyTo(attempt));
+    waiting.flatMap(keys::endTurnIfItHasIt).ifPresent(attempt::include);
     return waiting.isPresent();
   }
 

@@ -73,7 +73,8 @@ public final class WorkQueue<V> {
   /**
    * Adds a task, and returns false if another one has its ID. As with every write, that takes
    * effect {@linkplain dev.balsa.client.Kv exactly once}. A client's additions share commits, and
-   * wait for room, as the writes of a {@link SharedMap} do.
+   * wait for room, as the writes of a {@link SharedMap} do. But each waits for the one before it in
+   * its group; to add many to one group, put them into transactions.
    */
   public Reply<Boolean> add(NewTask<? extends V> task) {
     TaskState state = store.describe(task);
@@ -109,7 +110,8 @@ public final class WorkQueue<V> {
    * }</pre>
    *
    * <p>The operation stands for one task: if you commit it again while that is in the queue, it
-   * adds nothing.
+   * adds nothing. Commit it soon after you have made it: for each task of a group, a worker reads
+   * the keys of all that were made before that one was committed.
    */
   public Txn addOp(NewTask<? extends V> task) {
     TaskState state = store.describe(task);

@@ -119,7 +119,7 @@ public final class WorkQueues {
    * worker can read. To find the latter, it reads the keys of the waiting tasks.
    *
    * @throws NoSuchElementException if the queue has no such task, or if it is running or waits for
-   *     its turn in a group
+   *     its first turn in a group, even as the only one
    */
   public void delete(String name, String uid) {
     TaskStore store = store(name);

@@ -3,6 +3,9 @@ package dev.balsa.server.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.Delete;
+import dev.balsa.client.KeyValue;
+import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Txn;
 import dev.balsa.client.recipes.NewTask;
@@ -116,6 +119,42 @@ class TaskGroupTest extends OnAQueue {
         });
     queue.add(in("g", "first")).await();
     assertEquals(List.of("first", "second"), next(2));
+    awaitEmpty();
+  }
+
+  @Test
+  void tasksThatWereCopiedFromAStoreWithHigherRevisionsStayFirst() throws Exception {
+    queue.add(in("g", "copied")).await();
+    KeyValue member = keys("state/groups/").getFirst();
+    String stamp = member.keyText().replaceAll(".*/g/(\\w+)/.*", "$1");
+    String high = "7" + stamp.substring(1);
+    Put copy =
+        Put.of(member.keyText().replace(stamp, high), member.valueText().replace(stamp, high));
+    client.kv().commit(Txn.of(Delete.key(member.key()), copy)).await();
+    IntStream.range(0, 6).forEach(n -> queue.add(in("g", "" + n)).await());
+    start(quick(queue, 2), _ -> {});
+    assertEquals("copied012345", String.join("", next(7)));
+    awaitEmpty();
+  }
+
+  @Test
+  void aGroupGoesOnAfterItsKeysWerePutBackAsTheyOnceWere() throws Exception {
+    List.of("a", "b").forEach(value -> queue.add(in("g", value)).await());
+    List<KeyValue> before = keys("");
+    Worker failing =
+        start(
+            quick(queue, 1).backoff(HOUR, HOUR),
+            _ -> {
+              throw new IOException();
+            });
+    Eventually.equal(1L, () -> queue.status().delayed());
+    failing.close();
+    keys("").stream()
+        .filter(now -> before.stream().noneMatch(then -> then.key().equals(now.key())))
+        .forEach(added -> client.kv().delete(Delete.key(added.key())).await());
+    before.forEach(each -> client.kv().put(each.key(), each.value()).await());
+    start(quick(queue, 1), _ -> {});
+    assertEquals(List.of("a", "a", "b"), next(3));
     awaitEmpty();
   }
 

@@ -203,6 +203,13 @@ class WorkQueueTest extends OnAQueue {
   }
 
   @Test
+  void aHandlerThatIgnoresAFalseConditionOfItsFinishHasFailed() {
+    start(quick(queue, 1).attempts(1), task -> task.finish(Txn.when(Compare.exists("no"))));
+    queue.add("a").await();
+    assertTrue(awaitDead(1).getFirst().error().contains("a condition of its finish was false"));
+  }
+
+  @Test
   void anStmCanFinishATaskAndAddTheNextWithItsId() throws Exception {
     start(
         quick(queue, 2),
@@ -250,6 +257,7 @@ class WorkQueueTest extends OnAQueue {
     }
     revokeWorkers();
     assertEquals(1, queue.status().backlog());
+    assertTrue(queue.status().oldestDueAge().isPositive());
     start(quick(queue, 1), _ -> {});
     assertEquals("a", started.take());
     awaitEmpty();
